@@ -97,6 +97,7 @@ describe('docs/openapi.json against real daemons', { timeout: 60_000 }, () => {
     for (const value of ['mine', null]) await n1.claim({ name: 'lock', copy: '', value });
     await n1.memberAddresses('n2', cluster.record.members[1]!.addresses);
     await post('dlmView', {});
+    await n1.drain({ step: 'clear', id: 'clear' });
     await post('dlm', { batch: { session: 'test', first: 1, operations: [], acknowledged: 0 } });
     await n1.drill({ resource: 'site', kind: 'move', probe: 'monitor', when: 'first Sun 03:00' });
     await until('the scheduled drill', 10_000, async () => (await n1.drills()).planned.length > 0);

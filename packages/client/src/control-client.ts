@@ -45,6 +45,7 @@ import {
   type TokenRequest,
   type VersionReport,
 } from '@holdfast/protocol';
+import type { CallOptions, ControlClientOptions } from './client-options.ts';
 import { readEvents } from './event-stream.ts';
 import { split, withQuery } from './route-text.ts';
 import { readBody, socketRequest } from './socket-request.ts';
@@ -73,30 +74,6 @@ const STORE_TIMEOUT_MS = 10_000;
 /** Attempts to send one part of a large change. Retries help, as a failed leader is replaced within seconds. */
 const STAGE_ATTEMPTS = 5;
 const STAGE_PAUSE_MS = 500;
-
-/** Connection settings and defaults of a `ControlClient`. */
-export interface ControlClientOptions {
-  /** @default DEFAULT_SOCKET */
-  readonly socketPath?: string;
-  /** @default DEFAULT_TIMEOUT_MS, or four detection timeouts if that is longer */
-  readonly timeoutMs?: number;
-  /** A description for the audit record, e.g. the command line without secrets. @default `client` */
-  readonly origin?: string;
-  /** A dashboard token, whose owner's permissions then apply. @default the permissions of the OS user */
-  readonly token?: string | undefined;
-  /**
-   * Handles requests instead of a daemon, e.g. from a file. Receives a CONTROL_PATHS route with its query, and the
-   * body.
-   * @default requests go to the daemon's socket
-   */
-  readonly answer?: (route: string, body: unknown) => Promise<unknown>;
-}
-
-/** The timeout and abort signal of one call. */
-export interface CallOptions {
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal;
-}
 
 /** One item of a watch stream: the full status after a change, or an event. */
 export type WatchItem =
@@ -202,6 +179,11 @@ export class ControlClient {
   claim(body: Omit<Body<'claim'>, 'life'>, options?: CallOptions): Promise<ClaimReport | null> {
     const request = { ...body, origin: this.#origin };
     return this.#call('claim', request, options);
+  }
+
+  /** Performs one step of the drain of the daemon's node. */
+  drain(body: Omit<Body<'drain'>, 'from'>, options?: CallOptions): Promise<ResponseOf<'drain'>> {
+    return this.#call('drain', { ...body, origin: this.#origin }, options);
   }
 
   /** Asks the leader to fence a node. */

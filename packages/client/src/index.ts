@@ -11,6 +11,7 @@ export {
   TOKEN_LIMITS,
   warningsOf,
 } from '@holdfast/protocol';
+export type * from './client-options.ts';
 export * from './control-client.ts';
 export { describeFailed } from './describe-failure.ts';
 export { countServices, headlineOf, isUnheard, type ServiceCount } from './headline.ts';

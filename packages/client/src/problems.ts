@@ -63,7 +63,8 @@ function quorumProblems(status: StatusReport): Problem[] {
 }
 
 /** Returns the problems of one node: first that of its state, if it has one, and last that of its links. */
-export function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Problem[] {
+export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] {
+  const { fencing, quorate } = status;
   const { name, state, links, standby, standbyOnFail, maintenance, sinceMs, witness } = node;
   const about = { subjects: [name], ...(sinceMs === undefined ? {} : { sinceMs }) };
   const last = [...fencing.pending, ...fencing.history].find(({ target }) => target === name);
@@ -105,7 +106,7 @@ export function nodeProblems(node: NodeReport, { fencing, quorate }: StatusRepor
       manyText: 'are in standby after resource failures',
       help: 'holdfast resource cleanup',
     });
-  else if (standby)
+  else if (standby && !isDrained(name, status))
     found.push({
       level: 'note',
       subjects: [name],
@@ -130,6 +131,13 @@ export function nodeProblems(node: NodeReport, { fencing, quorate }: StatusRepor
       manyText: `are unreachable on link ${down.join(', ')}`,
     });
   return found;
+}
+
+/** Returns whether a drain is reported for the node. `node online` would not end the standby that a drain causes. */
+function isDrained(name: string, { warningDetails = [] }: StatusReport): boolean {
+  return warningDetails.some(
+    ({ code, nodes }) => (code === 'NODE_DRAINING' || code === 'DRAIN_FAILED') && nodes.includes(name),
+  );
 }
 
 /** Matches a warning that ends in a command, which is printed on its own line so that it can be copied. */

@@ -33,6 +33,7 @@ const REQUESTS: {
   claim: [CONTROL_PATHS.claim, { name: 'speaker', copy: 'web:0', value: 'x', origin }],
   dlm: [CONTROL_PATHS.dlm, { batch: { session: 's', first: 1, operations: [], acknowledged: 0 } }],
   dlmView: [CONTROL_PATHS.dlmView, { after: 7 }],
+  drain: [CONTROL_PATHS.drain, { step: 'failed', id: 'x', timeoutMs: 5, problem: 'no', origin }],
   fence: [CONTROL_PATHS.fence, { node: 'n1', action: 'off', origin }],
   confirmFenced: [CONTROL_PATHS.confirmFenced, { node: 'n1', operator: 'ann', reason: 'unplugged' }],
   removeMember: [CONTROL_PATHS.removeMember, { node: 'n1', origin }],

@@ -47,6 +47,7 @@ export { type AdvisedAction, adviseOperations } from './edit/advise-operations.t
 export { addWeakBond, shareTemplate } from './edit/assist-commands.ts';
 export { configurationOf } from './edit/build-configuration.ts';
 export { commitEdit, type EditTarget } from './edit/commit-edit.ts';
+export { setClusterMaintenance } from './edit/cluster-maintenance.ts';
 export { completeIds } from './edit/complete-ids.ts';
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
 export { resourcesOf } from './edit/constraint-resources.ts';

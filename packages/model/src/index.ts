@@ -38,6 +38,7 @@ export {
   SINGLE_INSTANCE_OWNERS_LEVEL,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
+export * from './configuration/maintenance-timers.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resource.ts';
@@ -57,6 +58,7 @@ export * from './drbd/drbd-resources.ts';
 export * from './drbd/drbd-state.ts';
 export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './drills/drill-property-set.ts';
 export * from './errors/catalogue.ts';
+export * from './errors/catalogue-entry.ts';
 export * from './errors/holdfast-error.ts';
 export * from './graph/action-graph.ts';
 export * from './hosted-agent.ts';
@@ -70,6 +72,7 @@ export * from './pool/pool-state.ts';
 export type * from './pool/pool-state-types.ts';
 export * from './pool/validate-pool.ts';
 export * from './replication/acknowledgement.ts';
+export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/data-position.ts';
 export * from './replication/promotion-choice.ts';
 export * from './replication/reinit-request.ts';

@@ -110,7 +110,7 @@ export type NodeOutput =
   | { readonly kind: 'prepare'; readonly input: ClusterInformation }
   /**
    * Requests a low-priority forecast of the resources that would run nowhere once this cluster state has settled.
-   * Nothing waits for the result (`foreseen`) or bases a decision on it. Instances that may remain on the node `lost`
+   * No transition waits for the result (`foreseen`) or is based on it. Instances that may remain on the node `lost`
    * do not count.
    */
   | {

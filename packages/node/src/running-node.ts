@@ -276,6 +276,7 @@ export class RunningNode {
         break;
       case 'foreseen':
         this.#leaderRole.leadership?.losses.handleResult(input.token, input.idle);
+        this.#leaderRole.leadership?.drains.forecast.handleResult(input.token, input.idle);
         this.#statusPublisher.markChanged();
         break;
       case 'request':

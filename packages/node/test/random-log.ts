@@ -1,6 +1,7 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { applyChange, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
 import { type DlmBatch, FEATURE_LEVEL } from '@holdfast/protocol';
+import type { DrainEvent } from '../src/drain/drain-machine.ts';
 import type { Holding, ReplicatedCommand } from '../src/replicated/command.ts';
 import type { ReplicatedState } from '../src/replicated/replicated-state.ts';
 
@@ -94,6 +95,18 @@ export class RandomLog {
       claimEnd: () => ({ name: id, index: state.claims.get(id)?.index ?? 0 }),
       dlm: () => ({ ...member, batch: this.#dlmBatch(node, id) }),
       dlmDrop: () => member,
+      drain: () => ({
+        id: state.drain.holder?.id ?? id,
+        node: state.drain.holder?.node ?? node,
+        event: state.drain.holder
+          ? this.#pick<DrainEvent>([
+              { type: 'start', incarnation },
+              { type: flag ? 'exited' : 'complete' },
+              flag ? { type: 'fail', problem: id } : { type: 'clear' },
+            ])
+          : { type: 'begin', timeoutMs: 1000, resources: [[id, 2]] },
+        atMs,
+      }),
       left: () => ({ ...member, keeps: held }),
       grant: () => ({ holdings: [holding] }),
       release: () => ({

@@ -36,6 +36,7 @@ import type {
   PageVisitor,
 } from './dashboard-auth.ts';
 import type { DlmBatchAnswer, DlmView } from './dlm.ts';
+import type { DrainAnswer } from './drain.ts';
 import type { DrillAnswer, DrillRequest, DrillsReport } from './drills.ts';
 import type {
   HistoryQuery,
@@ -98,6 +99,8 @@ export interface ControlApi {
   dlm: { request: Sent<'dlm'>; response: DlmBatchAnswer };
   /** Returns the node's DLM state once its version exceeds `after`, or else after a timeout. */
   dlmView: { request: Sent<'dlmView'>; response: DlmView };
+  /** Performs one step of this node's drain. A client that is silent for a minute before its command ends fails it. */
+  drain: { request: Sent<'drain'>; response: DrainAnswer };
   /** Fences a node. The response is sent when the fencing has succeeded or failed. */
   fence: { request: Sent<'fence'>; response: { readonly node: string; readonly action: 'off' | 'reboot' } };
   /** Records an operator's confirmation that a node is powered off. A false confirmation causes split brain. */

@@ -15,6 +15,7 @@ export const CONTROL_PATHS = {
   claim: 'POST /v1/claim',
   dlm: 'POST /v1/dlm',
   dlmView: 'POST /v1/dlm/view',
+  drain: 'POST /v1/drain',
   fence: 'POST /v1/fence',
   confirmFenced: 'POST /v1/confirm-fenced',
   token: 'POST /v1/token',

@@ -3,6 +3,7 @@ import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
 import type { PageTokenChange } from './dashboard-auth.ts';
 import type { DlmRequest } from './dlm.ts';
+import type { DrainRequest } from './drain.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
 
 /**
@@ -43,6 +44,7 @@ type ApiRequestBody =
   | SiteTicketChange
   | ClaimRequest
   | DlmRequest
+  | DrainRequest
   /**
    * Returns the latest status known to the node. `ofLeader` fetches the leader's current status, for clients that must
    * see their own changes; a leader of version 0.2.0 rejects it. `ofSelf` is for clients that need only the local

@@ -12,6 +12,7 @@ export * from './control-paths.ts';
 export * from './daemon-requests.ts';
 export * from './dashboard-auth.ts';
 export type * from './dlm.ts';
+export * from './drain.ts';
 export * from './drills.ts';
 export * from './feature-level.ts';
 export * from './framing.ts';

@@ -40,6 +40,9 @@ export const WARNING_LEVELS = {
   ALERT_UNDELIVERED: 'warning',
   EARLY_WARNING: 'warning',
   LOG_UNWRITABLE: 'warning',
+  DRAIN_FAILED: 'warning',
+  NODE_DRAINING: 'note',
+  MAINTENANCE_ENDS: 'note',
   TWO_VOTERS: 'note',
   UPGRADE_INCOMPLETE: 'note',
 } as const satisfies Record<string, WarningLevel>;

@@ -2,17 +2,14 @@ import { type ControlClient, type FailureReport, isUnheard, type StatusReport } 
 import {
   type ClusterInformation,
   type CopyReport,
+  catchUpProblem,
   HoldfastError,
   type ReplicationRecord,
-  replicaProblem,
   resourceValues,
 } from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';
-
-/** Maximum replica lag for a switchover. The database is down until the replica has caught up. */
-const MAX_LAG_MS = 10_000;
 
 /** One replicated database at one moment, as its agents and the policy engine see it. */
 export class DatabaseState {
@@ -81,13 +78,8 @@ export class DatabaseState {
     if (!this.nodes.includes(node)) return `${this.id} is not running on ${node}`;
     if (report === undefined || this.#roleOn(node) !== 'Unpromoted')
       return `the replica on ${node} is not ready`;
-    const problem = replicaProblem(report, Date.now());
-    if (problem !== undefined) return `the replica on ${node} is not ready: ${problem}`;
-    if (report.role === 'building') return `the replica on ${node} is being built`;
-    if (report.role !== 'replica' || report.upstream !== this.record?.primary)
-      return `the replica on ${node} is not replicating from the primary`;
-    const { lagMs = 0 } = report;
-    return lagMs > MAX_LAG_MS ? `the replica on ${node} is ${Math.round(lagMs / 1000)} s behind` : undefined;
+    const problem = catchUpProblem(report, this.record?.primary, Date.now());
+    return problem === undefined ? undefined : `the replica on ${node} ${problem}`;
   }
 
   /** Returns true if the replica on a node is synchronous, or if synchronous replication is off. */

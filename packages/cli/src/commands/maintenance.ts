@@ -1,8 +1,9 @@
 import type { EditResult } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
-import { parseStatement } from '@holdfast/formats';
+import { setClusterMaintenance } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
+import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../command/duration-flag.ts';
 import { EditCommand } from '../command/edit-command.ts';
 import { pacemakerManages } from '../import/pacemaker-manages.ts';
 
@@ -11,6 +12,7 @@ export class Maintenance extends EditCommand {
   static override summary = 'Turn cluster maintenance mode on or off.';
   static override description =
     'In maintenance mode, the cluster does not start, stop or monitor any resource.';
+  static override flags = MAINTENANCE_FLAGS;
   static override args = {
     state: Args.string({
       description: 'Whether to turn maintenance mode on or off',
@@ -21,11 +23,17 @@ export class Maintenance extends EditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(Maintenance);
+    const on = args.state === 'on';
+    const until = maintenanceEnd(flags.for, on);
+    const ends = !on || until !== undefined;
     // Only the installed daemon can share services with Pacemaker. Any other socket is a development daemon's.
     const isInstalled = !this.fileOf(flags) && this.client(flags).socketPath === DEFAULT_SOCKET;
-    if (args.state === 'off' && isInstalled && !flags.force && !flags['dry-run'] && pacemakerManages())
+    if (ends && isInstalled && !flags.force && !flags['dry-run'] && pacemakerManages())
       throw new HoldfastError('PACEMAKER_MANAGES');
-    const statement = parseStatement(`property maintenance-mode=${args.state === 'on'}`);
-    return this.change(flags, (draft) => draft.put(statement), `cluster maintenance mode is ${args.state}`);
+    return this.change(
+      flags,
+      (draft) => setClusterMaintenance(draft, on, until),
+      `cluster maintenance mode is ${args.state}${forText(flags.for)}`,
+    );
   }
 }

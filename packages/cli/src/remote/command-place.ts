@@ -24,6 +24,8 @@ export const PLACES: Readonly<Record<string, Place>> = {
   'cluster:stop': 'node',
   // It probes whether the other nodes are still running, and records the name of the user.
   'cluster:recover': 'node',
+  // It runs a program on the node that it drains.
+  'node:drain': 'refused',
   // These take paths, which could be meant on either machine, or need root on the node.
   'cluster:init': 'refused',
   'cluster:join': 'refused',

@@ -1,6 +1,6 @@
 import { DLM_BATCH } from '@holdfast/dlm';
 import { HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
-import { type ApiRequest, CONTROL_PATHS } from '@holdfast/protocol';
+import { type ApiRequest, CONTROL_PATHS, DRAIN_STEPS, MAX_DRAIN_TIMEOUT_MS } from '@holdfast/protocol';
 import type { RequestFields } from './request-fields.ts';
 
 type Reader = (fields: RequestFields) => ApiRequest;
@@ -65,6 +65,14 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
     ...(fields.value('after') === undefined
       ? {}
       : { after: fields.count('after', 0, Number.MAX_SAFE_INTEGER) }),
+  }),
+  [CONTROL_PATHS.drain]: (fields) => ({
+    kind: 'drain',
+    step: fields.oneOf('step', DRAIN_STEPS),
+    id: fields.text('id'),
+    timeoutMs: fields.count('timeoutMs', 1_800_000, MAX_DRAIN_TIMEOUT_MS),
+    ...fields.optionalText('problem'),
+    origin: fields.text('origin'),
   }),
   [CONTROL_PATHS.fence]: (fields) => ({
     kind: 'fence',

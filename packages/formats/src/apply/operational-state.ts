@@ -5,6 +5,7 @@ import {
   DRILLS_SET,
   isDrbdFence,
   isTrue,
+  MAINTENANCE_UNTIL,
   type NameValue,
   parseBoolean,
   type Resource,
@@ -23,12 +24,13 @@ const BOOKKEEPING = ['dc-version', 'cluster-infrastructure', 'last-lrm-refresh']
 const KEPT_OPTIONS = [
   ...BOOKKEEPING,
   'maintenance-mode',
+  MAINTENANCE_UNTIL,
   'have-watchdog',
   'witness-object',
   'witness-object-key-id',
   'witness-object-secret',
 ];
-const NODE_SWITCHES = ['standby', 'maintenance'];
+const NODE_SWITCHES = ['standby', 'maintenance', MAINTENANCE_UNTIL];
 
 /** The meta attributes that `resource stop`, `unmanage` and `maintenance` set, with a test for the normal value. */
 const RESOURCE_SWITCHES = new Map<string, (value: string) => boolean>([
@@ -104,7 +106,8 @@ function nodesWithState(
 }
 
 /**
- * Keeps the timed stop of a restart in progress, and the normal values that `resource start` and `manage` leave behind.
+ * Keeps the timed stop of a restart in progress, a maintenance that ends by itself, and the normal values that
+ * `resource start` and `manage` leave behind.
  * @param stated the meta attributes that the files set in the resource's tree or in defaults, which a normal value
  * could override
  */
@@ -116,11 +119,14 @@ function resourceWithState<T extends Resource>(
   const before = known.get(resource.id)?.meta ?? [];
   const isNormal = ({ name = '', value = '' }: NameValue): boolean =>
     !stated.has(name) && RESOURCE_SWITCHES.get(name)?.(value) === true;
+  const isTimed = pairsOf(before).some(({ name }) => name === MAINTENANCE_UNTIL);
+  const isKept = (pair: NameValue): boolean =>
+    isNormal(pair) || (isTimed && (pair.name === 'maintenance' || pair.name === MAINTENANCE_UNTIL));
   const timedStop = before.filter(({ id }) => id === timedStopId(resource.id));
   const inner = <Member extends Resource>(each: Member): Member => resourceWithState(each, known, stated);
   return {
     ...resource,
-    meta: [...withPairsOf(before, resource.meta, isNormal), ...timedStop],
+    meta: [...withPairsOf(before, resource.meta, isKept), ...timedStop],
     ...('members' in resource ? { members: resource.members.map(inner) } : {}),
     ...('child' in resource && resource.child ? { child: inner(resource.child) } : {}),
   };

@@ -2,6 +2,7 @@ import {
   type Constraint,
   HoldfastError,
   type LocationConstraint,
+  MAINTENANCE_UNTIL,
   matchNodeName,
   type Rule,
 } from '@holdfast/model';
@@ -79,13 +80,19 @@ export function setTargetRole(
 }
 
 /** Turns maintenance on or off for a resource and its members. @throws HoldfastError NO_SUCH_OBJECT */
-export function setResourceMaintenance(draft: ConfigurationDraft, id: string, on: boolean): void {
+export function setResourceMaintenance(
+  draft: ConfigurationDraft,
+  id: string,
+  on: boolean,
+  until?: string,
+): void {
   for (const each of resourcesNamed(draft, id)) {
     const target = commandTarget(draft, each);
     // `is-managed=true` is redundant and is removed. `is-managed=false` is kept so that it outlasts the maintenance.
     if (resourceValue(draft, target, 'meta', 'is-managed') === 'true')
       setResourceValue(draft, target, 'meta', 'is-managed', null);
     setAndClearMembers(draft, each, 'maintenance', String(on));
+    setResourceValue(draft, target, 'meta', MAINTENANCE_UNTIL, until ?? null);
   }
 }
 
@@ -278,17 +285,22 @@ export function setNodeAttribute(
 /** The values that crmsh writes for "on". Existing scripts depend on them. */
 const SWITCHED_ON = { standby: 'on', maintenance: 'true' } as const;
 
-/** Turns standby or maintenance on or off for a node. Turning standby off is a no-op if it was never set. */
+/**
+ * Turns standby or maintenance on or off for a node. Turning standby off is a no-op if it was never set.
+ * @param until when the cluster ends the maintenance, in ISO 8601 format
+ */
 export function setNodeSwitch(
   draft: ConfigurationDraft,
   name: string,
   attribute: 'standby' | 'maintenance',
   on: boolean,
+  until?: string,
 ): void {
   const found = draft.find(name);
   const value = found?.kind === 'node' ? findInBlocks(found.node.attributes, attribute) : undefined;
   if (!on && value === undefined && attribute === 'standby') return;
   setNodeAttribute(draft, name, attribute, on ? SWITCHED_ON[attribute] : 'off');
+  if (attribute === 'maintenance') setNodeAttribute(draft, name, MAINTENANCE_UNTIL, until ?? null);
 }
 
 /** Sets a utilization capacity of a node; null removes it. @throws HoldfastError NO_SUCH_OBJECT */

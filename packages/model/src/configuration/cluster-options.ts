@@ -82,6 +82,7 @@ const LATER = {
   ],
   'incident-warning-delay': ['duration', '5min', 'Time before a lesser problem opens an incident'],
   'incident-maintenance-delay': ['duration', '1h', 'Time before maintenance mode opens an incident'],
+  'maintenance-until': ['text', null, 'Time at which the cluster turns maintenance-mode off'],
   'witness-object': ['text', null, 'Location of the S3 tiebreaker (safety rule 19)'],
   'witness-object-key-id': ['text', null, 'Access key id for the object store'],
   'witness-object-secret': ['text', null, 'Secret access key for the object store'],

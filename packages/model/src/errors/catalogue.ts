@@ -1,31 +1,4 @@
-/** Exit codes of commands. They match those of Pacemaker's tools where an equivalent exists. */
-export const EXIT = {
-  ok: 0,
-  error: 1,
-  usage: 64,
-  data: 65,
-  noInput: 66,
-  unavailable: 69,
-  noPermission: 77,
-  configuration: 78,
-  notConnected: 102,
-  noSuchObject: 105,
-  noQuorum: 106,
-  unsafe: 107,
-  exists: 108,
-  timeout: 124,
-} as const;
-
-/** One error of the catalogue. */
-export interface CatalogueEntry {
-  /** Error message template; `{name}` is replaced by the error detail of that name. */
-  readonly what: string;
-  /** Additional detail, or the empty string if there is none. */
-  readonly why: string;
-  /** Suggested remedy, or the empty string if there is none. */
-  readonly action: string;
-  readonly exitCode: number;
-}
+import { type CatalogueEntry, EXIT } from './catalogue-entry.ts';
 
 /** All errors that can be returned to a user or peer. Codes are stable; a test compares them with docs/errors.md. */
 export const CATALOGUE = {
@@ -120,6 +93,18 @@ export const CATALOGUE = {
     why: 'nothing was applied',
     action: 'fix the cause (see holdfast resource why {id}), or use --force to create the constraint anyway',
     exitCode: EXIT.configuration,
+  },
+  DRAIN_FAILED: {
+    what: 'the drain of {node} failed: {problem}',
+    why: 'no node is drained until the failure is cleared',
+    action: 'check holdfast status and repair the node, then run: holdfast node drain --clear',
+    exitCode: EXIT.error,
+  },
+  DRAIN_REFUSED: {
+    what: 'cannot drain {node}: {problem}',
+    why: 'the command was not run, and nothing was changed',
+    action: '',
+    exitCode: EXIT.unavailable,
   },
   DRILL_REFUSED: {
     what: 'drill refused: {problem}',

@@ -1,4 +1,5 @@
-import { CATALOGUE, type CatalogueEntry, type ErrorCode } from './catalogue.ts';
+import { CATALOGUE, type ErrorCode } from './catalogue.ts';
+import type { CatalogueEntry } from './catalogue-entry.ts';
 
 /** Values for the `{name}` placeholders of a catalogue entry, and any additional context. */
 export type ErrorDetails = Readonly<Record<string, string | number>>;

@@ -27,6 +27,7 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   'is-managed': 'boolean',
   is_managed: 'boolean',
   maintenance: 'boolean',
+  'maintenance-until': 'text',
   'resource-stickiness': 'score',
   resource_stickiness: 'score',
   requires: ['nothing', 'quorum', 'fencing', 'unfencing'],

@@ -107,6 +107,9 @@ export class LeaderApi {
       case 'claim':
         this.#claim(request, respond);
         return;
+      case 'drain':
+        leadership.drains.handle(request, respond);
+        return;
       case 'dlm': {
         const command = dlmCommand(request);
         if ('kind' in command) this.#write(command, respond);

@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { TieBreak } from '../authority/tie-break.ts';
+import { timedMaintenanceProblem } from '../leader/maintenance-expiry.ts';
 import { declarer } from '../member/declared-failure.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -53,6 +54,8 @@ export class LocalRequests {
         if (request.lifetime !== 'reboot' || request.node !== this.#context.options.name) return undefined;
         member.setTransientAttribute(request.name, request.value, request.dampenMs);
         return { ok: true, value: null };
+      case 'change':
+        return timedMaintenanceProblem(this.#context.replica.state.featureLevel, request.change);
       case 'fail':
         return this.#fail(request);
       case 'claim':

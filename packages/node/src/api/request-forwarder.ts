@@ -66,6 +66,7 @@ export class RequestForwarder {
     const self = { node: this.#context.options.name, incarnation: this.#context.incarnation };
     if (request.kind === 'claim') return { ...request, life: self };
     if (request.kind === 'dlm') return { ...request, from: self };
+    if (request.kind === 'drain') return { ...request, from: { node: self.node } };
     if (request.kind !== 'confirmFenced') return request;
     return { ...request, incarnation: this.#incarnationOf(request.node) };
   }

@@ -3,10 +3,11 @@ import { readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
 import type { FenceAnswer, Hello, LeaveWish, MemberReport, StatusReport } from '@holdfast/protocol';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
+import { DrainCoordinator } from '../drain/drain-coordinator.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import type { NodeContext } from '../node-context.ts';
 import { DegradedTracker } from '../status/degraded-tracker.ts';
-import { LossForecaster } from '../status/loss-forecaster.ts';
+import { type ForecastSources, LossForecaster } from '../status/loss-forecaster.ts';
 import { ResourceStateCache } from '../status/resource-state-cache.ts';
 import { usesTicket } from '../tickets/ticket-reports.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
@@ -16,6 +17,7 @@ import { DeviceHealthChecks } from './fencing/device-health-checks.ts';
 import { FenceCoordinator } from './fencing/fence-coordinator.ts';
 import { FenceHosts } from './fencing/fence-hosts.ts';
 import { TransitionFencing } from './fencing/transition-fencing.ts';
+import { MaintenanceExpiry } from './maintenance-expiry.ts';
 import { Admissions } from './members/admissions.ts';
 import { AttributeCoordinator } from './members/attribute-coordinator.ts';
 import { FeatureLevels } from './members/feature-levels.ts';
@@ -48,6 +50,7 @@ export class Leadership {
   /** Since when each node and resource has been degraded. */
   readonly degradedSince: DegradedTracker;
   readonly losses: LossForecaster;
+  readonly drains: DrainCoordinator;
   /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
@@ -94,13 +97,16 @@ export class Leadership {
     const { planner } = this;
     this.reading = new ResourceStateCache(context, reports, this.planner);
     this.admissions = new Admissions(context, { reports, leases, fencing, schedule, current, planner });
-    this.losses = new LossForecaster(context, {
+    const forecast: ForecastSources = {
       reports,
       fencing,
       hosts,
       planner,
       foresee: (query) => context.outbox.emit({ kind: 'foresee', ...query }),
-    });
+    };
+    this.losses = new LossForecaster(context, forecast);
+    const replan = (reason: string) => schedule.invalidateAndRetry(reason);
+    this.drains = new DrainCoordinator(context, { leader: this, forecast, replan });
     this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
@@ -110,7 +116,7 @@ export class Leadership {
             usesTicket(each, ticket) &&
             context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
         ),
-      replan: (reason) => schedule.invalidateAndRetry(reason),
+      replan,
     });
     const unsafeAcks = new UnsafeRecoveryAcks(context, reports);
     this.#parts = [
@@ -121,12 +127,14 @@ export class Leadership {
       levels,
       new WitnessObjectRotation(context),
       new StagedChangeExpiry(context),
+      new MaintenanceExpiry(context),
       new RemoteConnectionCleanup(context),
       unsafeAcks,
       // Device checks come before fencing, so that they are cancelled before it starts.
       this.#deviceChecks,
       fencing,
       ownership,
+      this.drains,
       this.planner,
       new FailoverPreparation(context, reports, planner),
       this.losses,

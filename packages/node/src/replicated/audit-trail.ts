@@ -2,6 +2,7 @@ import { type Configuration, redactForAudit, secretTest } from '@holdfast/model'
 import type { AuditRecord } from '@holdfast/protocol';
 import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import type { ReplicatedCommand } from './command.ts';
+import { drainAction } from './drain-lock.ts';
 
 /** Lowest feature level at which every node keeps an audit record of each change. */
 export const AUDITED_LEVEL = 2;
@@ -99,6 +100,8 @@ function recordOf(
       );
       return { ...authorOf(command), action: 'ticket', difference: change ? lines : [`${id} (forgotten)`] };
     }
+    case 'drain':
+      return { ...authorOf({ ...command, origin: 'the cluster' }), action: drainAction(command) };
     case 'addMember':
       return { action: `member ${command.name} joined`, who: 'its token', reason: '', atMs: command.atMs };
     case 'proof': {
@@ -148,7 +151,7 @@ export function auditOf(command: Extract<ReplicatedCommand, { kind: 'audit' }>):
 }
 
 function categoryOf({ action }: AuditRecord): 'change' | 'event' {
-  return CHANGES.has(action) ? 'change' : 'event';
+  return CHANGES.has(action) || action.startsWith('drain of ') ? 'change' : 'event';
 }
 
 /** Shortens a record, and hides what looks secret in it, because clients and earlier versions may have left it in. */

@@ -1,5 +1,6 @@
 import type { TicketChange } from '@holdfast/model';
 import type { ApiError, Author, DlmBatch, PageAuthority, PageToken } from '@holdfast/protocol';
+import type { DrainChange } from '../drain/drain-machine.ts';
 import type { AttributeChanges } from './replicated-attributes.ts';
 
 /** A node incarnation that may be running an exclusive instance. */
@@ -200,6 +201,8 @@ export type ReplicatedCommand =
   | { readonly kind: 'dlm'; readonly node: string; readonly incarnation: number; readonly batch: DlmBatch }
   /** Removes the DLM controller that this incarnation registered, because its host has rebooted. From level 7. */
   | { readonly kind: 'dlmDrop'; readonly node: string; readonly incarnation: number }
+  /** Takes, advances or frees the lock of `node drain`. Void unless the drain's phase allows it. From level 7. */
+  | ({ readonly kind: 'drain'; readonly by?: Author } & DrainChange)
   /** Records that a node has stopped its resources and left. */
   | {
       readonly kind: 'left';

@@ -9,10 +9,11 @@ import type { PreparedChange } from './apply-queue.ts';
 import { AUDITED_LEVEL, AuditTrail, auditOf, authorOf } from './audit-trail.ts';
 import { Claims } from './claims.ts';
 import type { CommandOutcome, Holder, ReplicatedCommand } from './command.ts';
-import { DONE } from './command-outcome.ts';
+import { DONE, VOID } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
 import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
 import { DashboardCredentials } from './dashboard-credentials.ts';
+import { DrainLock } from './drain-lock.ts';
 import {
   applyDlmBatch,
   applyIncarnationEntry,
@@ -49,6 +50,7 @@ export class ReplicatedState {
   readonly siteTickets = new SiteTickets();
   readonly claims = new Claims();
   readonly dlm = new ReplicatedDlm();
+  readonly drain = new DrainLock();
   configuration: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   /** Resources that were deleted and may still be active. */
   readonly retired = new RetiredResources();
@@ -67,7 +69,7 @@ export class ReplicatedState {
   /** Whether every node has reported applying the change at `unsafeSince`. */
   unsafeKnown = true;
   hash = EMPTY_HASH;
-  /** Incremented whenever nodes, invitations, addresses or tickets change. */
+  /** Incremented whenever nodes, invitations, addresses, tickets or drains change. */
   memberVersion = 0;
 
   /** Applies one entry, and hashes its commands and outcomes. `prepared` is its change, if that was precomputed. */
@@ -103,6 +105,7 @@ export class ReplicatedState {
       ...this.siteTickets.toSnapshot(),
       ...this.claims.toSnapshot(),
       ...(dlm ? { dlm } : {}),
+      ...this.drain.toSnapshot(),
       ...this.retired.toSnapshot(),
       configIndex: this.configIndex,
       stopAll: this.stopAll,
@@ -140,6 +143,7 @@ export class ReplicatedState {
     this.siteTickets.restore(data.siteTickets);
     this.claims.restore(data);
     this.dlm.restore(data.dlm);
+    this.drain.restore(data);
     this.configuration = data.configuration;
     this.retired.restore(data.retired);
     this.staged.restore(data.staged);
@@ -193,6 +197,10 @@ export class ReplicatedState {
         return applyDlmBatch(this, index, command);
       case 'dlmDrop':
         this.dlm.drop(index, command.node, command.incarnation);
+        return DONE;
+      case 'drain':
+        if (!this.drain.apply(command)) return VOID;
+        this.memberVersion++;
         return DONE;
       case 'grant':
         for (const holding of command.holdings) this.holdings.add(index, holding);

@@ -8,13 +8,14 @@ import {
 import type { AuditRecord, PageAuthority, PageToken, RecoveryReport } from '@holdfast/protocol';
 import type { ClaimsSnapshot } from './claims.ts';
 import type { Holder } from './command.ts';
+import type { DrainSnapshot } from './drain-lock.ts';
 import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
 import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
-export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
+export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot {
   readonly members: readonly MemberRecord[];
   /** Invitations that have not been used yet. */
   readonly tickets: readonly Invitation[];

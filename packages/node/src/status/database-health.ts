@@ -54,15 +54,7 @@ export function databaseHealth(
   };
   for (const { id, maintenance } of resources) {
     const name = replicationRecordName(id);
-    const attribute = privateAttribute(name);
-    const reports = [...state.members.values()].flatMap(
-      ({ name: node, status, incarnation }): CopyReport[] => {
-        const reportText =
-          status === 'admitted' && registry.current(node, incarnation)?.attributes[attribute];
-        const report = reportText ? replicaReportFromText(node, reportText) : undefined;
-        return report ? [report] : [];
-      },
-    );
+    const reports = copyReportsOf(state, registry, id);
     // No monitor runs in maintenance, so reports age without any fault. Passing time 0 keeps the last ones in use.
     const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
@@ -95,6 +87,20 @@ export function databaseHealth(
       if (blocksCommits(parameter, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
   }
   return { warnings, losses, withoutPrimary };
+}
+
+/** Returns what the instances of a database on the admitted nodes have last reported about themselves. */
+export function copyReportsOf(
+  { members }: StatusView['replica']['state'],
+  registry: Pick<ReportRegistry, 'current'>,
+  id: string,
+): CopyReport[] {
+  const attribute = privateAttribute(replicationRecordName(id));
+  return [...members.values()].flatMap(({ name: node, status, incarnation }): CopyReport[] => {
+    const reportText = status === 'admitted' && registry.current(node, incarnation)?.attributes[attribute];
+    const report = reportText ? replicaReportFromText(node, reportText) : undefined;
+    return report ? [report] : [];
+  });
 }
 
 /** Flags a resource report if it is a replica set without a primary, which the policy engine cannot see. */

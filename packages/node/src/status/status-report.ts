@@ -18,6 +18,7 @@ import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
+import { plannedWorkWarnings } from './planned-work-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
 import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
@@ -89,6 +90,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
       ...ticketWarnings(tickets),
+      ...plannedWorkWarnings(context),
       ...adviceOf(context, leadership),
     ]),
     ...(forecast && databases && drbd

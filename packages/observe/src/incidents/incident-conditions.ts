@@ -18,6 +18,7 @@ import {
   warningsOf,
 } from '@holdfast/protocol';
 import { isService } from '../metrics/downtime-meter.ts';
+import { withPlannedWork } from './planned-work.ts';
 
 /**
  * How long a condition must hold before it opens an incident. `outage`, `warning` and `maintenance` stand for the
@@ -63,6 +64,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   RAN_TWICE: 'outage',
   TICKET_LAPSED: 'outage',
   EARLY_WARNING: 'outage',
+  DRAIN_FAILED: 'outage',
   DATABASE_DEGRADED: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_DISK_DEGRADED: 'warning',
@@ -90,6 +92,8 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   NO_PROMOTION_SCORE: 'never',
   DRBD_RESYNCING: 'never',
   LOG_UNWRITABLE: 'never',
+  NODE_DRAINING: 'never',
+  MAINTENANCE_ENDS: 'never',
   TWO_VOTERS: 'never',
   UPGRADE_INCOMPLETE: 'never',
 };
@@ -118,7 +122,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
     .sort((one, other) => Number(other.isFailing) - Number(one.isFailing))
     .map(({ condition }) => condition);
   const blockedProblems = blocked.flatMap(({ id }) => problemsOf(id).slice(0, 1));
-  return [
+  const conditions = [
     ...status.nodes.flatMap((node) =>
       isUnfenced(node)
         ? unfencedConditions(node, status, [...blockedIds], blockedProblems)
@@ -129,6 +133,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
     ...maintenanceConditions(status, problemsOf),
     ...warningsOf(status).flatMap((warning) => warningConditions(warning, status, down)),
   ];
+  return withPlannedWork(conditions, status);
 }
 
 /** Returns the condition of a node that has no leader. */

@@ -1,5 +1,6 @@
 import type { EditResult } from '@holdfast/admin';
 import { setNodeSwitch } from '@holdfast/formats';
+import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../../command/duration-flag.ts';
 import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
 /** `holdfast node maintenance [NODE]`. */
@@ -8,14 +9,16 @@ export class NodeMaintenance extends NodeEditCommand {
   static override description =
     'The cluster does not start, stop or monitor resources on the node until you run "node ready".';
   static override args = NODE_ARGS;
+  static override flags = MAINTENANCE_FLAGS;
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(NodeMaintenance);
+    const until = maintenanceEnd(flags.for, true);
     const node = await this.nodeNamed(flags, args.node);
     return this.change(
       flags,
-      (draft) => setNodeSwitch(draft, node, 'maintenance', true),
-      `${node}: maintenance mode on`,
+      (draft) => setNodeSwitch(draft, node, 'maintenance', true, until),
+      `${node}: maintenance mode on${forText(flags.for)}`,
     );
   }
 }

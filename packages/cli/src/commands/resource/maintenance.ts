@@ -1,6 +1,7 @@
 import type { EditResult } from '@holdfast/admin';
 import { setResourceMaintenance } from '@holdfast/formats';
 import { Args } from '@oclif/core';
+import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../../command/duration-flag.ts';
 import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource maintenance ID [on|off]`. */
@@ -8,6 +9,7 @@ export class ResourceMaintenance extends EditCommand {
   static override summary = 'Turn maintenance mode on or off for a resource.';
   static override description =
     'In maintenance mode, the cluster does not start, stop or monitor the resource.';
+  static override flags = MAINTENANCE_FLAGS;
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     state: Args.string({
@@ -20,10 +22,11 @@ export class ResourceMaintenance extends EditCommand {
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourceMaintenance);
     const on = args.state !== 'off';
+    const until = maintenanceEnd(flags.for, on);
     return this.change(
       flags,
-      (draft) => setResourceMaintenance(draft, args.id, on),
-      `${args.id}: maintenance mode ${on ? 'on' : 'off'}`,
+      (draft) => setResourceMaintenance(draft, args.id, on, until),
+      `${args.id}: maintenance mode ${on ? 'on' : 'off'}${forText(flags.for)}`,
     );
   }
 }

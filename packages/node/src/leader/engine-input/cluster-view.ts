@@ -38,6 +38,8 @@ export interface ClusterViewOptions {
   readonly facts: ConfigurationFacts;
   readonly reports: ReportRegistry;
   readonly leader: string;
+  /** The node that a drain keeps in standby. */
+  readonly drained?: string | undefined;
   readonly wallMs: number;
   /** Whether fence devices exist and fencing is enabled. */
   readonly fencing: boolean;
@@ -151,6 +153,7 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord): NodeState
   if (status === 'admitted') {
     const transient = { ...(entry?.attributes ?? {}) };
     if (member.leaving) transient.shutdown = String(Math.floor(wallMs / 1000));
+    if (name === options.drained) transient.standby = 'on';
     return {
       ...base,
       inCcm: member.sinceMs === undefined ? 'true' : String(Math.floor(member.sinceMs / 1000)),

@@ -338,6 +338,7 @@ export class TransitionPlanner {
       facts,
       reports,
       leader: replica.consensus.self,
+      drained: state.drain.standbyNode,
       wallMs,
       fencing: isFencing,
       haveWatchdog: false,

@@ -1,0 +1,67 @@
+import type { ControlClient } from '@holdfast/client';
+import { HoldfastError } from '@holdfast/model';
+import { Flags } from '@oclif/core';
+import { durationFlagMs } from '../../command/duration-flag.ts';
+import { HoldfastCommand } from '../../command/holdfast-command.ts';
+import { DrainSession } from '../../drain/drain-session.ts';
+import { runDrain } from '../../drain/run-drain.ts';
+
+/** `holdfast node drain -- COMMAND`. */
+export class NodeDrain extends HoldfastCommand {
+  static override summary = 'Run a command, such as a reboot, on one node at a time with its resources moved away.';
+  static override description =
+    'Waits for a cluster-wide lock and until the local node can be spared, moves its resources away, and runs the ' +
+    'command. The lock is released when the node is back in service and its replicas have caught up. If the command ' +
+    'reboots the host, the cluster completes the drain. After a failure, no node is drained until you use --clear.';
+  static override usage = 'node drain [--within DURATION] [--reboots] -- COMMAND [ARGUMENT]...';
+  static override examples = [
+    '<%= config.bin %> node drain -- systemctl reboot',
+    '<%= config.bin %> node drain --within 1h -- apt-get -y dist-upgrade',
+    '<%= config.bin %> node drain --clear',
+  ];
+  static override strict = false;
+  static override flags = {
+    within: Flags.string({
+      description: 'Timeout of each phase; the time spent behind other drains does not count',
+      helpValue: 'DURATION',
+      default: '30min',
+    }),
+    reboots: Flags.boolean({
+      description: 'Keep the lock until the host has rebooted, even if systemd knows of no pending reboot',
+      default: false,
+    }),
+    clear: Flags.boolean({
+      description: 'End a failed drain, on any node, so that nodes can be drained again',
+      default: false,
+    }),
+  };
+
+  override async run(): Promise<{ readonly state: string }> {
+    // The command's words are split off first, so that the parser neither reads nor reorders them.
+    const at = this.argv.includes('--') ? this.argv.indexOf('--') : this.argv.length;
+    const [program, ...args] = this.argv.slice(at + 1);
+    const { argv, flags } = await this.parse(NodeDrain, this.argv.slice(0, at));
+    const path = this.fileOf(flags);
+    if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a drain', path });
+    if (argv.length > 0 || flags.clear === Boolean(program))
+      throw new HoldfastError('USAGE', { problem: 'give either a command after --, or --clear' });
+    const timeoutMs = durationFlagMs('within', flags.within);
+    const client = this.client(flags);
+    if (!program) return this.#clear(client);
+    const log = (line: string): void => this.logToStderr(line);
+    // Progress may have nowhere to go once a shutdown has closed the terminal.
+    process.stderr.on('error', () => undefined);
+    const session = new DrainSession(client, timeoutMs, log);
+    return { state: await runDrain(session, { program, args, reboots: flags.reboots, log }) };
+  }
+
+  async #clear(client: ControlClient): Promise<{ readonly state: string }> {
+    const { state, node } = await client.drain({ step: 'clear', id: 'clear' });
+    if (state !== 'none')
+      throw new HoldfastError('USAGE', {
+        problem: `the drain of ${node} is in progress, and only a failed drain can be cleared`,
+      });
+    this.printLines('no drain holds the lock: nodes can be drained');
+    return { state: 'cleared' };
+  }
+}

@@ -1,0 +1,216 @@
+import { NEVER } from '@holdfast/ports';
+import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
+import { commitResponse, type Respond } from '../api/commit-response.ts';
+import { refusal } from '../api/refusal.ts';
+import { authorshipOf } from '../api/request-author.ts';
+import type { NodeContext } from '../node-context.ts';
+import type { LeaderView } from '../status/leader-view.ts';
+import type { ForecastSources } from '../status/loss-forecaster.ts';
+import { statusReport } from '../status/status-report.ts';
+import { type Drain, type DrainEvent, dueEvent, nextDrain } from './drain-machine.ts';
+import {
+  type DrainView,
+  obstacleToBegin,
+  obstacleToComplete,
+  obstacleToStart,
+  servicesOn,
+} from './drain-obstacles.ts';
+import { drainView } from './drain-view.ts';
+import { LeaveForecast } from './leave-forecast.ts';
+
+/** Lowest feature level that supports drains. */
+const DRAIN_LEVEL = 7;
+/** Interval at which a drain in progress is checked, in milliseconds. */
+const CHECK_MS = 500;
+/** How long a status serves all waiting clients, as it is slow to build in a large cluster. Milliseconds. */
+const STATUS_MS = 200;
+/** A waiting client that has been silent for this long is gone. Milliseconds. */
+const WAITER_MS = 5000;
+
+/** The leader components that the coordinator uses. */
+export interface DrainSources {
+  readonly leader: LeaderView;
+  readonly forecast: ForecastSources;
+  readonly replan: (reason: string) => void;
+}
+
+/**
+ * Serves the clients of `holdfast node drain`, and continues a drain whose client has died with its host. Waiting
+ * clients poll and leave nothing in the log, so one that dies holds up nobody.
+ */
+export class DrainCoordinator {
+  readonly forecast: LeaveForecast;
+  readonly #context: NodeContext;
+  readonly #sources: DrainSources;
+  /** The client on each node that waits for the lock. */
+  readonly #waiters = new Map<string, { readonly id: string; readonly heardMs: number }>();
+  #status: { readonly report: StatusReport; readonly atMs: number; readonly index: number } | undefined;
+  #plannedStandby: string | undefined;
+  /** When the holder's client was last heard, or last unable to reach this leader. */
+  #heardMs: number;
+  #checkAtMs = 0;
+  #isProposing = false;
+
+  constructor(context: NodeContext, sources: DrainSources) {
+    this.#context = context;
+    this.#sources = sources;
+    this.#heardMs = context.nowMs;
+    this.forecast = new LeaveForecast(context, sources.leader, sources.forecast);
+  }
+
+  /** Handles one step, once a majority has confirmed that this leader's state is current. */
+  handle(request: Extract<ApiRequest, { kind: 'drain' }>, respond: Respond): void {
+    const { replica, nowMs } = this.#context;
+    replica.read((index) => {
+      const node = request.from?.node ?? '';
+      if (index === undefined) respond(refusal('NO_LEADER'));
+      else if (!replica.state.members.has(node)) respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
+      else this.#step(node, request, respond);
+    }, nowMs);
+  }
+
+  advance(): void {
+    const { replica, nowMs, wallMs } = this.#context;
+    this.#replanForStandby();
+    this.forecast.advance();
+    const drain = replica.state.drain.holder;
+    if (drain === null || nowMs < this.nextDeadlineMs()) return;
+    this.#checkAtMs = nowMs + CHECK_MS;
+    const { id, node } = drain;
+    const member = replica.state.members.get(node);
+    const isAdmitted = member?.status === 'admitted';
+    if (!isAdmitted || member?.leaving) this.#heardMs = nowMs;
+    const report = member && isAdmitted ? this.#sources.leader.reports.current(node, member.incarnation) : undefined;
+    const event = dueEvent(drain, {
+      wallMs,
+      isMember: member !== undefined,
+      hasRebooted: (report?.bootSince ?? 0) > drain.incarnation,
+      silentMs: nowMs - this.#heardMs,
+      obstacle: this.#obstacleOf(drain),
+    });
+    if (event === undefined) return;
+    this.#isProposing = true;
+    replica.propose([{ kind: 'drain', id, node, event, atMs: wallMs }], () => {
+      this.#isProposing = false;
+    });
+  }
+
+  nextDeadlineMs(): number {
+    const drain = this.#context.replica.state.drain.holder;
+    return drain === null || drain.phase === 'failed' || this.#isProposing ? NEVER : this.#checkAtMs;
+  }
+
+  #step(node: string, request: Extract<ApiRequest, { kind: 'drain' }>, respond: Respond): void {
+    const { replica, nowMs, wallMs } = this.#context;
+    const answer = (value: DrainAnswer) => respond({ ok: true, value });
+    const { holder } = replica.state.drain;
+    this.#replanForStandby();
+    if (holder?.id === request.id) this.#heardMs = nowMs;
+    const next = this.#decide(node, request);
+    if (next !== undefined && 'state' in next) {
+      answer(next);
+      return;
+    }
+    const target = request.step === 'clear' && holder ? holder : { id: request.id, node };
+    const change = next && { id: target.id, node: target.node, event: next, atMs: wallMs };
+    if (change === undefined || nextDrain(holder, change) === holder) {
+      answer(this.#stateOf(node, request));
+      return;
+    }
+    if (holder === null) this.#heardMs = nowMs;
+    const { by } = authorshipOf(this.#context, request);
+    replica.propose([{ kind: 'drain', ...change, ...(by && { by }) }], (outcomes) =>
+      respond(commitResponse(outcomes, () => this.#stateOf(target.node, request))),
+    );
+  }
+
+  /** Returns the event that a step causes, or the answer if it is turned down, or undefined if it only asks. */
+  #decide(node: string, request: DrainRequest): DrainEvent | DrainAnswer | undefined {
+    const { step, id, problem = 'the command failed' } = request;
+    switch (step) {
+      case 'acquire':
+        return this.#acquire(node, request);
+      case 'poll':
+        return undefined;
+      case 'failed':
+        return { type: 'fail', problem };
+      default:
+        if (this.#waiters.get(node)?.id === id) this.#waiters.delete(node);
+        return { type: step };
+    }
+  }
+
+  #acquire(node: string, { id, timeoutMs = 0 }: DrainRequest): DrainEvent | DrainAnswer | undefined {
+    const { state } = this.#context.replica;
+    const { holder } = state.drain;
+    if (holder?.id === id) {
+      this.#waiters.delete(node);
+      const mayStart = holder.phase === 'moving' && this.#obstacleOf(holder) === undefined;
+      return mayStart ? { type: 'start', incarnation: state.members.get(node)?.incarnation ?? 0 } : undefined;
+    }
+    if (holder?.phase === 'failed' || state.drain.hasCompleted(node, id)) return undefined;
+    const refused = this.#refusalOf(node, id);
+    if (refused !== undefined) return { state: 'refused', node, reason: refused };
+    this.#waiters.set(node, { id, heardMs: this.#context.nowMs });
+    if (holder) return undefined;
+    const view = this.#view(node);
+    const reason = obstacleToBegin(node, view, this.forecast.stopsWithout(node, this.#currentStatus()));
+    if (reason !== undefined) return { state: 'waiting', node, reason };
+    return { type: 'begin', timeoutMs, resources: servicesOn(node, view) };
+  }
+
+  #refusalOf(node: string, id: string): string | undefined {
+    const { replica, nowMs } = this.#context;
+    const { featureLevel, members, drain } = replica.state;
+    if (featureLevel < DRAIN_LEVEL) return 'some nodes run a version without drains: upgrade them first';
+    if (![...members.values()].some(({ name, witness }) => name !== node && !witness))
+      return 'the cluster has no other node that can run resources';
+    const waiter = this.#waiters.get(node);
+    const isWaiting = waiter !== undefined && waiter.id !== id && nowMs - waiter.heardMs < WAITER_MS;
+    return isWaiting || drain.holder?.node === node ? 'another drain of this node is in progress' : undefined;
+  }
+
+  #stateOf(node: string, { id, step }: DrainRequest): DrainAnswer {
+    const { drain } = this.#context.replica.state;
+    const { holder } = drain;
+    if (drain.hasCompleted(node, id)) return { state: 'completed', node };
+    const isOwn = holder?.id === id || step === 'clear';
+    if (holder === null || (!isOwn && step !== 'acquire'))
+      return { state: step === 'acquire' ? 'waiting' : 'none', node };
+    if (!isOwn && holder.phase !== 'failed') return { state: 'queued', node: holder.node };
+    const reason = holder.problem ?? this.#obstacleOf(holder);
+    return { state: holder.phase, node: holder.node, ...(reason === undefined ? {} : { reason }) };
+  }
+
+  #obstacleOf(drain: Drain): string | undefined {
+    const { phase, node } = drain;
+    if (phase !== 'moving' && phase !== 'returning') return undefined;
+    if (this.#sources.leader.planner.kept.length === 0) return 'a new leader is reading the state of the cluster';
+    this.#replanForStandby();
+    const view = this.#view(node);
+    return phase === 'moving' ? obstacleToStart(node, view) : obstacleToComplete(drain, view);
+  }
+
+  /** Comes before every look at the status, so that the transition of the previous phase does not count as idle. */
+  #replanForStandby(): void {
+    const { standbyNode } = this.#context.replica.state.drain;
+    if (standbyNode === this.#plannedStandby) return;
+    const before = this.#plannedStandby;
+    this.#plannedStandby = standbyNode;
+    this.#status = undefined;
+    this.#sources.replan(standbyNode ? `${standbyNode} is being drained` : `${before} is no longer drained`);
+  }
+
+  #view(node: string): DrainView {
+    return drainView(this.#context, this.#sources.leader, this.#currentStatus(), node);
+  }
+
+  #currentStatus(): StatusReport {
+    const { nowMs, replica } = this.#context;
+    const known = this.#status;
+    if (known && known.index === replica.appliedIndex && nowMs - known.atMs < STATUS_MS) return known.report;
+    const report = statusReport(this.#context, this.#sources.leader);
+    this.#status = { report, atMs: nowMs, index: replica.appliedIndex };
+    return report;
+  }
+}

@@ -1,0 +1,56 @@
+import {
+  changeToJson,
+  diffConfigurations,
+  MAINTENANCE_UNTIL,
+  maintenanceTimers,
+  timerDueMs,
+  withMaintenanceEnded,
+} from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { ApiResponse } from '@holdfast/protocol';
+import { refusal } from '../api/refusal.ts';
+import type { NodeContext } from '../node-context.ts';
+
+/** Lowest feature level at which every leader ends a timed maintenance. */
+const TIMED_MAINTENANCE_LEVEL = 7;
+/** Minimum time between two attempts, as a concurrent change may void one. Milliseconds. */
+const RETRY_MS = 1000;
+
+/** Ends timed maintenance with a change of the configuration, so that every node sees the end in its log. */
+export class MaintenanceExpiry {
+  readonly #context: NodeContext;
+  #notBeforeMs = 0;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  advance(): void {
+    const { replica, nowMs, wallMs, options } = this.#context;
+    if (nowMs < this.nextDeadlineMs()) return;
+    this.#notBeforeMs = nowMs + RETRY_MS;
+    const { configuration, revisions } = replica.state.configuration;
+    const ended = withMaintenanceEnded(configuration, wallMs);
+    // The revisions void this change if an operator has replaced the timer in the meantime.
+    const change = changeToJson(diffConfigurations(configuration, ended, (key) => revisions.get(key) ?? 0));
+    const by = { user: 'the cluster', host: options.name, command: 'timed maintenance ended' };
+    replica.propose([{ kind: 'configure', change, origin: by.user, by, atMs: wallMs }]);
+  }
+
+  nextDeadlineMs(): number {
+    const { replica, nowMs, wallMs } = this.#context;
+    if (replica.state.featureLevel < TIMED_MAINTENANCE_LEVEL) return NEVER;
+    let dueMs = NEVER;
+    for (const timer of maintenanceTimers(replica.state.configuration.configuration))
+      dueMs = Math.min(dueMs, timerDueMs(timer));
+    return dueMs === NEVER ? NEVER : Math.max(this.#notBeforeMs, nowMs + Math.max(0, dueMs - wallMs));
+  }
+}
+
+/** Refuses a change that sets a timer while the leader may be a version that would never end the maintenance. */
+export function timedMaintenanceProblem(featureLevel: number, change: unknown): ApiResponse | undefined {
+  if (featureLevel >= TIMED_MAINTENANCE_LEVEL) return undefined;
+  if (!JSON.stringify(change ?? null).includes(`"name":"${MAINTENANCE_UNTIL}"`)) return undefined;
+  const problem = 'some nodes run an older version that cannot end maintenance by itself: upgrade them first';
+  return refusal('REQUEST_INVALID', { problem });
+}
