@@ -136,6 +136,8 @@ export class AdviceChecker {
         return yield* setTicket(site, true, host);
       case 'node online':
         return yield* change((draft) => setNodeSwitch(draft, name, 'standby', false));
+      case 'node drain':
+        return yield* sendRequest(site, { kind: 'drain', step: 'clear', id: 'clear', origin: ORIGIN }, host);
       case 'node ready':
         return yield* change((draft) => setNodeSwitch(draft, name, 'maintenance', false));
       case 'maintenance off':

@@ -32,6 +32,7 @@ export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
   'node fence': { weight: 1, needs: 'power fencing' },
   'bad deployment': { weight: 2, needs: 'group' },
   'remote node': { weight: 1 },
+  drain: { weight: 1 },
 };
 
 export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {

@@ -28,6 +28,7 @@ import {
   switchOff,
 } from './commands.ts';
 import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
+import { drain } from './drain.ts';
 import type { Episode } from './episode.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
@@ -303,6 +304,7 @@ export const PROCEDURES = {
   'node fence': fenceNode,
   'bad deployment': badDeployment,
   'remote node': addRemoteNode,
+  drain,
 } as const satisfies Record<string, Procedure>;
 
 export type ProcedureName = keyof typeof PROCEDURES;

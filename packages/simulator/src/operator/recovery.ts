@@ -16,7 +16,7 @@ const SELF_RECOVERY_MS = 40_000;
 const SETTLING_MS = 120_000;
 
 /** Commands that the status suggests while a change made by an episode is still in effect. */
-const PENDING_REMEDY = /cleanup|online|ready|off$|manage/;
+const PENDING_REMEDY = /cleanup|online|ready|off$|manage|drain/;
 
 function missingServices(site: Site): string[] | undefined {
   const configuration = site.configuration();
@@ -45,6 +45,7 @@ function unsettled(site: Site): string | undefined {
     configured.includes(service) && (service !== TICKET_SERVICE || site.ticket !== 'revoked');
   const unwanted = site.hosts.flatMap((host) => site.servicesOn(host)).find((service) => !isWanted(service));
   if (unwanted !== undefined) return `${unwanted} still runs`;
+  if (status.warningDetails?.some(({ code }) => code === 'NODE_DRAINING')) return 'a drain is in progress';
   if (status.votes.present !== site.hosts.length) return 'a node has no vote';
   if (status.fencing.pending.length > 0 || status.transition?.state !== 'idle')
     return 'a transition is in progress';
