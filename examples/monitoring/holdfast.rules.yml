@@ -67,13 +67,24 @@ groups:
           summary: "maintenance mode was left on in {{ $labels.job }}: the affected resources are not monitored or recovered"
           help: "holdfast status"
 
+      - alert: HoldfastDrainFailed
+        expr: |
+          max by (job, node) (
+            holdfast_incident_nodes{code="DRAIN_FAILED"} and on (job, instance) ha_cluster_corosync_quorate == 1
+          )
+        labels: { severity: warning }
+        annotations:
+          incident: DRAIN_FAILED
+          summary: "the drain of {{ $labels.node }} in {{ $labels.job }} failed: no node is drained until it is cleared"
+          help: "holdfast status"
+
       # Lasting status warnings, such as DATABASE_DEGRADED or EARLY_WARNING. The excluded codes have rules of their own.
       - alert: HoldfastOtherIncident
         expr: |
           max by (job, code, severity) (
             holdfast_incidents_open{
               code!~"NO_QUORUM|NO_LEADER|RESOURCE_DOWN|FENCING_FAILED|NODE_DOWN|MAINTENANCE_LEFT_ON",
-              code!~"NO_REDUNDANCY|NO_FENCING|LINK_DOWN|ALERT_UNDELIVERED"
+              code!~"NO_REDUNDANCY|NO_FENCING|LINK_DOWN|ALERT_UNDELIVERED|DRAIN_FAILED"
             } and on (job, instance) ha_cluster_corosync_quorate == 1
           )
         annotations:
@@ -108,17 +119,18 @@ groups:
           up == 0 and on (job) last_over_time(holdfast_build_info[7d])
             unless on (job, instance) (
               last_over_time(holdfast_node_info[7d]) and on (job, node) (
-                holdfast_incident_nodes{code=~"NODE_DOWN|FENCING_FAILED"}
+                holdfast_incident_nodes{code=~"NODE_DOWN|FENCING_FAILED|DRAIN_FAILED"}
                   and on (job, instance) ha_cluster_corosync_quorate == 1
               )
             )
+            unless on (job) holdfast_warning{code="NODE_DRAINING"}
         for: 6m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} in {{ $labels.job }} cannot be scraped"
 
       - alert: HoldfastNoRedundancy
-        expr: max by (job) (holdfast_tolerable_member_losses) == 0
+        expr: max by (job) (holdfast_tolerable_member_losses) == 0 unless on (job) holdfast_warning{code="NODE_DRAINING"}
         for: 5m
         labels: { severity: warning }
         annotations:

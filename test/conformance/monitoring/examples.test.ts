@@ -40,6 +40,7 @@ test('the example rules and dashboard use only metrics that exist', async () => 
     'agent_timeout_seconds',
     'store_write_duration_seconds',
     'alerts_total',
+    'warning',
   ];
   for (const name of [...later, 'failover_duration_seconds', 'resource_down_seconds_total'])
     known.add(`holdfast_${name}`);

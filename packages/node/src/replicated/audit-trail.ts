@@ -151,6 +151,7 @@ export function auditOf(command: Extract<ReplicatedCommand, { kind: 'audit' }>):
 }
 
 function categoryOf({ action }: AuditRecord): 'change' | 'event' {
+  // Draining every node of a large cluster writes many records, which must not evict those of fencing.
   return CHANGES.has(action) || action.startsWith('drain of ') ? 'change' : 'event';
 }
 

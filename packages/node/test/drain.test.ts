@@ -1,0 +1,108 @@
+import { ConfigurationDraft, setClusterMaintenance } from '@holdfast/formats';
+import { EMPTY_CONFIGURATION } from '@holdfast/model';
+import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/protocol';
+import { describe, expect, test } from 'vitest';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { forecastLoss } from './forecast-loss.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
+
+/** Returns a cluster in which `web` runs, and the node that runs it. */
+function running(names = ['n1', 'n2', 'n3'], isFenced = true) {
+  const world = new InMemoryWorld();
+  world.forecaster = forecastLoss;
+  bootCluster(world, names);
+  world.configure('n1', { resources: [...(isFenced ? [fenceDevice()] : []), primitive('web')] });
+  expect(world.run(9000, () => world.where('web').length === 1)).toBe(true);
+  const [host = ''] = world.where('web');
+  return { world, host, other: names.find((name) => name !== host) ?? '' };
+}
+
+function send(world: InMemoryWorld, node: string, step: DrainRequest['step'], id = node) {
+  const request = world.request(node, { kind: 'drain', step, id, timeoutMs: 120_000, origin: 'test' });
+  world.run(25_000, () => world.answers.has(request));
+  const answer = world.answers.get(request);
+  return answer?.ok ? (answer.value as DrainAnswer) : undefined;
+}
+
+/** Repeats a step as the client does, and returns the last answer. */
+function repeat(world: InMemoryWorld, node: string, step: DrainRequest['step'], wanted: DrainAnswer['state']) {
+  let answer = send(world, node, step);
+  for (let poll = 0; poll < 30 && answer?.state !== wanted; poll++) {
+    world.run(500);
+    answer = send(world, node, step);
+  }
+  return answer;
+}
+
+function codes(world: InMemoryWorld): string[] {
+  const status = world.leader()?.node?.status();
+  return status ? warningsOf(status).map(({ code }) => code) : ['NO_LEADER'];
+}
+
+describe('a drain', () => {
+  test('moves the resources first, and keeps the lock until the host has rebooted', () => {
+    const { world, host, other } = running();
+    expect(repeat(world, host, 'acquire', 'running')?.state).toBe('running');
+    expect(world.where('web')).toHaveLength(1);
+    expect(world.where('web')).not.toContain(host);
+    expect(send(world, host, 'acquire', 'second')?.state).toBe('refused');
+    expect(send(world, host, 'rebooting')?.state).toBe('rebooting');
+    world.run(70_000);
+    expect(send(world, other, 'acquire')).toEqual({ state: 'queued', node: host });
+    world.kill(host, true);
+    world.run(5000);
+    if (!world.host(host).node) world.boot(host);
+    expect(repeat(world, other, 'acquire', 'running')?.state).toBe('running');
+    expect(send(world, host, 'poll')?.state).toBe('completed');
+  });
+
+  test.each([true, false])('works with two nodes (fencing: %s)', (isFenced) => {
+    const { world, host } = running(['n1', 'n2'], isFenced);
+    expect(repeat(world, host, 'acquire', 'running')).toMatchObject({ state: 'running' });
+    expect(repeat(world, host, 'exited', 'completed')).toMatchObject({ state: 'completed' });
+  });
+
+  test('is refused on a single node', () => {
+    expect(send(running(['n1']).world, 'n1', 'acquire')?.state).toBe('refused');
+  });
+
+  test('waits while a service can run nowhere else, and names it', () => {
+    const { world, host, other } = running(['n1', 'n2']);
+    const ban = { kind: 'location', id: 'ban', resource: 'web', node: other, score: '-INFINITY' } as const;
+    world.configure('n1', {
+      resources: [fenceDevice(), primitive('web')],
+      constraints: [{ ...ban, rules: [], sets: [] }],
+    });
+    world.run(1000);
+    expect(repeat(world, host, 'acquire', 'moving')?.reason).toContain(`web would not run without ${host}`);
+    expect(world.where('web')).toEqual([host]);
+  });
+
+  test('whose client vanishes stops all others until it is cleared', () => {
+    const { world, host, other } = running();
+    repeat(world, host, 'acquire', 'running');
+    expect(send(world, other, 'clear')?.state).toBe('running');
+    expect(world.run(65_000, () => codes(world).includes('DRAIN_FAILED'))).toBe(true);
+    expect(send(world, other, 'acquire')).toMatchObject({ state: 'failed', node: host });
+    expect(send(world, other, 'clear')?.state).toBe('none');
+    expect(repeat(world, other, 'acquire', 'running')?.state).toBe('running');
+  });
+});
+
+test('a timed maintenance is ended by the next leader', () => {
+  const { world } = running();
+  const audits = () => world.leader()?.node?.audits() ?? [];
+  world.run(1000);
+  const marker = world.configure('n1', { resources: [fenceDevice(), primitive('web'), primitive('app')] });
+  world.run(3000, () => world.answers.has(marker));
+  const wallMs = audits().findLast(({ action }) => action === 'configure')?.atMs ?? Number.NaN;
+  const draft = new ConfigurationDraft(EMPTY_CONFIGURATION);
+  setClusterMaintenance(draft, true, new Date(wallMs + 30_000).toISOString());
+  world.configure('n1', { options: draft.configuration().options });
+  world.run(2000);
+  world.kill(world.leader()?.name ?? '', false);
+  world.run(15_000);
+  expect(codes(world)).toEqual(expect.arrayContaining(['CLUSTER_MAINTENANCE', 'MAINTENANCE_ENDS']));
+  world.run(20_000);
+  expect(codes(world).filter((code) => /MAINTENANCE|NO_LEADER/.test(code))).toEqual([]);
+});
