@@ -91,11 +91,8 @@ describe('a drain', () => {
 
 test('a timed maintenance is ended by the next leader', () => {
   const { world } = running();
-  const audits = () => world.leader()?.node?.audits() ?? [];
   world.run(1000);
-  const marker = world.configure('n1', { resources: [fenceDevice(), primitive('web'), primitive('app')] });
-  world.run(3000, () => world.answers.has(marker));
-  const wallMs = audits().findLast(({ action }) => action === 'configure')?.atMs ?? Number.NaN;
+  const wallMs = 1_900_000_000_000 + world.nowMs;
   const draft = new ConfigurationDraft(EMPTY_CONFIGURATION);
   setClusterMaintenance(draft, true, new Date(wallMs + 30_000).toISOString());
   world.configure('n1', { options: draft.configuration().options });

@@ -7,8 +7,8 @@ const SHUTDOWN_JOB = /\b(?:shutdown|reboot|soft-reboot|kexec|poweroff|halt)\.tar
 const QUERY_TIMEOUT_MS = 10_000;
 
 /**
- * Returns whether systemd has scheduled or begun a shutdown of this host. The queries follow the stages of a shutdown in
- * order, so that none is missed while it moves from one to the next.
+ * Returns whether systemd has scheduled or begun a shutdown of this host. The queries follow the stages of a shutdown
+ * in order, so that none is missed while it moves from one to the next.
  */
 export async function isShutdownPending(): Promise<boolean> {
   if (!existsSync('/run/systemd/system')) return false;

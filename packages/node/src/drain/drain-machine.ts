@@ -5,7 +5,7 @@ export interface Drain {
   readonly id: string;
   readonly node: string;
   readonly phase: DrainPhase;
-  /** Whether the drain keeps its node in standby. The configuration, with the operator's own standby, is not changed. */
+  /** Whether the drain keeps its node in standby. The operator's own standby is a separate setting. */
   readonly standby: boolean;
   /** The node's incarnation when the command started. A boot that began with a later one is the reboot. */
   readonly incarnation: number;
