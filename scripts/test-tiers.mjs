@@ -68,6 +68,7 @@ const FIRST_CLUSTERS = [
 
 /** Clusters that need the host for themselves: they load all CPUs, tolerate no stall, or build and install the package. */
 const EXCLUSIVE = [
+  'test/cluster/ansible-role.test.ts',
   'test/cluster/copied-machine.test.ts',
   'test/cluster/installed.test.ts',
   'test/cluster/lost-leader.test.ts',
@@ -86,6 +87,7 @@ const RANDOM_CLUSTERS = [
 /** Clusters that skip some or all of their cases unless HOLDFAST_EVENTS is `all`. */
 const LONG_CLUSTERS = [
   'test/cluster/ansible-modules.test.ts',
+  'test/cluster/ansible-role.test.ts',
   'test/cluster/database-commands.test.ts',
   'test/cluster/examples.test.ts',
   'test/cluster/mariadb-acknowledged.test.ts',

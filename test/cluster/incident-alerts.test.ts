@@ -27,7 +27,7 @@ interface Posted {
 const agentIn = (folder: string) => `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
 case $1 in
-meta-data) echo '<resource-agent name="svc"><parameters/><actions/></resource-agent>';;
+meta-data) echo '<resource-agent name="svc"><parameters><parameter name="release"/></parameters><actions/></resource-agent>';;
 start) [ -e ${folder}/broken-$OCF_RESOURCE_INSTANCE ] || exec touch "$state"
   echo 'ocf-exit-reason:syntax error in app.conf' >&2; exit 1;;
 stop) rm -f "$state";;
@@ -104,7 +104,7 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     const leader = await settled();
     const other = othersThan(leader)[0]!;
     writeFileSync(join(folder, 'broken-app'), '');
-    await holdfast(other, 'resource', 'restart', 'app', '--no-wait').catch(() => undefined);
+    await holdfast(other, 'resource', 'param', 'app', 'set', 'release', '2');
     const { incident } = await message('open');
     expect(incident.summary).toMatch(/app.* not running/);
     expect(incident.cause).toContain('syntax error in app.conf');
@@ -117,13 +117,14 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     expect(posted[1]?.member).not.toBe(posted[0]?.member);
     const report = await holdfast(other, 'history', 'incident', incident.id);
     expect(report).toContain('syntax error in app.conf');
-    expect(report).toMatch(/Downtime[\s\S]*app +\d/i);
+    expect(report).toMatch(/Downtime[\s\S]*app: \d/);
   });
 
   test('a failed fencing of the leader', async () => {
     const leader = await settled();
     const other = othersThan(leader)[0]!;
-    await holdfast(other, 'resource', 'move', 'shop', leader).catch(() => undefined);
+    await holdfast(other, 'configure', 'location', 'on-leader', 'shop', '1000:', leader);
+    await holdfast(other, 'status', '--wait', `app@${leader}`);
     await holdfast(other, 'resource', 'param', 'fence', 'set', 'directory', '/nonexistent');
     await settled();
     killMember(cluster.record, leader);

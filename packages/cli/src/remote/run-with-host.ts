@@ -1,5 +1,5 @@
 import { DEFAULT_SOCKET } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { EXIT, HoldfastError } from '@holdfast/model';
 import { cibFileOf } from '../command/cib-selection.ts';
 import { reportError } from '../command/explain-error.ts';
 import { placeOf, runOnNode } from './command-place.ts';
@@ -79,4 +79,6 @@ function report(error: HoldfastError, argv: readonly string[]): void {
     logToStderr: (line) => process.stderr.write(`${line}\n`),
     logJson: (json) => log(JSON.stringify(json, null, 2)),
   });
+  // `configure apply --check` has one exit code for all errors.
+  if (argv.includes('apply') && argv.includes('--check')) process.exitCode = EXIT.error;
 }

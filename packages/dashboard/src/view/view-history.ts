@@ -5,13 +5,14 @@ const MAX_STORIES = 12;
 /** More marks than this cannot be told apart on a timeline. The latest are kept, and totals count all. */
 const MAX_MARKS = 200;
 
-/** Returns the latest history entries, newest first, omitting those of level `note`. */
+/** Returns the latest history entries, newest first, omitting those of level `note`. Repeats count as of the last. */
 export function viewStories(events: readonly HistoryEvent[]): StoryView[] {
   return storiesOf(events)
     .filter(({ level }) => level !== 'note')
+    .map(({ endMs, events: _, ...story }) => ({ ...story, atMs: story.repeats ? endMs : story.atMs }))
+    .sort((one, other) => one.atMs - other.atMs)
     .slice(-MAX_STORIES)
-    .reverse()
-    .map(({ id, atMs, level, causes, effects }) => ({ id, atMs, level, causes, effects }));
+    .reverse();
 }
 
 /** Returns the incidents and the downtime of a period that ends at the present. */

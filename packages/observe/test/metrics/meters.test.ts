@@ -33,6 +33,17 @@ test('downtime counts from the last heartbeat of the lost node until the service
   expect(seconds(99_000)).toEqual([]);
 });
 
+test('an outage is reported once, when it ends, and a quick first start is none', () => {
+  const meter = new DowntimeMeter();
+  const observe = (nowMs: number, sinceMs?: number) => {
+    const web = sinceMs === undefined ? resource('web', [{ node: 'n1' }]) : resource('web', [], { sinceMs });
+    return meter.observe(statusOf({ resources: [web] }), nowMs);
+  };
+  const outage = { resource: 'web', sinceMs: 2900, untilMs: 5000 };
+  const reported = [observe(1000, 1000), observe(2000), observe(3000, 2900), observe(5000), observe(6000)];
+  expect(reported).toEqual([[], [], [], [outage], []]);
+});
+
 const event = (name: TypedEvent['event'], atMs: number, fields: object) =>
   ({ event: name, atMs, fields, level: 'info', message: '' }) as unknown as TypedEvent;
 

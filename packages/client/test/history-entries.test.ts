@@ -1,6 +1,6 @@
-import type { EventFields, EventName, HistoryEvent } from '@holdfast/protocol';
+import type { EventFields, EventName, HistoryEvent, Incident } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { isAbout, storiesOf } from '../src/index.ts';
+import { isAbout, storiesOf, timelineOf } from '../src/index.ts';
 
 let count = 0;
 function event<Name extends EventName>(atMs: number, name: Name, fields: EventFields[Name]): HistoryEvent {
@@ -25,7 +25,7 @@ const done = (atMs: number, operation: string, node: string, resource = 'web') =
     reason: null,
   });
 
-describe('grouping history events into incidents', () => {
+describe('grouping history events into entries', () => {
   test('the loss of a leader is the cause, and the recovery steps are the effects', () => {
     const [story, ...others] = storiesOf([
       event(1000, 'leader-changed', { leader: 'n3', term: 4 }),
@@ -52,12 +52,12 @@ describe('grouping history events into incidents', () => {
       effects: [
         'n3 became the leader (term 4)',
         'n1 was fenced by ipmi in 1.4 s',
-        'web started on n3 (8.0 s into the incident)',
+        'web started on n3 (after 8.0 s)',
       ],
     });
   });
 
-  test('an event after the cluster has become idle starts a new incident', () => {
+  test('an event after the cluster has become idle starts a new entry', () => {
     const stories = storiesOf([
       event(0, 'audit', {
         ...{ index: 1, version: 7, who: 'alice', host: 'n1' },
@@ -73,10 +73,10 @@ describe('grouping history events into incidents', () => {
       ['alice on n1: crm x (version 7)'],
       ['n2 was lost'],
     ]);
-    expect(stories[0]?.effects).toEqual(['web moved n1 -> n2 (21.0 s into the incident)']);
+    expect(stories[0]?.effects).toEqual(['web moved n1 -> n2 (after 21.0 s)']);
   });
 
-  test('a configuration change right after the cluster became idle starts a new incident', () => {
+  test('a configuration change right after the cluster became idle starts a new entry', () => {
     const change = (atMs: number, version: number) =>
       event(atMs, 'audit', {
         ...{ index: version, version, who: 'alice', host: 'n1' },
@@ -100,7 +100,7 @@ describe('grouping history events into incidents', () => {
     expect(stories[1]?.causes).toHaveLength(3);
   });
 
-  test('a transition that was lost with its leader does not keep an incident open', () => {
+  test('a transition that was lost with its leader does not keep an entry open', () => {
     const stories = storiesOf([
       begins(0, '1.1', ['x']),
       event(5000, 'leader-changed', { leader: 'n2', term: 2 }),
@@ -109,7 +109,7 @@ describe('grouping history events into incidents', () => {
     expect(stories).toHaveLength(2);
   });
 
-  test("a late transition and a node's admission belong to the incident that preceded them", () => {
+  test("a late transition and a node's admission belong to the entry that preceded them", () => {
     const stories = storiesOf([
       event(0, 'member-lost', { node: 'n2', incarnation: 2, unsafe: false }),
       begins(5000, '2.1', ['n2 is lost']),
@@ -137,7 +137,7 @@ describe('grouping history events into incidents', () => {
     ]);
   });
 
-  test('a cluster stop and the next start are separate incidents', () => {
+  test('a cluster stop and the next start are separate entries', () => {
     const stories = storiesOf([
       event(0, 'audit', { index: 9, who: 'alice', host: 'n1', action: 'stop-all', reason: '', atMs: 0 }),
       begins(10, '2.7', ['n1 is leaving the cluster']),
@@ -176,4 +176,79 @@ describe('grouping history events into incidents', () => {
       false,
     ]);
   });
+});
+
+const on = (from: string, each: HistoryEvent): HistoryEvent => ({ ...each, from });
+const failed = (each: HistoryEvent, more: object): HistoryEvent => ({
+  ...each,
+  fields: { ...each.fields, failed: true, rcCode: 1, ...more },
+});
+const command = (atMs: number, version: number, reason: string) =>
+  event(atMs, 'audit', { index: version, version, who: 'alice', host: 'n1', action: 'configure', reason, atMs });
+
+/** A start of `web` that fails and is retried `times` times, a minute apart. */
+function retries(times: number): HistoryEvent[] {
+  return Array.from({ length: times }, (_, round) => {
+    const [atMs, transition] = [round * 60_000, `1.${round + 1}`];
+    return [
+      begins(atMs, transition, ['retrying a resource that failed to start']),
+      failed(done(atMs + 900, 'start', 'n1'), { transition, tookMs: 800 + round, output: 'bad web.conf' }),
+      ends(atMs + 901, transition),
+    ];
+  }).flat();
+}
+
+describe('the loss of quorum', () => {
+  const lost = on('n3', event(1000, 'quorum-lost', { node: 'n3', term: 2, missing: ['n1', 'n2'] }));
+  const back = (term: number) =>
+    on('n3', event(121_000, 'quorum-reached', { node: 'n3', term, lostForMs: 120_000 }));
+
+  test('is one entry with its duration', () => {
+    const leaderLost = on('n3', event(990, 'leader-lost', { leader: 'n1', term: 2 }));
+    expect(storiesOf([leaderLost, lost, back(3)])).toMatchObject([
+      {
+        level: 'fault',
+        causes: ['the leader n1 was lost', 'the cluster lost quorum: n3 had no contact with n1 and n2'],
+        effects: ['the cluster regained quorum after 2 min'],
+      },
+    ]);
+  });
+
+  test('is attributed to the isolated node if the others kept their leader', () => {
+    const declared = event(1100, 'member-lost', { node: 'n3', incarnation: 1, unsafe: false });
+    expect(storiesOf([lost, declared, back(2)])[0]?.causes).toContain(
+      'n3 lost quorum (no contact with n1 and n2); the other nodes kept it',
+    );
+  });
+});
+
+test('retries are folded into one entry', () => {
+  expect(storiesOf(retries(5))).toMatchObject([{ id: '1.5', repeats: 5, atMs: 0, endMs: 240_901 }]);
+  expect(storiesOf(retries(5), { isFolded: false })).toHaveLength(5);
+});
+
+test('a command is not listed as the cause of the recovery of another resource', () => {
+  const stories = storiesOf([
+    failed(done(0, 'monitor', 'n1', 'db'), { transition: null, intervalMs: 1000, rcCode: 7, targetRc: 0 }),
+    command(5, 7, 'holdfast resource create web'),
+    begins(10, '1.1', ['db_monitor_1000 on n1: not running', 'the configuration changed']),
+    done(900, 'stop', 'n1', 'db'),
+    done(950, 'start', 'n2'),
+    ends(951, '1.1'),
+  ]);
+  expect(stories.map(({ level, effects }) => [level, effects.map((each) => each.split(' (')[0])])).toEqual([
+    ['fault', ['db stopped on n1']],
+    ['change', ['web started on n2']],
+  ]);
+});
+
+test('a post-mortem folds repeated failures and their output, and omits other resources', () => {
+  const incident: Incident = {
+    ...{ id: 'iaaaaaa', code: 'RESOURCE_DOWN', severity: 'critical', summary: 'web is not running' },
+    ...{ cause: null, help: null, nodes: [], resources: ['web'], sinceMs: 0 },
+  };
+  const other = failed(done(30_000, 'monitor', 'n1', 'db'), { transition: null, output: 'unrelated' });
+  const { timeline, outputs } = timelineOf([...retries(3), other], incident);
+  expect(timeline).toMatchObject([{ isFault: true, repeats: 3, atMs: 900, endMs: 120_900 }]);
+  expect(outputs).toMatchObject([{ operation: 'start of web', output: 'bad web.conf', repeats: 3 }]);
 });
