@@ -128,6 +128,9 @@ describe.runIf(HAS_SSHD)('holdfast --host', { timeout: 60_000 }, () => {
     expect(results).toMatchObject(
       problems.map((each) => ({ code: 102, stderr: expect.stringContaining(each) })),
     );
+    expect(await run(['--host', 'stranger', 'configure', 'apply', '-', '--check'])).toMatchObject({
+      code: 1,
+    });
   });
 
   test('Ctrl-C ends a watch through a jump host cleanly', async () => {

@@ -44,6 +44,7 @@ const status = {
   failures: [{ resource: 'payroll', node: 'front', exitReason: null }],
   fencing: { pending: [], history: [{ target: 'vault' }], unreached: [{ member: 'vault', device: 'power' }] },
   forecast: [loss('front', 'db', 'vault'), loss('vault', 'payroll', 'front')],
+  incidents: [{ id: 'iaaaaaa', summary: 'payroll is blocked', nodes: ['vault'], resources: ['payroll'] }],
   ...warningFields([
     statusWarning('START_REFUSED', 'payroll is not started.', { resources: ['payroll'] }),
     statusWarning('NODE_LOST', 'Check vault.', { nodes: ['vault'] }),
@@ -69,7 +70,7 @@ test('a user who may read one resource learns of no other resource or node', () 
   expect(seen.leader).not.toBeNull();
 });
 
-test('a denied resource appears in no forecast, reason, failure or warning', () => {
+test('a denied resource appears in no forecast, reason, failure, incident or warning', () => {
   const seen = visible(['read', '/cib'], ['deny', "//primitive[@id='payroll']"]);
   expect(JSON.stringify(seen)).not.toContain('payroll');
   expect(seen.forecast).toEqual([status.forecast?.[0], { ...status.forecast?.[1], stops: [] }]);

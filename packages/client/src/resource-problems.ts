@@ -63,9 +63,10 @@ function currentProblems(status: StatusReport): Problem[] {
   const reported = new Set<string>();
   const isFencing = fencing.pending.length > 0;
   const isAllStopped = warnings.some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
+  const failuresOf = Map.groupBy(failures, ({ resource }) => resource.replace(/:\d+$/, ''));
   for (const resource of resources) {
     const text = describeProblem(resource);
-    const own = failures.filter((each) => each.resource.replace(/:\d+$/, '') === resource.id);
+    const own = failuresOf.get(resource.id) ?? [];
     const { id, reason, reasonParts, sinceMs, blocked, failed } = resource;
     if (text === undefined || (isAllStopped && !blocked && !failed)) continue;
     reported.add(id);

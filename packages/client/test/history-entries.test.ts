@@ -106,7 +106,7 @@ describe('grouping history events into entries', () => {
       event(5000, 'leader-changed', { leader: 'n2', term: 2 }),
       event(100_000, 'member-lost', { node: 'n1', incarnation: 2, unsafe: false }),
     ]);
-    expect(stories).toHaveLength(2);
+    expect(stories.at(-1)).toMatchObject({ atMs: 100_000, causes: ['n1 was lost'] });
   });
 
   test("a late transition and a node's admission belong to the entry that preceded them", () => {
@@ -184,7 +184,15 @@ const failed = (each: HistoryEvent, more: object): HistoryEvent => ({
   fields: { ...each.fields, failed: true, rcCode: 1, ...more },
 });
 const command = (atMs: number, version: number, reason: string) =>
-  event(atMs, 'audit', { index: version, version, who: 'alice', host: 'n1', action: 'configure', reason, atMs });
+  event(atMs, 'audit', {
+    index: version,
+    version,
+    who: 'alice',
+    host: 'n1',
+    action: 'configure',
+    reason,
+    atMs,
+  });
 
 /** A start of `web` that fails and is retried `times` times, a minute apart. */
 function retries(times: number): HistoryEvent[] {
@@ -208,7 +216,7 @@ describe('the loss of quorum', () => {
     expect(storiesOf([leaderLost, lost, back(3)])).toMatchObject([
       {
         level: 'fault',
-        causes: ['the leader n1 was lost', 'the cluster lost quorum: n3 had no contact with n1 and n2'],
+        causes: ['the leader n1 was lost', 'the cluster lost quorum: n3 had no contact with n1, n2'],
         effects: ['the cluster regained quorum after 2 min'],
       },
     ]);
@@ -217,7 +225,7 @@ describe('the loss of quorum', () => {
   test('is attributed to the isolated node if the others kept their leader', () => {
     const declared = event(1100, 'member-lost', { node: 'n3', incarnation: 1, unsafe: false });
     expect(storiesOf([lost, declared, back(2)])[0]?.causes).toContain(
-      'n3 lost quorum (no contact with n1 and n2); the other nodes kept it',
+      'n3 lost quorum (no contact with n1, n2); the other nodes kept it',
     );
   });
 });

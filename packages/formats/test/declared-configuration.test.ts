@@ -146,9 +146,15 @@ location drbd-fence-by-handler-r1-b b rule -inf: #uname ne n1`;
       expect(text).toContain(kept);
   });
 
-  test('yields to what the files state', () => {
-    const { text } = apply(present, `${AB}node n1 attributes standby=off\nproperty maintenance-mode=false`);
-    expect(text).not.toMatch(/standby=on|maintenance-mode=true|site=/);
+  test('is not ended by the values that earlier commands left in the files', () => {
+    const files = FILES.replace('site=a', 'site=a standby=off');
+    expect(apply(present, `${files}property maintenance-mode=false`).changed).toBe(false);
+  });
+
+  test('yields to a standby or maintenance that the files state', () => {
+    const normal = readConfiguration(`${AB}node n1 attributes standby=off\nproperty maintenance-mode=false`);
+    const { text } = apply(normal, `${AB}node n1 attributes standby=on\nproperty maintenance-mode=true`);
+    expect(text).toMatch(/standby=on.*maintenance-mode=true/s);
   });
 
   test('ends with its resource', () => {

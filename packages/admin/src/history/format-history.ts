@@ -27,9 +27,10 @@ export function storyLines(story: Story, whole = false): string[] {
 }
 
 /**
- * Formats as many entries as fit on the screen, newest last, and then the incidents. Drops notes first, then the entries
- * that ended earliest, and prints how many were dropped. @param rows undefined for no limit @param whole whether to list
- * every cause and incident
+ * Formats as many entries as fit on the screen, newest last, and then the incidents. Drops notes first, then the
+ * entries that ended earliest, and prints how many were dropped.
+ * @param rows undefined for no limit
+ * @param whole whether to list every cause and incident
  */
 export function historyLines(history: FetchedHistory, rows: number | undefined, whole = false): string[] {
   const { stories, heard, sinceMs } = history;

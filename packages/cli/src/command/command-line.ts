@@ -2,6 +2,8 @@ import { HIDDEN_IN_AUDIT, quoteForShell, redactArguments } from '@holdfast/model
 
 /** Longer arguments are masked because they may be join tokens. */
 const MAX_ARGUMENT_CHARS = 80;
+/** More than the audit log keeps, and less than the daemon accepts. */
+const MAX_COMMAND_CHARS = 2000;
 
 /** The shell input that is being executed. The commands that the shell runs share its process and its arguments. */
 let shellInput: string | undefined;
@@ -21,7 +23,7 @@ export function maskedArguments(words: readonly string[]): string[] {
 
 /** Returns the current command for the audit log, as the user typed it. */
 export function typedCommand(): string {
-  return shellInput ?? commandLine(process.argv.slice(2));
+  return (shellInput ?? commandLine(process.argv.slice(2))).slice(0, MAX_COMMAND_CHARS);
 }
 
 /** Runs an action whose requests are recorded as `input`, which must be masked already. */

@@ -68,12 +68,7 @@ export class Ticket extends HoldfastCommand {
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
     const waits = (action === 'revoke' || action === 'standby') && flags.wait > 0 && !this.fileOf(flags);
     const users = waits ? ticketUsers(await this.client(flags).status(), ticket) : [];
-    const { code, stdout, stderr } = await runPacemakerCommand(
-      'crm_ticket',
-      words,
-      flags,
-      typedCommand(),
-    );
+    const { code, stdout, stderr } = await runPacemakerCommand('crm_ticket', words, flags, typedCommand());
     const value = stdout.trim();
     if (action !== 'show' && action !== 'time') {
       if (stdout !== '') this.printLines(value);

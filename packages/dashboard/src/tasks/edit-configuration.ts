@@ -93,7 +93,7 @@ async function commit(client: ControlClient, { base, text }: Edit, options: Comm
     const draft = new ConfigurationDraft(before);
     preserveRuntimeRecords(draft, () => draft.replaceSelection(selectedIds(before, []), statements));
     const result = await commitDraft(client, revisioned, draft, options);
-    return { result, before, after: draft.configuration(), redact };
+    return { result, before, after: draft.result(before), redact };
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     // Validation quotes values, which include the restored secrets.

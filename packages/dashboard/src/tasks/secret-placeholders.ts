@@ -41,7 +41,7 @@ export class SecretPlaceholders {
       statement: mapStrings(statement, (value, name) => {
         const original = hasPlaceholder(value) ? this.#values.get(`${name}\n${value}`) : value;
         if (original !== undefined) return original;
-        const problem = `${name || 'a value'} contains a hidden secret: leave the value unchanged, or enter all of it`;
+        const problem = `${name} contains a hidden secret: leave the value unchanged, or enter all of it`;
         throw new HoldfastError('CONFIG_INVALID', { problem }, position);
       }),
     }));
@@ -52,13 +52,13 @@ function hasPlaceholder(value: string): boolean {
   return value === HIDDEN_VALUE || /\*{6}\d/.test(value);
 }
 
-/** Maps each string in plain data. The name is that of the parameter if the string is its value, and else empty. */
+/** Maps each string in plain data. The name is that of its parameter, or else of its field. */
 function mapStrings<T>(data: T, map: (value: string, name: string) => string, name = ''): T {
   if (typeof data === 'string') return map(data, name) as T;
-  if (Array.isArray(data)) return data.map((each) => mapStrings(each, map)) as T;
+  if (Array.isArray(data)) return data.map((each) => mapStrings(each, map, name)) as T;
   if (typeof data !== 'object' || data === null) return data;
-  const own = 'name' in data && typeof data.name === 'string' ? data.name : '';
+  const own = 'name' in data && typeof data.name === 'string' ? data.name : name;
   return Object.fromEntries(
-    Object.entries(data).map(([key, value]) => [key, mapStrings(value, map, key === 'value' ? own : '')]),
+    Object.entries(data).map(([key, value]) => [key, mapStrings(value, map, key === 'value' ? own : key)]),
   ) as T;
 }

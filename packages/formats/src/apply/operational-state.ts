@@ -85,7 +85,9 @@ function optionsWithState(
     .filter(({ id }) => id !== DRILLS_SET)
     .map((block) => ({ ...block, pairs: block.pairs.filter(({ name = '' }) => !BOOKKEEPING.includes(name)) }))
     .filter(({ pairs, idRef }) => pairs.length > 0 || idRef !== undefined);
-  const kept = withPairsOf(present, own, ({ name = '' }) => KEPT_OPTIONS.includes(name));
+  const kept = withPairsOf(present, withoutReleases(present, own, ['maintenance-mode']), ({ name = '' }) =>
+    KEPT_OPTIONS.includes(name),
+  );
   return [...kept, ...present.filter(({ id }) => id === DRILLS_SET)];
 }
 
@@ -97,7 +99,11 @@ function nodesWithState(
     const known = present.find(({ name }) => name === node.name);
     if (!known) return node;
     const isSwitch = ({ name = '' }: NameValue): boolean => NODE_SWITCHES.includes(name);
-    const attributes = withPairsOf(known.attributes, node.attributes, isSwitch);
+    const attributes = withPairsOf(
+      known.attributes,
+      withoutReleases(known.attributes, node.attributes, NODE_SWITCHES),
+      isSwitch,
+    );
     return { ...node, id: node.id === node.name ? known.id : node.id, attributes };
   });
   return [...mentioned, ...present.filter(({ name }) => !declared.some((each) => each.name === name))];
@@ -124,6 +130,24 @@ function resourceWithState<T extends Resource>(
     ...('members' in resource ? { members: resource.members.map(inner) } : {}),
     ...('child' in resource && resource.child ? { child: inner(resource.child) } : {}),
   };
+}
+
+/**
+ * Removes the declared values that would end a standby or maintenance. Commands such as `node online` leave such values
+ * behind, from where `configure show` copies them into the files.
+ */
+function withoutReleases(
+  present: readonly AttributeBlock[],
+  declared: readonly AttributeBlock[],
+  names: readonly string[],
+): AttributeBlock[] {
+  const active = pairsOf(present.filter(isUnconditional))
+    .filter(({ name = '', value = '' }) => names.includes(name) && isTrue(value))
+    .map(({ name }) => name);
+  const isRelease = ({ name, value = '' }: NameValue): boolean => active.includes(name) && !isTrue(value);
+  return declared.map((block) =>
+    isUnconditional(block) ? { ...block, pairs: block.pairs.filter((pair) => !isRelease(pair)) } : block,
+  );
 }
 
 /** Adds the selected unconditional pairs of `present` to `declared`, except those whose names it has. */

@@ -62,7 +62,7 @@ export class AlertDispatcher {
   /** Events that this node has yet to deliver, by `deliveryKey`. */
   readonly #pending = new Map<string, AlertEvent>();
   /** What to call when a message about an incident has been delivered or dropped. */
-  readonly #incidentCallbacks = new WeakMap<AlertEvent, () => void>();
+  readonly #incidentCallbacks = new WeakMap<AlertEvent, (isLost: boolean) => void>();
   #resyncTimers: readonly NodeJS.Timeout[] = [];
   /** Random id of this incarnation. Keeps event ids unique, because the counter restarts with the daemon. */
   readonly #incarnationId = randomBytes(4).toString('hex');
@@ -118,7 +118,7 @@ export class AlertDispatcher {
   }
 
   /** Queues a message about an incident. It is not gossiped, because the incident ledger hands it over. */
-  sendIncident(target: AlertTarget, event: AlertEvent, onSettled: () => void): void {
+  sendIncident(target: AlertTarget, event: AlertEvent, onSettled: (isLost: boolean) => void): void {
     this.#incidentCallbacks.set(event, onSettled);
     this.#queueOf(target).queue.push(event);
   }
@@ -235,7 +235,7 @@ export class AlertDispatcher {
       minIntervalMs: sender.minIntervalMs(target),
       wallMs: Date.now,
       onDelivered: () => count(alert, 'told', 1),
-      onSettled: (event) => this.#settle(event),
+      onSettled: (event, isLost) => this.#settle(event, isLost),
       onError: () => this.#scheduleGossip(GOSSIP_INTERVAL_MS),
       onGivenUp: (reason) => {
         count(alert, 'given_up', 1);
@@ -250,8 +250,8 @@ export class AlertDispatcher {
     return entry;
   }
 
-  #settle(event: AlertEvent): void {
-    this.#incidentCallbacks.get(event)?.();
+  #settle(event: AlertEvent, isLost: boolean): void {
+    this.#incidentCallbacks.get(event)?.(isLost);
     const key = deliveryKey(event);
     if (!this.#pending.delete(key)) return;
     this.#settled.push(key);

@@ -42,8 +42,8 @@ export interface DeliveryQueueOptions {
   /** Minimum time between deliveries. Events that arrive meanwhile are batched. @default 0 */
   readonly minIntervalMs?: number;
   readonly onDelivered: (event: AlertEvent) => void;
-  /** Called when an event leaves the queue, whether delivered or dropped. */
-  readonly onSettled: (event: AlertEvent) => void;
+  /** Called when an event leaves the queue. `isLost`: the retries have ended without reaching any address. */
+  readonly onSettled: (event: AlertEvent, isLost: boolean) => void;
   /** Called after a failed attempt, once enough attempts have failed for `DeliveryQueue.error` to be set. */
   readonly onError: () => void;
   readonly onGivenUp: (reason: string) => void;
@@ -167,14 +167,15 @@ export class DeliveryQueue {
     if (this.error !== undefined) this.#options.onError();
   }
 
-  #settle(done: readonly QueuedEvent[]): void {
+  #settle(done: readonly QueuedEvent[], isGivenUp = false): void {
     this.#waiting = this.#waiting.filter((each) => !done.includes(each));
-    for (const { event } of done) this.#options.onSettled(event);
+    for (const { event, addresses } of done)
+      this.#options.onSettled(event, isGivenUp && addresses === undefined);
   }
 
   #giveUp(lost: readonly QueuedEvent[], reason: string): void {
     this.#countDropped(lost, reason);
-    this.#settle(lost);
+    this.#settle(lost, true);
   }
 
   #countDropped(lost: readonly QueuedEvent[], reason: string): void {

@@ -28,6 +28,11 @@ export function warningText(node: string, { kind, subject, outlook }: Finding): 
   return `${node}: ${texts[kind]}.`;
 }
 
+/** Returns the part of a warning that stays the same while it lasts. Nodes gossip only the texts. */
+export function withoutMeasurements(text: string): string {
+  return text.replace(/(( and will|, rising|=).*|\.)$/, '').replace(/\d+ %/, '');
+}
+
 /** Formats the warning for a state directory that is not writable. */
 export function diskErrorText(node: string, problem: string): string {
   return (

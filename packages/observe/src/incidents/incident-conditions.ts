@@ -17,6 +17,7 @@ import {
   type WarningCode,
   warningsOf,
 } from '@holdfast/protocol';
+import { withoutMeasurements } from '../early-warning/warning-messages.ts';
 import { isService } from '../metrics/downtime-meter.ts';
 
 /**
@@ -227,11 +228,8 @@ function absence(name: string): Condition[] {
 }
 
 function nodeConditions(node: NodeReport, status: StatusReport, context: ConditionContext): Condition[] {
-  const { name, state, links, sinceMs } = node;
-  if (state === 'online') {
-    if (links.every(({ up }) => up)) return [];
-    return [ofNode('LINK_DOWN', name, 'warning', nodeProblems(node, status).slice(-1))];
-  }
+  const { name, state, sinceMs } = node;
+  if (state === 'online') return linkConditions(node, status);
   const isNews = state === 'fenced' && !context.reportedNodes.has(name);
   const problems = nodeProblems(node, status)
     .slice(0, 1)
@@ -240,6 +238,16 @@ function nodeConditions(node: NodeReport, status: StatusReport, context: Conditi
   // The state of its links is unknown until the node is back.
   const link = ofNode('LINK_DOWN', name, 'never', []);
   return state === 'pending' ? [down, link, ofNode('NO_QUORUM', name, 'never', [])] : [down, link];
+}
+
+/** The status has the leader's view of the links, so a fault on the leader's side appears on the other nodes. */
+function linkConditions(node: NodeReport, status: StatusReport): Condition[] {
+  const isLeader = node.name === status.leader;
+  const nodes = isLeader ? status.nodes.filter(({ state }) => state === 'online') : [node];
+  const down = nodes.flatMap(({ links }) => links).find(({ up }) => !up);
+  if (down === undefined) return [];
+  const condition = ofNode('LINK_DOWN', node.name, 'warning', nodeProblems(node, status).slice(-1));
+  return [{ ...condition, family: `link ${down.link}`, ...(isLeader ? { wait: 'never' } : {}) }];
 }
 
 function redundancyConditions({ forecast, nodes }: StatusReport): Condition[] {
@@ -291,13 +299,16 @@ function warningConditions(
   const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
   if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
   const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
+  // The nodes of a warning about a resource change when its instances start or stop.
+  const subjects =
+    code === 'EARLY_WARNING' ? [withoutMeasurements(warning.text)] : resources.length > 0 ? resources : nodes;
   const isExplained =
     (resources.length > 0 && status.nodes.some(isUnfenced)) ||
     (wait === 'warning' && (isAboutAbsent || down.some(({ id }) => resources.includes(id))));
   return [
     {
       ...subjectless(code, isExplained ? 'never' : wait, [warningProblem(warning)]),
-      key: [code, ...resources, ...nodes].join(' '),
+      key: [code, ...subjects].join(' '),
       severity: level === 'critical' ? 'critical' : 'warning',
       nodes,
       resources,

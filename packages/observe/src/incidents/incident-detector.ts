@@ -7,7 +7,7 @@ import {
   resourceKey,
   type Wait,
 } from './incident-conditions.ts';
-import type { LedgerEntry } from './incident-ledger.ts';
+import { activeKeys, type LedgerEntry } from './incident-ledger.ts';
 import { RepeatedFailures } from './repeated-failures.ts';
 
 /** The values of the cluster options `incident-delay`, `incident-warning-delay` and `incident-maintenance-delay`. */
@@ -52,6 +52,8 @@ export class IncidentDetector {
   #held = new Map<string, HeldCondition>();
   /** Since when nothing keeps each open incident open, by its id. */
   #clear = new Map<string, Moment>();
+  /** Since when each condition of an open incident has not held, by its key, on the monotonic clock. */
+  #endedMs = new Map<string, number>();
   /** Whether the present period without a leader has had its incident. The other side may resolve it too early. */
   #isQuorumLossReported = false;
 
@@ -79,14 +81,16 @@ export class IncidentDetector {
     const isUnknown = status.forecast === undefined;
     const redundancy = isUnknown ? this.#held.get('NO_REDUNDANCY')?.condition : undefined;
     this.#hold(redundancy ? [...conditions, redundancy] : conditions, now);
-    const covered = new Set(open.flatMap(({ keys }) => keys));
+    const covered = new Set(open.flatMap(activeKeys));
     // An incident also lasts until its resources are back, unless they have an incident of their own by then.
-    const isOver = ({ keys, incident }: LedgerEntry) =>
-      !(isUnknown && incident.code === 'NO_REDUNDANCY') &&
-      !keys.some((key) => this.#held.has(key)) &&
-      !incident.resources.map(resourceKey).some((key) => this.#held.has(key) && !covered.has(key));
+    const isOver = (entry: LedgerEntry) =>
+      !(isUnknown && entry.incident.code === 'NO_REDUNDANCY') &&
+      !activeKeys(entry).some((key) => this.#held.has(key)) &&
+      !entry.incident.resources.map(resourceKey).some((key) => this.#held.has(key) && !covered.has(key));
     const over = open.filter(isOver).map(({ incident }) => incident.id);
     this.#clear = new Map(over.map((id) => [id, this.#clear.get(id) ?? now]));
+    const ended = [...covered].filter((key) => !this.#held.has(key));
+    this.#endedMs = new Map(ended.map((key) => [key, this.#endedMs.get(key) ?? now.nowMs]));
   }
 
   /**
@@ -105,6 +109,7 @@ export class IncidentDetector {
     const condition = quorumCondition(status, wait);
     this.#held.set(condition.key, { condition, since, waitsSinceMs: since.nowMs });
     this.#clear.clear();
+    this.#endedMs.clear();
   }
 
   /** Returns the entries to open, to extend and to resolve, in that order. */
@@ -130,40 +135,45 @@ export class IncidentDetector {
   }
 
   #uncovered(open: readonly LedgerEntry[]): HeldCondition[] {
-    const covered = new Set(open.flatMap(({ keys }) => keys));
+    const covered = new Set(open.flatMap(activeKeys));
     return [...this.#held.values()].filter(({ condition }) => !covered.has(condition.key));
   }
 
   #report(held: readonly HeldCondition[], open: readonly LedgerEntry[], now: Moment): LedgerEntry[] {
     const byFamily = new Map(
       open.flatMap((entry) =>
-        entry.keys.map((key) => [this.#held.get(key)?.condition.family, entry] as const),
+        activeKeys(entry).map((key) => [this.#held.get(key)?.condition.family, entry] as const),
       ),
     );
     const overflow = open.length >= MAX_OPEN_PER_CODE ? open.at(-1) : undefined;
-    const groups = Map.groupBy(
-      held,
-      ({ condition: { family } }) => (family === undefined ? undefined : byFamily.get(family)) ?? overflow,
+    const groups = Map.groupBy(held, ({ condition: { family, key } }) =>
+      [family === undefined ? undefined : byFamily.get(family), overflow].find(
+        (entry) => entry !== undefined && !entry.released.includes(key),
+      ),
     );
     return [...groups].map(([entry, group]) => {
       const conditions = group.map(({ condition }) => condition);
       const keys = conditions.map(({ key }) => key);
       if (entry) return { ...entry, keys, incident: { ...entry.incident, ...subjectsOf(conditions) } };
-      return { incident: incidentOf(this.#newId(), group, now), keys, progress: {} };
+      return { incident: incidentOf(this.#newId(), group, now), keys, released: [], progress: {} };
     });
   }
 
-  /** Resolves an incident that has been over for long enough, or adds the resources that it has come to affect. */
+  /** Resolves an incident that has been over for long enough, or records what it affects now. */
   #update(entry: LedgerEntry, { outageMs, warningMs }: IncidentDelays, now: Moment): LedgerEntry[] {
-    const { incident, keys } = entry;
+    const { incident } = entry;
+    const keys = activeKeys(entry);
     const clear = this.#clear.get(incident.id);
+    // A daemon that has restarted needs several minutes to measure the same problem again.
+    const settleMs = incident.code === 'EARLY_WARNING' ? 3 * warningMs : outageMs;
     if (clear === undefined) {
       const conditions = keys.flatMap((key) => this.#held.get(key)?.condition ?? []);
       const { resources } = subjectsOf(conditions);
-      return resources.length === 0 ? [] : [{ ...entry, incident: { ...incident, resources } }];
+      const hasEnded = (key: string) => now.nowMs - (this.#endedMs.get(key) ?? now.nowMs) > settleMs;
+      const released = conditions.length === 0 ? [] : keys.filter(hasEnded);
+      if (resources.length === 0 && released.length === 0) return [];
+      return [{ ...entry, released, incident: { ...incident, resources } }];
     }
-    // A daemon that has restarted needs several minutes to measure the same problem again.
-    const settleMs = incident.code === 'EARLY_WARNING' ? 3 * warningMs : outageMs;
     if (now.nowMs - clear.nowMs < settleMs) return [];
     return [{ ...entry, incident: { ...incident, resolvedMs: Math.max(incident.sinceMs, clear.wallMs) } }];
   }

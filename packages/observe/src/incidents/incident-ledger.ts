@@ -6,8 +6,10 @@ export const PROGRESS = { due: 0, opened: 1, resolved: 2 } as const;
 /** An incident that is open, or whose end some recipient has yet to learn. */
 export interface LedgerEntry {
   readonly incident: Incident;
-  /** The keys of the conditions that keep the incident open. */
+  /** The keys of the conditions that have been part of the incident. */
   readonly keys: readonly string[];
+  /** Those of `keys` that ended while the incident went on. If one returns, it opens another incident. */
+  readonly released: readonly string[];
   /** The `PROGRESS` of each recipient, by the key of its `AlertTarget`. */
   readonly progress: Readonly<Record<string, number>>;
 }
@@ -95,12 +97,19 @@ export class IncidentLedger {
   }
 }
 
+/** Returns the keys of the conditions that keep an incident open. */
+export function activeKeys({ keys, released }: LedgerEntry): readonly string[] {
+  const ended = new Set(released);
+  return keys.filter((key) => !ended.has(key));
+}
+
 function covers(one: LedgerEntry, other: LedgerEntry): boolean {
   const includes = (all: readonly string[], some: readonly string[]) =>
     all === some || union(all, some).length === new Set(all).size;
   return (
     (one.incident.resolvedMs !== undefined || other.incident.resolvedMs === undefined) &&
     includes(one.keys, other.keys) &&
+    includes(one.released, other.released) &&
     includes(one.incident.nodes, other.incident.nodes) &&
     includes(one.incident.resources, other.incident.resources) &&
     Object.entries(other.progress).every(([key, value]) => (one.progress[key] ?? -1) >= value)
@@ -119,6 +128,7 @@ function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
       resources: union(one.incident.resources, other.incident.resources),
     },
     keys: union(one.keys, other.keys),
+    released: union(one.released, other.released),
     progress,
   };
 }
@@ -144,7 +154,9 @@ function isEntry(entry: Partial<LedgerEntry> | null): boolean {
   const { id, code, severity, summary, cause, help, nodes, resources, sinceMs, resolvedMs = 0 } = incident;
   return (
     [id, code, severity, summary, cause ?? '', help ?? ''].every(isText) &&
-    [nodes, resources, entry.keys].every((list) => Array.isArray(list) && list.every(isText)) &&
+    [nodes, resources, entry.keys, entry.released].every(
+      (list) => Array.isArray(list) && list.every(isText),
+    ) &&
     [sinceMs, resolvedMs, ...Object.values(entry.progress)].every(Number.isFinite)
   );
 }

@@ -175,12 +175,12 @@ export class IncidentManager {
       this.#schedule(CHECK_MS);
     if (isTakingOver) return;
     // Recipients are registered first, so that an incident does not end before it was announced to them.
-    this.#notifier.notify();
+    this.#notifier.notify(hasLeader);
     const changes = this.#detector.decide(ledger.open, this.#currentDelays(), now, hasLeader);
     if (changes.length === 0) return;
     for (const { incident } of changes) this.#logChange(incident, ledger.get(incident.id) === undefined);
     this.#replicator.put(changes);
-    this.#notifier.notify();
+    this.#notifier.notify(hasLeader);
   }
 
   #resign(): void {

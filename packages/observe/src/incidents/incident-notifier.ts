@@ -25,6 +25,7 @@ export class IncidentNotifier {
   readonly #queued = new Set<string>();
   #refreshedMs = performance.now();
   #isActive = false;
+  #hasLeader = false;
 
   constructor(self: string, delivery: IncidentDelivery, replicator: LedgerReplicator) {
     this.#self = self;
@@ -32,16 +33,18 @@ export class IncidentNotifier {
     this.#replicator = replicator;
   }
 
-  /** Queues the messages that are due. */
-  notify(): void {
+  /** Queues the messages that are due. Without a leader, other incidents than the loss of quorum may be long over. */
+  notify(hasLeader: boolean): void {
     const { ledger } = this.#replicator;
     this.#isActive = true;
-    const targets = ledger.entries.length === 0 ? undefined : this.#delivery.incidentTargets();
+    this.#hasLeader = hasLeader;
+    const entries = () => ledger.entries.filter(({ incident }) => hasLeader || incident.code === 'NO_QUORUM');
+    const targets = entries().length === 0 ? undefined : this.#delivery.incidentTargets();
     if (targets === undefined) return;
-    this.#replicator.put(ledger.entries.map((entry) => withRecipients(entry, targets)));
+    this.#replicator.put(entries().map((entry) => withRecipients(entry, targets)));
     const isRefreshDue = performance.now() - this.#refreshedMs >= REFRESH_MS;
     if (isRefreshDue) this.#refreshedMs = performance.now();
-    for (const entry of ledger.entries)
+    for (const entry of entries())
       for (const target of targets) {
         const progress = entry.progress[target.key];
         const isOver = entry.incident.resolvedMs !== undefined;
@@ -66,13 +69,15 @@ export class IncidentNotifier {
     this.#queued.add(key);
     const { resolvedMs: _, ...opened } = incident;
     const event = incidentAlert(progress === PROGRESS.opened ? opened : incident, this.#self);
-    this.#delivery.sendIncident(target, event, () => {
+    this.#delivery.sendIncident(target, event, (isLost) => {
       this.#queued.delete(key);
       const entry = this.#replicator.ledger.get(incident.id);
       if (entry === undefined) return;
-      this.#replicator.put([{ ...entry, progress: { [target.key]: progress } }]);
+      // While an incident is open, its message is queued again however long the recipient is unreachable.
+      if (!isLost || entry.incident.resolvedMs !== undefined)
+        this.#replicator.put([{ ...entry, progress: { [target.key]: progress } }]);
       // Not at once: the dispatcher may be in the middle of a change of its recipients.
-      queueMicrotask(() => this.#isActive && this.notify());
+      queueMicrotask(() => this.#isActive && this.notify(this.#hasLeader));
     });
   }
 }

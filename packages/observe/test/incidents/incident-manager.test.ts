@@ -92,6 +92,15 @@ describe('a resource that is down', () => {
     expect(world.messages).toHaveLength(2);
   });
 
+  test('alerts again if it fails after it has recovered from an incident that is still open', async () => {
+    const reports = down('reports', { parents: ['all'] });
+    for (const db of [[down('db', { parents: ['all'] })], [], [down('db', { parents: ['all'] })]]) {
+      world.show({ resources: [reports, ...db] });
+      await world.pass(30);
+    }
+    expect(world.received.map(({ incident }) => incident.resources)).toEqual([['reports', 'db'], ['db']]);
+  });
+
   test('is not reported during a slow start, until that takes five minutes', async () => {
     world.show({ resources: [starting('db')] });
     await world.pass(290);
@@ -263,6 +272,37 @@ describe('lesser problems', () => {
     expect(world.messages).toEqual(['opened DATABASE_DEGRADED']);
   });
 
+  test('a broken link stays one incident when its node becomes the leader', async () => {
+    const links = [{ link: 1, up: false, lastHeardMs: null }];
+    world.show({ nodes: withNode3({ links }) });
+    await world.pass(320);
+    world.elect('n3');
+    world.show({ nodes: [node('n1', { links }), node('n2', { links }), node('n3', { links: [] })] });
+    await world.pass(400);
+    expect(world.messages).toEqual(['opened LINK_DOWN']);
+  });
+
+  test('a warning about a resource stays one incident when its nodes change', async () => {
+    for (const nodes of [['n1', 'n2'], ['n1']]) {
+      world.show(warningFields([statusWarning('DRBD_STANDALONE', 'r0', { nodes, resources: ['r0'] })]));
+      await world.pass(30);
+    }
+    expect(world.messages).toEqual(['opened DRBD_STANDALONE']);
+  });
+
+  test('each early warning of a node alerts once, while its figures change', async () => {
+    const disk = (rest: string) => `n1: the disk of the state directory is ${rest}.`;
+    const memory = 'n1: 91 % of the memory is in use.';
+    for (const texts of [
+      [disk('85 % full')],
+      [disk('90 % full and will be full in about 3 hours'), memory],
+    ]) {
+      world.show(warningFields(texts.map((text) => statusWarning('EARLY_WARNING', text, { nodes: ['n1'] }))));
+      await world.pass(30);
+    }
+    expect(world.received.map(({ incident }) => incident.summary)).toEqual([disk('85 % full'), memory]);
+  });
+
   test('the delays are cluster options', async () => {
     world.configure('property incident-maintenance-delay=20s\nalert s slack to http://127.0.0.1/');
     const text = 'The cluster is in maintenance mode. To turn it off: holdfast maintenance off';
@@ -303,6 +343,29 @@ describe('delivery', () => {
     await world.pass(60);
     expect(world.messages).toEqual(['opened RESOURCE_DOWN', 'resolved RESOURCE_DOWN']);
     expect(world.openOn('n3')).toEqual([]);
+  });
+
+  test('a receiver that was down for hours learns of an incident that is still open', async () => {
+    world.isReceiverDown = true;
+    world.show({ resources: [down('app')] });
+    await world.pass(2 * 3600);
+    world.isReceiverDown = false;
+    await world.pass(1600);
+    expect(world.messages).toEqual(['opened RESOURCE_DOWN']);
+  });
+
+  test('an isolated node does not remind Alertmanager of an incident that the others have resolved', async () => {
+    world.configure('alert am alertmanager to http://127.0.0.1/');
+    world.show({ resources: [down('app')] });
+    await world.pass(20);
+    world.isolated.add('n3');
+    world.elect('n1');
+    world.show({});
+    await world.pass(700);
+    expect(world.messages.filter((each) => each.endsWith('RESOURCE_DOWN'))).toEqual([
+      'opened RESOURCE_DOWN',
+      'resolved RESOURCE_DOWN',
+    ]);
   });
 
   test('a new recipient learns of open incidents, and Alertmanager is reminded of them', async () => {
