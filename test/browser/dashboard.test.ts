@@ -105,7 +105,7 @@ describe.skipIf(reason !== undefined)(
       });
       const from = resources.find(({ id }) => id === 'web')?.nodes[0] ?? '';
       const to = ['n1', 'n2', 'n3'].find((name) => name !== from) ?? '';
-      await page.getByRole('button', { name: 'web', exact: true }).click();
+      await page.locator('.matrix').getByRole('button', { name: 'web', exact: true }).click();
       const dialog = page.getByRole('dialog');
       await dialog.getByLabel('Move to').selectOption(to);
       await dialog.getByRole('button', { name: 'Move', exact: true }).click();
@@ -208,7 +208,7 @@ describe.skipIf(reason !== undefined)(
         .fill(holdfast('dashboard', 'token', 'create', 'alice', '--role', 'viewer'));
       await page.getByRole('button', { name: 'Sign in' }).click();
       await page.getByText('alice (viewer)').waitFor();
-      await page.getByRole('button', { name: 'web', exact: true }).click();
+      await page.locator('.matrix').getByRole('button', { name: 'web', exact: true }).click();
       await page.getByRole('button', { name: 'Stop', exact: true }).click();
       await page.getByText(/user alice may not/).waitFor();
       await page.keyboard.press('Escape');

@@ -25,7 +25,7 @@ interface Posted {
 
 /** An agent whose start fails while the file `broken-RESOURCE` exists. */
 const agentIn = (folder: string) => `#!/bin/sh
-state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
+state=${folder}/$OCF_RESOURCE_INSTANCE@$OCF_RESKEY_CRM_meta_on_node
 case $1 in
 meta-data) echo '<resource-agent name="svc"><parameters><parameter name="release"/></parameters><actions/></resource-agent>';;
 start) [ -e ${folder}/broken-$OCF_RESOURCE_INSTANCE ] || exec touch "$state"
@@ -63,6 +63,10 @@ describe('each fault gives one alert and one "resolved", across a change of lead
   const holdfast = async (on: string, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: member(on).socket };
     return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), args, { env })).stdout;
+  };
+  const powerOff = (name: string) => {
+    killMember(cluster.record, name);
+    for (const id of ['vip', 'app']) rmSync(join(folder, `${id}@${name}`), { force: true });
   };
   const settled = () =>
     until('a whole cluster', 60_000, async () => {
@@ -127,7 +131,7 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     await holdfast(other, 'status', '--wait', `app@${leader}`);
     await holdfast(other, 'resource', 'param', 'fence', 'set', 'directory', '/nonexistent');
     await settled();
-    killMember(cluster.record, leader);
+    powerOff(leader);
     const { incident } = await message('open');
     expect(incident.summary).toMatch(new RegExp(`^${leader} is lost and not fenced; vip, app `));
     await holdfast(other, 'resource', 'param', 'fence', 'set', 'directory', cluster.directory);
@@ -140,12 +144,16 @@ describe('each fault gives one alert and one "resolved", across a change of lead
   test('a lost quorum', async () => {
     const leader = await settled();
     const [second, survivor] = othersThan(leader) as [string, string];
-    for (const name of [leader, second]) killMember(cluster.record, name);
+    for (const name of [leader, second]) powerOff(name);
     const { member: sender, incident } = await message('open');
     expect(sender).toBe(survivor);
     expect(incident.summary).toContain(`NO QUORUM: ${survivor} cannot start resources`);
-    for (const name of [leader, second]) cluster.supervisor.start(member(name));
+    cluster.supervisor.start(member(leader));
+    await message('resolved');
+    cluster.supervisor.start(member(second));
     await expectOnly('NO_QUORUM');
-    expect(await holdfast(leader, 'history')).toMatch(/quorum/);
+    expect(await holdfast(leader, 'history')).toContain(
+      `the cluster lost quorum: ${survivor} had no contact`,
+    );
   });
 });
