@@ -25,9 +25,9 @@ interface Posted {
 
 /** An agent whose start fails while the file `broken-RESOURCE` exists. */
 const agentIn = (folder: string) => `#!/bin/sh
-state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
+state=${folder}/$OCF_RESOURCE_INSTANCE@$OCF_RESKEY_CRM_meta_on_node
 case $1 in
-meta-data) echo '<resource-agent name="svc"><parameters/><actions/></resource-agent>';;
+meta-data) echo '<resource-agent name="svc"><parameters><parameter name="release"/></parameters><actions/></resource-agent>';;
 start) [ -e ${folder}/broken-$OCF_RESOURCE_INSTANCE ] || exec touch "$state"
   echo 'ocf-exit-reason:syntax error in app.conf' >&2; exit 1;;
 stop) rm -f "$state";;
@@ -63,6 +63,10 @@ describe('each fault gives one alert and one "resolved", across a change of lead
   const holdfast = async (on: string, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: member(on).socket };
     return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), args, { env })).stdout;
+  };
+  const powerOff = (name: string) => {
+    killMember(cluster.record, name);
+    for (const id of ['vip', 'app']) rmSync(join(folder, `${id}@${name}`), { force: true });
   };
   const settled = () =>
     until('a whole cluster', 60_000, async () => {
@@ -104,7 +108,7 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     const leader = await settled();
     const other = othersThan(leader)[0]!;
     writeFileSync(join(folder, 'broken-app'), '');
-    await holdfast(other, 'resource', 'restart', 'app', '--no-wait').catch(() => undefined);
+    await holdfast(other, 'resource', 'param', 'app', 'set', 'release', '2');
     const { incident } = await message('open');
     expect(incident.summary).toMatch(/app.* not running/);
     expect(incident.cause).toContain('syntax error in app.conf');
@@ -117,16 +121,17 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     expect(posted[1]?.member).not.toBe(posted[0]?.member);
     const report = await holdfast(other, 'history', 'incident', incident.id);
     expect(report).toContain('syntax error in app.conf');
-    expect(report).toMatch(/Downtime[\s\S]*app +\d/i);
+    expect(report).toMatch(/Downtime[\s\S]*app: \d/);
   });
 
   test('a failed fencing of the leader', async () => {
     const leader = await settled();
     const other = othersThan(leader)[0]!;
-    await holdfast(other, 'resource', 'move', 'shop', leader).catch(() => undefined);
+    await holdfast(other, 'configure', 'location', 'on-leader', 'shop', '1000:', leader);
+    await holdfast(other, 'status', '--wait', `app@${leader}`);
     await holdfast(other, 'resource', 'param', 'fence', 'set', 'directory', '/nonexistent');
     await settled();
-    killMember(cluster.record, leader);
+    powerOff(leader);
     const { incident } = await message('open');
     expect(incident.summary).toMatch(new RegExp(`^${leader} is lost and not fenced; vip, app `));
     await holdfast(other, 'resource', 'param', 'fence', 'set', 'directory', cluster.directory);
@@ -139,12 +144,16 @@ describe('each fault gives one alert and one "resolved", across a change of lead
   test('a lost quorum', async () => {
     const leader = await settled();
     const [second, survivor] = othersThan(leader) as [string, string];
-    for (const name of [leader, second]) killMember(cluster.record, name);
+    for (const name of [leader, second]) powerOff(name);
     const { member: sender, incident } = await message('open');
     expect(sender).toBe(survivor);
     expect(incident.summary).toContain(`NO QUORUM: ${survivor} cannot start resources`);
-    for (const name of [leader, second]) cluster.supervisor.start(member(name));
+    cluster.supervisor.start(member(leader));
+    await message('resolved');
+    cluster.supervisor.start(member(second));
     await expectOnly('NO_QUORUM');
-    expect(await holdfast(leader, 'history')).toMatch(/quorum/);
+    expect(await holdfast(leader, 'history')).toContain(
+      `the cluster lost quorum: ${survivor} had no contact`,
+    );
   });
 });
