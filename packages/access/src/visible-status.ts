@@ -6,6 +6,7 @@ import {
   type StatusWarning,
   warningFields,
   warningsOf,
+  withBundlesSplit,
 } from '@holdfast/protocol';
 import { type AccessNode, elementsIn } from './access-node.ts';
 import type { EffectivePermissions } from './effective-permissions.ts';
@@ -78,7 +79,8 @@ class StatusView {
       configured.set(each.id, each);
       if (!sees(each)) this.#hidden.add(each.id);
     }
-    for (const { id, parents } of resources) {
+    const bundles = resources.filter(({ parts }) => parts !== undefined);
+    for (const { id, parents } of [...resources, ...withBundlesSplit(bundles)]) {
       if (!sees(configured.get(id.replace(/:\d+$/, '')) ?? configured.get(parents.at(-1))))
         this.#hidden.add(id);
       else for (const each of [id, ...parents]) this.#resources.add(each);
@@ -108,13 +110,14 @@ class StatusView {
     return words.some((word) => this.#hidden.has(word) || this.#hidden.has(word.replace(/\.+$/, '')));
   }
 
-  resource({ copies, lastSeen, missing, awaitsTicket, ...report }: ResourceReport): ResourceReport {
-    const seesOn = (node: string) => this.seesHistory(report.id, node);
+  resource({ copies, lastSeen, missing, awaitsTicket, parts, ...report }: ResourceReport): ResourceReport {
+    const seesOn = (node: string) => (parts ?? [report]).some(({ id }) => this.seesHistory(id, node));
     return {
       ...this.#withVisibleReason(report),
       nodes: report.nodes.filter(seesOn),
       ...(copies && { copies: copies.filter(({ node }) => seesOn(node)) }),
       ...(lastSeen && { lastSeen: lastSeen.filter(({ node }) => seesOn(node)) }),
+      ...(parts && { parts: parts.map((each) => this.resource(each)) }),
       ...(missing && { missing: missing.map((each) => this.#withVisibleReason(each)) }),
       ...(awaitsTicket !== undefined && { awaitsTicket: this.seesSection ? awaitsTicket : HIDDEN_NAME }),
     };

@@ -7,9 +7,13 @@ export {
   lacksMajority,
   readTokenBody,
   reasonsByNode,
+  replicasOf,
+  reportedId,
   splitJoinToken,
   TOKEN_LIMITS,
   warningsOf,
+  withBundlesJoined,
+  withBundlesSplit,
 } from '@holdfast/protocol';
 export * from './control-client.ts';
 export { describeFailed } from './describe-failure.ts';

@@ -4,6 +4,8 @@ import {
   isStoppedOnPurpose,
   type ReasonParts,
   type ResourceReport,
+  replicasOf,
+  reportedId,
   type StatusReport,
   warningsOf,
 } from '@holdfast/protocol';
@@ -18,6 +20,7 @@ export function resourceProblems(status: StatusReport): Problem[] {
   return [
     ...currentProblems(status),
     ...missingInstances(status),
+    ...missingReplicas(status),
     ...unattendedResources(status),
     ...unmanagedResources(status),
     ...unreachedDevices(status),
@@ -39,6 +42,27 @@ function missingInstances({ resources }: StatusReport): Problem[] {
         help: `holdfast resource why ${id}`,
       })),
     );
+}
+
+/** Reports bundles that run fewer replicas than configured. The others still serve, so this is not an outage. */
+function missingReplicas({ resources }: StatusReport): Problem[] {
+  return resources.flatMap((resource): Problem[] => {
+    const replicas = replicasOf(resource);
+    const stopped = replicas.filter(({ nodes }) => nodes.length === 0);
+    const [first] = stopped;
+    if (!first || stopped.length === replicas.length || isStoppedOnPurpose(resource)) return [];
+    const count = `${replicas.length - stopped.length} of ${replicas.length} replicas`;
+    return [
+      {
+        level: 'warning',
+        subjects: [resource.id],
+        text: `is running only ${count}`,
+        manyText: `are running only ${count}`,
+        ...(first.reason === null ? {} : { cause: causeOf(first.reason, first.reasonParts) }),
+        help: `holdfast resource why ${resource.id}`,
+      },
+    ];
+  });
 }
 
 /** Reports nodes that cannot reach a fence device that they may need. The forecast shows the risk. */
@@ -65,7 +89,7 @@ function currentProblems(status: StatusReport): Problem[] {
   const isAllStopped = warnings.some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
   for (const resource of resources) {
     const text = describeProblem(resource);
-    const own = failures.filter((each) => each.resource.replace(/:\d+$/, '') === resource.id);
+    const own = failures.filter((each) => reportedId(resources, each.resource) === resource.id);
     const { id, reason, reasonParts, sinceMs, blocked, failed } = resource;
     if (text === undefined || (isAllStopped && !blocked && !failed)) continue;
     reported.add(id);
@@ -198,7 +222,7 @@ function pastFailures(
 ): Problem[] {
   const byId = new Map(resources.map((each) => [each.id, each]));
   return failures.flatMap((failure): Problem[] => {
-    const id = failure.resource.replace(/:\d+$/, '');
+    const id = reportedId(resources, failure.resource);
     if (reported.has(id)) return [];
     const help = `holdfast resource ${isClearedByCleanup(failure, byId.get(id)) ? 'cleanup' : 'why'} ${id}`;
     const about = { subjects: [failure.resource], atMs: failure.atMs, cause: describeFailed(failure) };

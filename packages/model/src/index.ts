@@ -29,6 +29,7 @@ export {
 } from './configuration/cluster-options.ts';
 export * from './configuration/configuration.ts';
 export {
+  BUNDLE_PART_SUFFIX,
   bundleOfPart,
   ConfigurationFacts,
   type Definition,

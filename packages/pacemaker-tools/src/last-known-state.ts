@@ -11,6 +11,7 @@ import {
   type PreviewAnswer,
   type StateAnswer,
   type StatusReport,
+  withBundlesSplit,
 } from '@holdfast/protocol';
 import { type Cluster, failure } from './cluster.ts';
 import { isLeaderless, responseWithin } from './leader-wait.ts';
@@ -95,7 +96,7 @@ export function lastKnown(
 
 /** Synthesizes the smallest operation history for a node that reproduces the status report. */
 function historiesOn(node: string, { resources, failures }: StatusReport): ResourceHistory[] {
-  return resources.flatMap(({ id: resource, agent, copies = [], lastSeen = [] }) => {
+  return withBundlesSplit(resources).flatMap(({ id: resource, agent, copies = [], lastSeen = [] }) => {
     const [standard = '', ...names] = agent.split(':');
     const type = names.pop() ?? '';
     const [provider] = names;

@@ -2,6 +2,7 @@
 
 export { errorResponse, httpStatus } from './api-error.ts';
 export type * from './author.ts';
+export * from './bundle-reports.ts';
 export type * from './claim.ts';
 export * from './cluster-event.ts';
 export * from './cluster-identity.ts';

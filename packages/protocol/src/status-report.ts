@@ -193,6 +193,8 @@ export interface ResourceReport {
   readonly missing?: readonly LostService[];
   /** The ticket for which the resource is stopped as intended: it is in standby or deliberately not granted here. */
   readonly awaitsTicket?: string;
+  /** For a bundle: the reports of its containers and their IP addresses, including those that are stopped. */
+  readonly parts?: readonly ResourceReport[];
 }
 
 /** True if the resource is intended to be stopped: by its `target-role`, or because the site lacks its ticket. */

@@ -9,6 +9,7 @@ export { StatusEditor } from './events/status-editor.ts';
 export * from './output/index.ts';
 export type { ExecutedAction, ExecuteOptions, InjectedFailure } from './playback/execute-action.ts';
 export { type PlaybackResult, playGraph } from './playback/play-graph.ts';
+export { containersOf } from './preview/bundle-containers.ts';
 export { computePreview } from './preview/compute-preview.ts';
 export { inactiveAfterLoss } from './preview/inactive-after-loss.ts';
 export { nodeLossForecast } from './preview/node-loss-forecast.ts';

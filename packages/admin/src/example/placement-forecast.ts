@@ -1,5 +1,5 @@
 import { type ClusterInformation, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
-import { type Activity, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
+import { type Activity, containersOf, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
 import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/initial-defaults.ts';
 
 /** The forecast resource placement after an event. */
@@ -111,11 +111,12 @@ function withPromotionScores(
 }
 
 function placementIn(now: ClusterInformation, event: string, machines: readonly string[]): PlacementForecast {
-  const { active } = settle(now, NOW);
-  const services = now.configuration.resources
-    .flatMap(primitivesOf)
-    .filter((each) => !isFenceDevice(each))
-    .map(({ id }) => id);
+  const { active, last } = settle(now, NOW);
+  const services = now.configuration.resources.flatMap((resource) =>
+    resource.kind === 'bundle'
+      ? containersOf(last.state, resource.id)
+      : primitivesOf(resource).flatMap((each) => (isFenceDevice(each) ? [] : [each.id])),
+  );
   const onlineNodes = new Set(
     now.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name),
   );

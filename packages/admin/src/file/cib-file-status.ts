@@ -6,9 +6,10 @@ import {
   type ResourceReport,
   reasonsByNode,
   type StatusReport,
+  withBundlesJoined,
 } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
-import { type Configuration, primitivesOf, type Resource } from '@holdfast/model';
+import { bundleOfPart, type Configuration, primitivesOf, type Resource } from '@holdfast/model';
 import {
   type ClusterState,
   computeTransition,
@@ -104,10 +105,13 @@ function resourceReports(
     [...withParents(resource)].map(([id, parents]) => report(id, parents, found.get(id) ?? [])),
   );
   const known = new Set(configured.map(({ id }) => id));
-  const others = [...found]
-    .filter(([id, of]) => !known.has(id) && of.some(({ node }) => node !== null))
-    .map(([id, of]) => report(id, [], of));
-  return [...configured, ...others];
+  const others = [...found].flatMap(([id, of]) => {
+    if (known.has(id)) return [];
+    const bundle = resources.find((each) => each.kind === 'bundle' && each.id === bundleOfPart(id));
+    const isShown = of.some(({ node, removed }) => node !== null || (bundle !== undefined && !removed));
+    return isShown ? [report(id, bundle ? [bundle.id] : [], of)] : [];
+  });
+  return withBundlesJoined([...configured, ...others], resources);
 }
 
 function whyStopped(

@@ -1,4 +1,4 @@
-import { listed, type StatusReport, warningsOf } from '@holdfast/client';
+import { listed, replicasOf, type StatusReport, warningsOf } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
 import {
   computeTransition,
@@ -22,7 +22,8 @@ export interface PlacementQuery {
  */
 export function explainPlacement({ id, status, now }: PlacementQuery): string[] {
   const { explanation } = computeTransition(now, { explain: true, scores: false });
-  const names = new Set(reportsOf(status, id).map((each) => each.id));
+  const reports = reportsOf(status, id).flatMap((each) => [each, ...replicasOf(each)]);
+  const names = new Set(reports.map((each) => each.id));
   const parts = explanation.filter(
     ({ resource }) => names.has(resource) || names.has(resource.replace(/:\d+$/, '')),
   );
@@ -32,6 +33,7 @@ export function explainPlacement({ id, status, now }: PlacementQuery): string[] 
     ...(here.length > 0 ? reasonsFor(parts, here) : []),
     ...reasonsAgainst(parts, here, explanation),
     ...missingInstances(status, id),
+    ...missingReplicas(status, id),
     ...retries(status, id),
     ...(isRunning(status, id) ? unmonitoredWarning(status, id) : remedies(status, id, parts)),
   ];
@@ -113,6 +115,15 @@ function missingInstances(status: StatusReport, id: string): string[] {
     .map(
       ({ resource, reason }) => `  ${resource} is not running${reason === undefined ? '' : `: ${reason}`}`,
     );
+}
+
+/** Lists the stopped replicas of a bundle that is otherwise running. The per-node lines give the reasons. */
+function missingReplicas(status: StatusReport, id: string): string[] {
+  return reportsOf(status, id)
+    .filter(({ nodes }) => nodes.length > 0)
+    .flatMap(replicasOf)
+    .filter(({ nodes }) => nodes.length === 0)
+    .map((each) => `  ${each.id} is not running`);
 }
 
 /** Warns that a resource in maintenance is not monitored, so its state may be stale. */

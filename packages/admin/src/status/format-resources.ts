@@ -1,4 +1,4 @@
-import type { CopyReport, ResourceReport } from '@holdfast/client';
+import { type CopyReport, type ResourceReport, withBundlesSplit } from '@holdfast/client';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
 
@@ -12,7 +12,7 @@ interface Branch {
 export function formatResources(resources: readonly ResourceReport[], paint: Paint): string[] {
   if (resources.length === 0) return ['  * No resources'];
   const root: Branch = { id: '', children: [] };
-  for (const resource of resources) {
+  for (const resource of withBundlesSplit(resources)) {
     let container = root;
     for (const id of resource.parents) container = branchOf(container, id);
     container.children.push(resource);

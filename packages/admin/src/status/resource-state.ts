@@ -3,10 +3,12 @@ import { HoldfastError, matchNodeName } from '@holdfast/model';
 
 const IN_TRANSIT: readonly CopyReport['role'][] = ['Starting', 'Stopping', 'Migrating'];
 
-/** Returns the reports of a resource, its clone instances and its descendants. */
+/** Returns the reports of a resource, its clone instances and its descendants, or of one part of a bundle. */
 export function reportsOf(status: StatusReport, id: string): ResourceReport[] {
-  return status.resources.filter(
-    (each) => each.id === id || each.id.startsWith(`${id}:`) || each.parents.includes(id),
+  return status.resources.flatMap((each) =>
+    each.id === id || each.id.startsWith(`${id}:`) || each.parents.includes(id)
+      ? [each]
+      : (each.parts ?? []).filter((part) => part.id === id),
   );
 }
 

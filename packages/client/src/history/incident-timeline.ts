@@ -1,3 +1,4 @@
+import { bundleOfPart } from '@holdfast/model';
 import type { HistoryEvent, Incident } from '@holdfast/protocol';
 import { groupEvents } from './event-groups.ts';
 import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, NODE_EVENTS, resourceOf } from './event-kinds.ts';
@@ -51,7 +52,8 @@ export function timelineOf(events: readonly HistoryEvent[], incident: Incident):
   const nodes = new Set<unknown>(incident.nodes);
   const isOwn = ({ fields, from }: HistoryEvent): boolean => {
     if (typeof fields.resource !== 'string') return false;
-    if (resources.size > 0) return resources.has(resourceOf(fields.resource));
+    if (resources.size > 0)
+      return resources.has(resourceOf(fields.resource)) || resources.has(bundleOfPart(fields.resource) ?? '');
     return nodes.size === 0 || nodes.has(from) || incident.code === 'NO_QUORUM';
   };
   const chosen = new Set<HistoryEvent>();

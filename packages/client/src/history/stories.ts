@@ -1,3 +1,4 @@
+import { BUNDLE_PART_SUFFIX } from '@holdfast/model';
 import type { HistoryEvent } from '@holdfast/protocol';
 import { groupEvents } from './event-groups.ts';
 import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, resourceOf } from './event-kinds.ts';
@@ -180,8 +181,8 @@ export function isAbout(event: HistoryEvent, { resources, nodes }: Subject): boo
   );
 }
 
-/** Builds a regular expression for a whole name: `web` matches in `web:1` but not in `web-backup`. */
+/** Builds a regular expression for a whole name: `web` matches in `web:1` and `web-podman-1`, but not in `web-backup`. */
 function wholeName(name: string): RegExp {
   const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return new RegExp(`(^|[^\\w.-])${escaped}($|[^\\w.-]|\\.($|[^\\w]))`);
+  return new RegExp(`(^|[^\\w.-])${escaped}(${BUNDLE_PART_SUFFIX})?($|[^\\w.-]|\\.($|[^\\w]))`);
 }

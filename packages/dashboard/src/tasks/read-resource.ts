@@ -25,7 +25,7 @@ export async function resourceDetails(client: ControlClient, id: string): Promis
   // The containers and addresses of a bundle are not configured themselves, and follow the bundle's constraints.
   const links = constraintLinks(configuration, isConfigured ? id : (parts[0]?.parents[0] ?? id));
   const sources = new Set(links.flatMap((link) => link.sources));
-  const ids = new Set(parts.map((each) => each.id));
+  const ids = new Set(parts.flatMap((each) => each.parts ?? [each]).map((each) => each.id));
   return {
     links,
     constraints: showObjects(configuration)

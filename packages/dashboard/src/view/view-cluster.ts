@@ -6,10 +6,12 @@ import {
   type Problem,
   problemsOf,
   type ResourceReport,
+  replicasOf,
+  reportedId,
   type StatusReport,
 } from '@holdfast/client';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
-import { isFenceDevice, withoutInstance } from './resource-names.ts';
+import { isFenceDevice } from './resource-names.ts';
 import { viewFencing } from './view-fencing.ts';
 import { viewIncidents, viewProblems } from './view-problems.ts';
 
@@ -89,7 +91,7 @@ function viewResource(
   );
   const lastSeen = [...new Set([...lost, ...(resource.lastSeen ?? []).map(({ node }) => node)])];
   const failedOn = status.failures
-    .filter((each) => withoutInstance(each.resource) === id)
+    .filter((each) => reportedId([resource], each.resource) === id)
     .map(({ node }) => node);
   const isOnlyOnLost = lost.length > 0 && lost.length === nodes.length && !resource.blocked;
   const [state, level] = !status.quorate
@@ -142,6 +144,9 @@ function stateOf(
     const about = problems.filter(({ subjects }) => subjects.some((each) => missing.includes(each)));
     return [`${missing.length} missing`, levelOf(about)];
   }
+  const replicas = replicasOf(resource);
+  const running = replicas.filter((each) => each.nodes.length > 0).length;
+  if (running < replicas.length) return [`${running} of ${replicas.length} replicas`, 'warning'];
   if (maintenance) return ['maintenance mode', 'note'];
   return managed ? ['running', 'well'] : ['unmanaged', 'note'];
 }

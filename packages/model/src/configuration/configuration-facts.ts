@@ -8,7 +8,9 @@ import { type BlockById, resourceBlocks, unconditionalBlocks } from './unconditi
 /** A resource that a node can own: a primitive, or a bundle with its containers and virtual IPs. */
 export type Definition = Primitive | Bundle;
 
-const BUNDLE_PART = /^(.+)-(?:(?:docker|podman|rkt)-\d+|ip-[\d.]+)$/;
+/** The pattern of what follows the id of a bundle in the ids of its containers and virtual IPs. */
+export const BUNDLE_PART_SUFFIX = '-(?:(?:docker|podman|rkt)-\\d+|ip-[\\d.]+)';
+const BUNDLE_PART = new RegExp(`^(.+)${BUNDLE_PART_SUFFIX}$`);
 
 /** Returns the bundle to which a container or virtual IP with this id would belong. */
 export function bundleOfPart(resource: string): string | undefined {

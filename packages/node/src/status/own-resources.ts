@@ -1,12 +1,13 @@
 import { type ClusterInformation, holdingSubject } from '@holdfast/model';
 import { computeTransition, readCluster } from '@holdfast/policy-engine';
-import type { ResourceReport, StatusReport } from '@holdfast/protocol';
+import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';
 import { clusterView, type ViewedState } from '../leader/engine-input/cluster-view.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { ReportRegistry } from '../leader/members/report-registry.ts';
 import { utcOffsetOf } from '../local-time.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
+import { joinBundles } from './joined-bundles.ts';
 import { reportResources } from './resource-reports.ts';
 import { byResource, partOf } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
@@ -36,9 +37,11 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     reasons: {},
     postponed: new Map(),
   });
-  return reports.map((each) =>
-    each.nodes.length > 0 ? each : { ...each, role: 'Unknown', reason: 'this node has no quorum' },
-  );
+  return joinBundles(context, reports.map(unknownUnlessActive)).map(unknownUnlessActive);
+}
+
+function unknownUnlessActive(report: ResourceReport): ResourceReport {
+  return report.nodes.length > 0 ? report : { ...report, role: 'Unknown', reason: 'this node has no quorum' };
 }
 
 /** Adds the instances of the last leader report that are on other nodes, unless those nodes are known to be down. */
@@ -52,11 +55,14 @@ export function withLastSeen(
       name === answeredBy || state === 'fenced' || state === 'offline' ? [] : [name],
     ),
   );
-  const reported = new Map(received?.resources.map(({ id, copies }) => [id, copies]));
-  return resources.map((each) => {
+  const earlier = received?.resources ?? [];
+  const reported = new Map([...earlier, ...withBundlesSplit(earlier)].map(({ id, copies }) => [id, copies]));
+  const extended = (each: ResourceReport): ResourceReport => {
     const lastSeen = reported.get(each.id)?.filter(({ node }) => others.has(node)) ?? [];
-    return lastSeen.length > 0 ? { ...each, lastSeen } : each;
-  });
+    if (lastSeen.length === 0) return each;
+    return { ...each, lastSeen, ...(each.parts && { parts: each.parts.map(extended) }) };
+  };
+  return resources.map(extended);
 }
 
 /** Returns the nodes from which location constraints ban each fence device, as a leader would compute them. */

@@ -1,4 +1,4 @@
-import { type GraphAction, holdingSubject } from '@holdfast/model';
+import { bundleOfPart, type GraphAction, holdingSubject } from '@holdfast/model';
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { LostService, ResourceReport } from '@holdfast/protocol';
 import { executingNode } from '@holdfast/transition';
@@ -137,9 +137,17 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     return missing.length === 0 ? report : { ...report, missing };
   });
   for (const [id, instances] of found) {
-    if (primitives.has(id) || instances.every(({ node }) => node === null)) continue;
+    if (primitives.has(id)) continue;
+    const isActive = instances.some(({ node }) => node !== null);
+    const bundle = bundleOfPart(id);
+    if (bundle !== undefined && facts.bundles.includes(bundle)) {
+      if (isActive || instances.some(({ removed }) => !removed))
+        reports.push(explained(reportOf(id, [bundle], instances), facts));
+      continue;
+    }
+    if (!isActive) continue;
     const report = reportOf(id, [], instances);
-    if (facts.bundles.some((bundle) => id.startsWith(`${bundle}-`))) reports.push(report);
+    if (facts.bundles.some((each) => id.startsWith(`${each}-`))) reports.push(report);
     else reports.push({ ...report, removed: true, reason: whyStillThere(report) });
   }
   return reports;

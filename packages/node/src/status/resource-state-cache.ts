@@ -1,4 +1,4 @@
-import { type ClusterInformation, holdingSubject, primitivesOf } from '@holdfast/model';
+import { bundleOfPart, type ClusterInformation, holdingSubject, primitivesOf } from '@holdfast/model';
 import {
   type ClusterReading,
   type InstanceState,
@@ -103,8 +103,9 @@ export class ResourceStateCache {
       const view = this.#planner.view(undefined, { members: state.members, reports });
       const readOptions = { definitions: view.configuration };
       for (const id of ids) changes.updated.delete(id);
+      // The unchanged parts of a group or bundle were read without their histories, and would appear stopped.
       for (const [id, instances] of byResource(readCluster(partOf(view, ids), readOptions).instances))
-        changes.updated.set(id, instances);
+        if (ids.has(id)) changes.updated.set(id, instances);
     }
     const { planned, updated } = changes;
     return updated.size === 0
@@ -148,8 +149,10 @@ export function byResource(instances: readonly InstanceState[]): Map<string, Ins
 /** Returns the view restricted to these primitives and the resources that contain them. */
 export function partOf(view: ClusterInformation, ids: ReadonlySet<string>): ClusterInformation {
   const { configuration, status } = view;
-  const resources = configuration.resources.filter((each) =>
-    primitivesOf(each).some(({ id }) => ids.has(id)),
+  const bundles = new Set([...ids].map(bundleOfPart));
+  const resources = configuration.resources.filter(
+    (each) =>
+      (each.kind === 'bundle' && bundles.has(each.id)) || primitivesOf(each).some(({ id }) => ids.has(id)),
   );
   const inside = new Set([...ids, ...resources.flatMap(primitivesOf).map(({ id }) => id)]);
   const nodes = status.nodes.map((node) => ({

@@ -16,6 +16,7 @@ import { databaseHealth, withMissingPrimary, withReplicationLosses } from './dat
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
+import { joinBundles } from './joined-bundles.ts';
 import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { resourceReports } from './resource-reports.ts';
@@ -99,7 +100,8 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.
   const { warningDetails: _, ...withoutDetails } = report;
   const visible = replica.state.featureLevel < WARNING_DETAILS_LEVEL ? withoutDetails : report;
-  return leadership.degradedSince.stamp(visible, context.wallMs);
+  const joined = { ...visible, resources: joinBundles(context, visible.resources) };
+  return leadership.degradedSince.stamp(joined, context.wallMs);
 }
 
 function nodeReport(context: StatusView, name: string, nodeState: NodeModes | undefined): NodeReport {

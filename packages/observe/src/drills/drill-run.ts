@@ -6,6 +6,7 @@ import {
   type DrillRecord,
   type DrillReport,
   isStoppedOnPurpose,
+  reportedId,
   type StatusReport,
 } from '@holdfast/protocol';
 import { type DrillActions, edited } from './drill-actions.ts';
@@ -290,7 +291,8 @@ function nodesOf({ resource, promoted }: DrillHome, status: StatusReport): strin
  */
 function failuresOf({ resource, beganAtMs }: DrillRecord, status: StatusReport): Set<string> {
   const own = new Set(resourcesIn(resource, status).map(({ id }) => id));
-  const failed = status.failures.map((each) => ({ ...each, resource: each.resource.replace(/:\d+$/, '') }));
+  const { failures, resources } = status;
+  const failed = failures.map((each) => ({ ...each, resource: reportedId(resources, each.resource) }));
   const made = failed.filter((each) => own.has(each.resource) || each.atMs >= beganAtMs);
   return new Set(made.map((each) => each.resource));
 }

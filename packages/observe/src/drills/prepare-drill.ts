@@ -16,7 +16,9 @@ import {
   isStoppedOnPurpose,
   type PreviewAnswer,
   type ResourceReport,
+  reportedId,
   type StatusReport,
+  withBundlesSplit,
 } from '@holdfast/protocol';
 import { type DrillActions, edited } from './drill-actions.ts';
 import { drillRecords } from './drill-records.ts';
@@ -54,12 +56,14 @@ export async function prepareDrill(
   if (spec.kind === 'node') refuseUnsafeLoss(node, status);
   const harm = permanentStops(planned, spec.kind === 'node' ? node : undefined);
   if (harm.length > 0) refuse(`some resources would not recover: ${harm.join('; ')}`);
-  const names = new Set(resourcesIn(home.resource, status).map(({ id }) => id));
+  const names = new Set(withBundlesSplit(resourcesIn(home.resource, status)).map(({ id }) => id));
   const own = plan.steps.filter(
     (step) => names.has(step.subject) && step.to !== undefined && step.to !== node,
   );
   const others = plan.steps.flatMap(({ kind, subject, from }): DrillHome[] => {
-    const report = status.resources.find(({ id }) => id === subject);
+    const report = status.resources.find(
+      ({ id, parts }) => id === subject || parts?.some((part) => part.id === subject),
+    );
     if (from === undefined || !report || !['move', 'migrate', 'promote'].includes(kind)) return [];
     const top = topOf(report, status);
     return [{ resource: top, node: from, ...(kind === 'promote' ? { promoted: true } : {}) }];
@@ -127,8 +131,10 @@ function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome 
   if (!first) refuse(`unknown resource ${resource}`);
   const active = inside.find(({ nodes }) => nodes.length > 0);
   if (!active) refuse(`${resource} is not running`);
-  if (status.failures.some((each) => inside.some(({ id }) => id === each.resource.replace(/:\d+$/, ''))))
+  if (status.failures.some((each) => inside.some(({ id }) => id === reportedId(inside, each.resource))))
     refuse(`${resource} has recorded failures: see holdfast resource cleanup ${resource}`);
+  if (kind === 'kill' && first.parts)
+    refuse(`the processes of a container cannot be identified; use a move or node drill for ${resource}`);
   if (kind === 'kill' && inside.length > 1)
     refuse(
       `${resource} contains several resources; specify the one to kill: ${inside.map(({ id }) => id).join(', ')}`,

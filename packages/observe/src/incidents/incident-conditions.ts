@@ -12,6 +12,7 @@ import {
   isHarmful,
   type NodeReport,
   type ResourceReport,
+  reportedId,
   type StatusReport,
   type StatusWarning,
   type WarningCode,
@@ -163,7 +164,7 @@ function isUnfenced({ state, witness }: NodeReport): boolean {
 
 /** Returns the resources whose present outage includes a failed operation. */
 function failingResources({ resources, failures }: StatusReport): Set<string> {
-  const byResource = Map.groupBy(failures, ({ resource }) => resourceIdOf(resource));
+  const byResource = Map.groupBy(failures, ({ resource }) => reportedId(resources, resource));
   const failing = resources.filter(
     ({ id, sinceMs }) =>
       sinceMs !== undefined && byResource.get(id)?.some(({ atMs }) => atMs >= sinceMs - FAILURE_SLACK_MS),

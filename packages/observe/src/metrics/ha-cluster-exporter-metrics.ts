@@ -1,6 +1,6 @@
 import { INFINITY_SCORE, integerOr, isSecretName, metaValues, parseScore } from '@holdfast/model';
 import { nodeFlags, nodeNumber, shownAttributes } from '@holdfast/pacemaker-tools';
-import type { CopyReport, ResourceReport } from '@holdfast/protocol';
+import { type CopyReport, type ResourceReport, withBundlesSplit } from '@holdfast/protocol';
 import { type ClusterView, knowsResources, linksUp } from './cluster-view.ts';
 import type { Labels, MetricFamily, Sample } from './metric-family.ts';
 
@@ -103,7 +103,7 @@ function* resources(view: ClusterView): Generator<Sample> {
   if (!knowsResources(view)) return;
   const { configuration } = view.cluster.configuration();
   const groups = new Set(configuration.resources.flatMap(groupsIn));
-  for (const resource of view.status.resources) {
+  for (const resource of withBundlesSplit(view.status.resources)) {
     // Without quorum the state of resources on other nodes is unknown.
     if (resource.role === 'Unknown') continue;
     const group = resource.parents.find((id) => groups.has(id)) ?? '';
@@ -174,7 +174,8 @@ function failuresByNode({ status }: ClusterView): Iterable<NodeFailCount> {
     if (known) known.count += count;
     else found.set(key, { labels: { node, resource }, count });
   };
-  for (const { id, copies = [] } of status.resources) for (const { node } of copies) add(node, id, 0);
+  for (const { id, copies = [] } of withBundlesSplit(status.resources))
+    for (const { node } of copies) add(node, id, 0);
   for (const { node, resource, failCount } of status.failures)
     add(node, resource.replace(/:\d+$/, ''), failCount);
   return found.values();

@@ -1,8 +1,8 @@
-import { type ClusterInformation, type NodeState, stateOfExitCode } from '@holdfast/model';
+import { type ClusterInformation, ConfigurationFacts, type NodeState, stateOfExitCode } from '@holdfast/model';
 
 /** Selects the failures to clear. An absent field matches everything. */
 export interface FailureFilter {
-  /** Configured ids of primitives. */
+  /** Configured ids of primitives and bundles. */
   readonly resources?: readonly string[];
   readonly node?: string;
 }
@@ -12,8 +12,11 @@ export function simulateCleanup(
   input: ClusterInformation,
   { resources, node }: FailureFilter,
 ): ClusterInformation {
+  const facts = new ConfigurationFacts(input.configuration);
   const isSelected = (instance: string): boolean =>
-    resources === undefined || resources.includes(instance.replace(/:\d+$/, ''));
+    resources === undefined ||
+    resources.includes(instance.replace(/:\d+$/, '')) ||
+    resources.includes(facts.definitionOf(instance)?.id ?? '');
   const nodes = input.status.nodes.map((each) =>
     node === undefined || each.name === node ? withoutFailures(each, isSelected) : each,
   );

@@ -1,6 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
+import { withWholeBundles } from './bundle-containers.ts';
 import { whyInactive } from './compute-preview.ts';
 import { type Activity, activityOf, type Settled, settleStepwise } from './settle.ts';
 import { type InactiveResource, sortCausesFirst } from './sort-causes-first.ts';
@@ -11,8 +12,9 @@ import { whyUnpromoted } from './why-unpromoted.ts';
  * resources as inactive that an idle cluster still runs and would stop only in its next transition.
  */
 export function inactiveNow(input: ClusterInformation): InactiveResource[] {
-  const active = activityOf(unpackCluster(input, { nowSeconds: executionDate(input) ?? 0 }));
-  return [...active].flatMap(([resource, activity]) => asInactive(resource, activity, () => true));
+  const state = unpackCluster(input, { nowSeconds: executionDate(input) ?? 0 });
+  const idle = [...activityOf(state)].flatMap(([name, activity]) => asInactive(name, activity, () => true));
+  return withWholeBundles(idle, state);
 }
 
 /**
@@ -31,7 +33,7 @@ export function* inactiveAfterLoss(
   const idle = [...settled.active].flatMap(([name, activity]) =>
     asInactive(name, activity, isSurvivor, settled),
   );
-  return sortCausesFirst(idle, settled.last);
+  return withWholeBundles(sortCausesFirst(idle, settled.last), settled.last.state);
 }
 
 function asInactive(

@@ -1,10 +1,11 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { executionDate } from '../effective-time.ts';
+import { containersOf } from './bundle-containers.ts';
 import { type Settled, settle } from './settle.ts';
 
 /** A requested placement of resources. */
 export interface RequestedPlacement {
-  /** Primitives, at least one of which should be active on the requested node. */
+  /** Primitives or bundles, at least one of which should be active on the requested node. */
   readonly resources: readonly string[];
   /** The requested node. If absent, any node except `notOn` qualifies. */
   readonly node?: string;
@@ -14,7 +15,8 @@ export interface RequestedPlacement {
 /** Returns why none of the resources would settle on the requested node, or undefined if one would. */
 export function whyNotPlaced(input: ClusterInformation, wanted: RequestedPlacement): string | undefined {
   const settled = settle(input, executionDate(input) ?? 0);
-  const { resources, node, notOn } = wanted;
+  const { node, notOn } = wanted;
+  const resources = wanted.resources.flatMap((id) => [id, ...containersOf(settled.last.state, id)]);
   const isRequestedNode = (at: string): boolean => (node === undefined ? at !== notOn : at === node);
   if (resources.some((each) => settled.active.get(each)?.nodes.some(isRequestedNode))) return undefined;
   const reasons = resources.flatMap((each) => reasonsAgainst(each, settled));

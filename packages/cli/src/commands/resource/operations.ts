@@ -18,12 +18,14 @@ export class ResourceOperations extends HoldfastCommand {
       throw new HoldfastError('USAGE', { problem: 'the cluster did not return its operation history' });
     const { configuration, status } = preview.now;
     const ids = args.id === undefined ? undefined : primitivesIn(configuration, args.id);
+    const facts = new ConfigurationFacts(configuration);
     const found: OperationRecord[] = [];
     for (const { name, resources } of status.nodes) {
       if (args.node !== undefined && args.node !== name) continue;
       for (const { id, operations } of resources) {
         // Strip the numeric suffix that instances of a globally unique clone have.
-        if (ids && !ids.includes(id.replace(/:\d+$/, ''))) continue;
+        const resource = id.replace(/:\d+$/, '');
+        if (ids && !ids.includes(resource) && facts.definitionOf(resource)?.id !== args.id) continue;
         for (const each of [...operations].sort((a, b) => a.callId - b.callId)) {
           found.push(each);
           this.printLines(operationLine(id, name, each));

@@ -1,6 +1,6 @@
 import { type EditResult, isStopped } from '@holdfast/admin';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
-import { HoldfastError } from '@holdfast/model';
+import { bundleOfPart, HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
@@ -29,7 +29,7 @@ export class ResourceStop extends ResourceCommand {
       },
       {
         done: `${ids.join(' ')}: stop requested`,
-        isIntended: ({ subject }) => named.includes(subject),
+        isIntended: ({ subject }) => named.includes(subject) || named.includes(bundleOfPart(subject) ?? ''),
       },
     );
     if (edit.applied && this.waitOf(flags) > 0)

@@ -1,5 +1,5 @@
 import { explainPlacement, explainState, previewChange, reportsOf } from '@holdfast/admin';
-import type { ControlClient, StatusReport } from '@holdfast/client';
+import { type ControlClient, type StatusReport, withBundlesSplit } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { formatExplanation, type ResourceExplanation } from '@holdfast/policy-engine';
 import { Args, Flags } from '@oclif/core';
@@ -45,7 +45,7 @@ export class ResourceWhy extends HoldfastCommand {
     requestedId: string,
   ): Promise<Explained[]> {
     const responses: Explained[] = [];
-    for (const { id } of reportsOf(status, requestedId)) {
+    for (const { id } of withBundlesSplit(reportsOf(status, requestedId))) {
       const response = (await client.explain({ resource: id })) as Explained;
       responses.push(response);
       for (const each of explanationsOf(response)) this.printLines(formatExplanation(each).trimEnd());

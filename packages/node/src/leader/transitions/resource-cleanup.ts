@@ -28,7 +28,8 @@ export function historyIdsOf(
   const ids = new Set(inside.length > 0 ? inside : [resource]);
   for (const name of replica.state.members.keys())
     for (const id of reports.get(name)?.histories.keys() ?? [])
-      if (inside.includes(holdingSubject(id).resource)) ids.add(id);
+      if (inside.includes(holdingSubject(id).resource) || replica.facts.definitionOf(id)?.id === resource)
+        ids.add(id);
   return [...ids];
 }
 
