@@ -1,10 +1,10 @@
-import { accessSync, constants, existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { baseEnvironment } from '@holdfast/formats';
 import type { AgentRunner, AlertRunner, FenceRunner, Logger } from '@holdfast/ports';
 import { AgentDescriptions } from './agents/agent-descriptions.ts';
 import { AgentLocator } from './agents/agent-locator.ts';
 import { HostAgentRunner } from './agents/host-agent-runner.ts';
+import { runningSystemctl } from './agents/known-units.ts';
 import { MetadataCache } from './agents/metadata-cache.ts';
 import { FENCE_DIRECTORIES } from './agents/missing-agents.ts';
 import { HostAlertRunner } from './alerts/host-alert-runner.ts';
@@ -115,17 +115,4 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
     locator,
     descriptions,
   };
-}
-
-/** Returns the path of systemctl if the host was booted with systemd, using the test of sd_booted(3). */
-function runningSystemctl(): string | undefined {
-  if (!existsSync('/run/systemd/system')) return undefined;
-  return ['/usr/bin/systemctl', '/bin/systemctl'].find((path) => {
-    try {
-      accessSync(path, constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
 }

@@ -3,7 +3,7 @@ import type { AgentDescription, AgentsReport, AgentsRequest } from '@holdfast/pr
 export interface AgentDirectoryOptions {
   readonly node: string;
   /** Returns those of the given agents that are not installed on this host. */
-  readonly missing: (agents: readonly string[]) => readonly string[];
+  readonly missing: (agents: readonly string[]) => readonly string[] | Promise<readonly string[]>;
   /** Returns the metadata of agents installed on this host. */
   readonly describe: (agents: readonly string[]) => Promise<readonly AgentDescription[]>;
   /** Returns the names of all agents installed on this host. */
@@ -34,7 +34,7 @@ export class AgentDirectory {
   /** Reports on the agents of this host only. */
   async ofThisMachine({ agents, describe = false }: AgentsRequest): Promise<AgentsReport> {
     const { node, missing } = this.#options;
-    const report = { node, missing: missing(agents) };
+    const report = { node, missing: await missing(agents) };
     return describe ? { ...report, descriptions: await this.#options.describe(agents) } : report;
   }
 

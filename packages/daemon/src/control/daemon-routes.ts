@@ -200,5 +200,5 @@ async function agentsReport(
 ): Promise<AgentsReport> {
   const request = { agents: fields.texts('agents'), describe: fields.flag('describe', false) };
   if (membership.member) return membership.member.agents(request);
-  return { node: configuration.name, missing: adapters.missingAgents(configuration, request.agents) };
+  return { node: configuration.name, missing: await adapters.missingAgents(configuration, request.agents) };
 }

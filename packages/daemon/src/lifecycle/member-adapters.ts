@@ -58,7 +58,7 @@ export interface MemberAdapters {
     describe(agents: readonly string[]): Promise<readonly AgentDescription[]>;
   };
   /** Returns those of the given agents that are not installed on this host. */
-  missingAgents(configuration: LocalConfiguration, agents: readonly string[]): readonly string[];
+  missingAgents(configuration: LocalConfiguration, agents: readonly string[]): Promise<readonly string[]>;
   createWatchdog(configuration: LocalConfiguration, logger: Logger): Watchdog;
   createCodec(first: FirstRecord): EnvelopeCodec;
   createCore(options: NodeOptions): NodeCore;

@@ -73,9 +73,9 @@ export class PeerRequests {
       queryPeer: (member, request) => this.#queryAgents(member, request),
     });
     this.#machines = new MachineDirectory({
-      facts: (agents) => ({
+      facts: async (agents) => ({
         ...machineFacts(configuration),
-        missing: adapters.missingAgents(configuration, agents),
+        missing: await adapters.missingAgents(configuration, agents),
       }),
       secrets: async () => {
         const applied = options.applied();

@@ -6,7 +6,7 @@ import { readSecretsReport } from '../secrets/check-secrets.ts';
 
 export interface MachineDirectoryOptions {
   /** Returns information about this host, including which of the given agents it lacks. */
-  readonly facts: (agents: readonly string[]) => MachineFacts;
+  readonly facts: (agents: readonly string[]) => MachineFacts | Promise<MachineFacts>;
   /** Checks the secrets that the configuration refers to. */
   readonly secrets: () => Promise<MachineFacts['secrets']>;
   /** Returns the names of the other nodes. */
@@ -52,7 +52,7 @@ export class MachineDirectory {
 
   async #ofThisHost(agents: readonly string[], withSecrets: boolean): Promise<MachineFacts> {
     const secrets = withSecrets ? await this.#options.secrets() : undefined;
-    return { ...this.#options.facts(agents), ...(secrets && { secrets }) };
+    return { ...(await this.#options.facts(agents)), ...(secrets && { secrets }) };
   }
 
   /** Queries a node and estimates its clock offset, assuming its clock was read halfway through the request. */

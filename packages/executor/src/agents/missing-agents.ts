@@ -1,12 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentDirectories, AgentLocator, isExecutable } from './agent-locator.ts';
+import { knownUnits, runningSystemctl } from './known-units.ts';
+import { unitName } from './systemd-unit.ts';
 
 /** Directories searched for agents of every class. */
 export interface InstalledAgentDirectories extends AgentDirectories {
   /** Directories of fence agents. @default /usr/sbin, /usr/local/sbin */
   readonly fenceDirectories?: readonly string[];
-  /** Directories of systemd units. @default those listed in systemd.unit(5) */
+  /** Path of systemctl; null if systemd is not to be queried. @default detected if systemd is running */
+  readonly systemctl?: string | null;
+  /** Directories searched for units if systemd does not respond. @default those listed in systemd.unit(5) */
   readonly unitDirectories?: readonly string[];
 }
 
@@ -24,8 +28,15 @@ const UNIT_DIRECTORIES = [
  * Returns the given agents (`ocf:PROVIDER:TYPE`, `systemd:UNIT`, `service:NAME`, `lsb:NAME`, `stonith:TYPE`) that are
  * not installed on this host. Agents of other classes are never reported as missing.
  */
-export function missingAgents(agents: readonly string[], directories: InstalledAgentDirectories): string[] {
+export async function missingAgents(
+  agents: readonly string[],
+  directories: InstalledAgentDirectories,
+): Promise<string[]> {
   const locator = new AgentLocator(directories);
+  const { systemctl = runningSystemctl() } = directories;
+  const units = agents.flatMap((agent) => /^(?:systemd|service):(.+)$/.exec(agent)?.[1] ?? []).map(unitName);
+  const known = systemctl ? await knownUnits(systemctl, units) : undefined;
+  const hasUnit = (name: string) => known?.has(unitName(name)) ?? hasUnitFile(name, directories);
   return agents.filter((agent) => {
     const [agentClass = '', ...rest] = agent.split(':');
     const name = rest.join(':');
@@ -35,9 +46,9 @@ export function missingAgents(agents: readonly string[], directories: InstalledA
       case 'lsb':
         return locator.lsb(name) === undefined;
       case 'systemd':
-        return !hasUnit(name, directories);
+        return !hasUnit(name);
       case 'service':
-        return locator.lsb(name) === undefined && !hasUnit(name, directories);
+        return locator.lsb(name) === undefined && !hasUnit(name);
       case 'stonith':
         return !(directories.fenceDirectories ?? FENCE_DIRECTORIES).some((directory) =>
           isExecutable(join(directory, name)),
@@ -49,9 +60,10 @@ export function missingAgents(agents: readonly string[], directories: InstalledA
 }
 
 /** Checks for a unit file. An instance unit `a@b` is also matched by its template `a@`. */
-function hasUnit(name: string, { unitDirectories = UNIT_DIRECTORIES }: InstalledAgentDirectories): boolean {
+function hasUnitFile(name: string, directories: InstalledAgentDirectories): boolean {
+  const { unitDirectories = UNIT_DIRECTORIES } = directories;
   if (name.includes('/')) return false;
-  const whole = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
+  const whole = unitName(name);
   const files = [whole, whole.replace(/@.*(\.[a-z]+)$/, '@$1')];
   return unitDirectories.some((directory) => files.some((file) => existsSync(join(directory, file))));
 }

@@ -34,14 +34,17 @@ const STOP = `
 if rm "$3/$2.d/$4"; then rmdir "$3/$2.d"; "$1" daemon-reload; fi 2>/dev/null
 exec "$1" stop -- "$2"`;
 
+/** Returns the full name of a unit, which is a service unless its suffix says otherwise. */
+export function unitName(name: string): string {
+  return /\.(service|socket|mount|timer|path|target|slice|automount)$/.test(name) ? name : `${name}.service`;
+}
+
 /** Builds the command line for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
   const { systemctl, unitDirectory = UNIT_DIRECTORY } = host;
   if (systemctl === undefined)
     return { rcCode: OCF.notInstalled, reason: 'systemd is not running on this host' };
-  const unit = /\.(service|socket|mount|timer|path|target|slice|automount)$/.test(run.type)
-    ? run.type
-    : `${run.type}.service`;
+  const unit = unitName(run.type);
   if (unit.includes('/'))
     return { rcCode: OCF.notInstalled, reason: `invalid systemd unit name ${run.type}` };
   const env = { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '' };

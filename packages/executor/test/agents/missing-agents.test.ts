@@ -11,7 +11,7 @@ function file(path: string, mode: number): void {
   writeFileSync(join(root, path), '#!/bin/sh\n', { mode });
 }
 
-test('agents of every class are looked up in the directories for that class', () => {
+test('agents of every class are looked up in the directories for that class', async () => {
   file('ocf/resource.d/acme/web', 0o755);
   file('ocf/resource.d/acme/notes', 0o644);
   file('init.d/old', 0o755);
@@ -23,6 +23,7 @@ test('agents of every class are looked up in the directories for that class', ()
     ocfRoot: join(root, 'ocf'),
     lsbDirectory: join(root, 'init.d'),
     fenceDirectories: [join(root, 'fence')],
+    systemctl: null,
     unitDirectories: [join(root, 'units')],
   };
   const installed = [
@@ -47,5 +48,25 @@ test('agents of every class are looked up in the directories for that class', ()
     'systemd:../units/nginx',
     'stonith:fence_acne',
   ];
-  expect(missingAgents([...installed, ...missing], directories)).toEqual(missing);
+  expect(await missingAgents([...installed, ...missing], directories)).toEqual(missing);
+});
+
+test('systemd decides which units exist, and the directories are searched only if it fails', async () => {
+  const systemctl = join(root, 'systemctl');
+  const script = `#!/bin/sh
+shift 4
+for unit; do
+  case $unit in
+    broken.service) exit 1 ;;
+    quadlet.service | pg@main.service) printf 'LoadState=loaded\\n\\n' ;;
+    *) printf 'LoadState=not-found\\n\\n' ;;
+  esac
+done
+`;
+  writeFileSync(systemctl, script, { mode: 0o755 });
+  file('files/plain.service', 0o644);
+  const host = { ocfRoot: root, lsbDirectory: root, systemctl, unitDirectories: [join(root, 'files')] };
+  const agents = ['systemd:typo', 'systemd:quadlet', 'systemd:quad*', 'service:pg@main', 'systemd:pg@'];
+  expect(await missingAgents(agents, host)).toEqual(['systemd:typo', 'systemd:quad*', 'systemd:pg@']);
+  expect(await missingAgents(['systemd:broken', 'systemd:plain'], host)).toEqual(['systemd:broken']);
 });
