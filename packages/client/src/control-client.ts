@@ -359,8 +359,12 @@ export class ControlClient {
 
   /** Tests an object store for witness objects from every voter, before the cluster relies on it (rule 19). */
   tryWitnessStore(body: StoreTrialRequest, options?: CallOptions): Promise<StoreTrialsReport> {
-    const limits = { timeoutMs: STORE_TIMEOUT_MS, ...options };
-    return this.#call('witnessStore', body, limits);
+    return this.#call('witnessStore', body, { timeoutMs: STORE_TIMEOUT_MS, ...options });
+  }
+
+  /** Pulls a container image on a node that lacks it. Repeat the call while the state is `pulling`. */
+  pullImage(body: RequestOf<'images'>, options?: CallOptions): Promise<ResponseOf<'images'>> {
+    return this.#call('images', body, options);
   }
 
   /** Starts or schedules a failover drill. Waits up to 70 s, as the policy engine computes a forecast first. */

@@ -4,6 +4,8 @@ export { type ErrorCode, HoldfastError } from '@holdfast/model';
 export type * from '@holdfast/protocol';
 export {
   DRILL_KINDS,
+  IMAGE_PULL_TIMEOUT_MS,
+  IMAGE_RUNTIMES,
   lacksMajority,
   readTokenBody,
   reasonsByNode,

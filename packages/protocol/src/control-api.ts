@@ -1,6 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { ClaimReport } from './claim.ts';
 import type { ClusterEvent } from './cluster-event.ts';
+import type { ImageReport, ImageRequest } from './container-image.ts';
 import type { ApiRequest, AuditRecord, PreviewAnswer, RemoveMemberAnswer, StateAnswer } from './control.ts';
 import type {
   ChangeAnswer,
@@ -174,6 +175,8 @@ export interface ControlApi {
     };
     response: MachinesReport;
   };
+  /** Pulls a container image on a node that lacks it. The response is sent after two seconds at most. */
+  images: { request: ImageRequest; response: ImageReport };
   /** Tests from every voter whether an object store can serve as the tiebreaker. */
   witnessStore: { request: StoreTrialRequest; response: StoreTrialsReport };
   /** Creates a new cluster with this daemon as its first node. */

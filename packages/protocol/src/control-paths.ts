@@ -48,6 +48,7 @@ export const CONTROL_PATHS = {
   daemon: 'GET /v1/daemon',
   agents: 'POST /v1/agents',
   machines: 'POST /v1/machines',
+  images: 'POST /v1/images',
   witnessStore: 'POST /v1/witness-store',
   init: 'POST /v1/init',
   join: 'POST /v1/join',

@@ -6,6 +6,7 @@ export * from './bundle-reports.ts';
 export type * from './claim.ts';
 export * from './cluster-event.ts';
 export * from './cluster-identity.ts';
+export * from './container-image.ts';
 export type * from './control.ts';
 export type * from './control-api.ts';
 export type * from './control-bodies.ts';

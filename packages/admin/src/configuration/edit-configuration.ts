@@ -16,6 +16,8 @@ import {
 import type { TransitionPreview } from '@holdfast/simulate';
 import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-preview.ts';
+import { configuredImages, neededImages } from './needed-images.ts';
+import { pullImages } from './pull-images.ts';
 import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
 
 /** Reads the configuration of the cluster with its revisions. @throws HoldfastError */
@@ -27,7 +29,7 @@ export async function fetchConfiguration(client: ControlClient): Promise<Revisio
 export interface CommitOptions {
   /** Whether to only validate and preview the change. @default false */
   readonly dryRun?: boolean;
-  /** Whether to apply the change despite agent metadata errors, which become warnings. @default false */
+  /** Whether to apply the change despite agent metadata errors and unavailable images. @default false */
   readonly force?: boolean;
   /**
    * Callback that receives the predicted actions (undefined if the cluster cannot predict them) before the change is
@@ -36,6 +38,8 @@ export interface CommitOptions {
   readonly consent?: (plan: TransitionPreview | undefined) => Promise<void>;
   /** Callback for warnings about lost redundancy, called before the commit. Omit it to skip that check. */
   readonly warn?: (sentence: string) => void;
+  /** Callback for progress messages while container images are pulled before the commit. */
+  readonly progress?: (line: string) => void;
 }
 
 /** Options for making a change. */
@@ -131,7 +135,7 @@ async function checkAndSend(
   client: ControlClient,
   change: ConfigurationChange,
   { before, after }: { readonly before: Configuration; readonly after: Configuration },
-  { dryRun = false, force = false, consent, warn }: CommitOptions,
+  { dryRun = false, force = false, consent, warn, progress }: CommitOptions,
 ): Promise<Pick<EditResult, 'warnings' | 'plan'>> {
   const warnings = await checkResult(client, before, after);
   const agents = await agentFindings(client, after, before);
@@ -143,11 +147,20 @@ async function checkAndSend(
       warn(sentence);
   const plan = dryRun || consent ? await planChange(client, json) : undefined;
   if (!dryRun) await consent?.(plan);
+  if (!dryRun && configuredImages(after).size > 0) {
+    const preview = await previewChange(client, json);
+    const images = await pullImages(client, preview ? await neededImages(preview) : [], progress);
+    if (images.errors.length > 0 && !force) throw agentError(images.errors);
+    warnings.push(...images.errors.map((each) => `forced: ${each}`), ...images.warnings);
+    const known = configuredImages(before);
+    if (!preview && [...configuredImages(after)].some((each) => !known.has(each))) warnings.push(NOT_PULLED);
+  }
   // A dry run sets `force` because the agent metadata was already checked above.
   await client.change({ change: json, ...(dryRun ? { dryRun, force: true } : {}) });
   return { warnings, ...(dryRun && plan ? { plan } : {}) };
 }
 
+const NOT_PULLED = 'the new container image was not pulled in advance, because no preview is available';
 const MAX_LISTED_ERRORS = 10;
 
 function agentError(errors: readonly string[]): HoldfastError {

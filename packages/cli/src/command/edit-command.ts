@@ -59,6 +59,7 @@ export abstract class EditCommand extends PreviewableCommand {
     if (this.fileOf(flags)) return { dryRun: flags['dry-run'], force: flags.force };
     const consent = consentFor({ ...flags, ...(isIntended ? { isIntended } : {}) });
     const warn = (message: string): void => this.logToStderr(`warning: ${message}`);
-    return { dryRun: flags['dry-run'], force: flags.force, warn, ...(consent ? { consent } : {}) };
+    const progress = (line: string): void => this.logToStderr(line);
+    return { dryRun: flags['dry-run'], force: flags.force, warn, progress, ...(consent ? { consent } : {}) };
   }
 }

@@ -12,6 +12,7 @@ import {
 } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
+import { readImageRequest } from '../agents/image-puller.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { dashboardAuthRoutes } from '../dashboard/dashboard-auth-routes.ts';
 import type { DroppedPeers } from '../development/simulated-partition.ts';
@@ -107,6 +108,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       return { ok: true, value: await membership.running.alerts.test(alert) };
     },
     [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
+    [CONTROL_PATHS.images]: (body, { peer }) => pullImage(parts, body, peer),
     ...historyRoutes(history, access),
     ...dashboardAuthRoutes({
       member: () => membership.running,
@@ -134,6 +136,15 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
   handlers[CONTROL_PATHS.change] = (body, { peer }) =>
     changeConfiguration(parts, sendWithAuthor, new RequestFields(body), peer);
   return handlers;
+}
+
+async function pullImage(
+  { access, membership }: DaemonParts,
+  body: unknown,
+  peer: PeerIdentity | null,
+): Promise<ApiResponse> {
+  await access.requireFullWrite(peer, 'pull container images');
+  return { ok: true, value: await membership.running.pullImage(readImageRequest(body)) };
 }
 
 /** Returns the state that Pacemaker's tools display, as far as the user may read it. */

@@ -20,6 +20,8 @@ import {
   type ApiResponse,
   type AuditRecord,
   errorResponse,
+  type ImageReport,
+  type ImageRequest,
   type MachinesReport,
   type MemberReach,
   type PageAuthority,
@@ -363,6 +365,10 @@ export class Member implements MeasuredMember {
 
   machines(agents: readonly string[], withSecrets: boolean): Promise<MachinesReport> {
     return this.#peerRequests.machines(agents, withSecrets);
+  }
+
+  pullImage(request: ImageRequest): Promise<ImageReport> {
+    return this.#peerRequests.images.request(request);
   }
 
   checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {

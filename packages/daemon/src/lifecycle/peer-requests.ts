@@ -10,6 +10,7 @@ import {
   DRILL_PROTOCOL,
   errorResponse,
   HISTORY_PROTOCOL,
+  IMAGE_PROTOCOL,
   JOIN_PROTOCOL,
   MACHINE_PROTOCOL,
   type MachinesReport,
@@ -20,6 +21,7 @@ import {
 } from '@holdfast/protocol';
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
+import { ImagePuller } from '../agents/image-puller.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { identityStatusOf } from '../join/identity-check.ts';
 import { encodeJson, handleJoinRequest } from '../join/join-requests.ts';
@@ -34,7 +36,7 @@ export interface PeerRequestsOptions {
   readonly clusterUuid: string;
   readonly configuration: LocalConfiguration;
   readonly adapters: Pick<MemberAdapters, 'missingAgents'>;
-  readonly runners: Pick<ReturnType<MemberAdapters['createRunners']>, 'describe' | 'installed'>;
+  readonly runners: Pick<ReturnType<MemberAdapters['createRunners']>, 'describe' | 'installed' | 'alerts'>;
   readonly transport: Transport;
   readonly history: History;
   readonly drills: () => DrillCoordinator;
@@ -53,9 +55,12 @@ export interface PeerRequestsOptions {
 const AGENTS_TIMEOUT_MS = 3_000;
 /** Longer than a peer's own timeout for the object store. */
 const STORE_TIMEOUT_MS = 8_000;
+/** Longer than a peer waits for its own pull. */
+const IMAGE_TIMEOUT_MS = 6_000;
 
 /** Direct requests between daemons that bypass the node core: agents, host information, drills, history. */
 export class PeerRequests {
+  readonly images: ImagePuller;
   readonly #options: PeerRequestsOptions;
   readonly #agents: AgentDirectory;
   readonly #machines: MachineDirectory;
@@ -85,6 +90,12 @@ export class PeerRequests {
       queryPeer: (to, bytes) =>
         transport.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs: AGENTS_TIMEOUT_MS }),
     });
+    this.images = new ImagePuller({
+      self,
+      runner: runners.alerts,
+      queryPeer: (to, bytes) =>
+        transport.request({ to, protocol: IMAGE_PROTOCOL, bytes, timeoutMs: IMAGE_TIMEOUT_MS }),
+    });
     this.#stores = new ObjectStoreChecks({
       self,
       clusterUuid,
@@ -112,6 +123,7 @@ export class PeerRequests {
     if (protocol === AGENTS_PROTOCOL)
       return encodeJson(await this.#agents.ofThisMachine(decodeAgentsRequest(bytes)));
     if (protocol === MACHINE_PROTOCOL) return this.#machines.handleRequest(bytes);
+    if (protocol === IMAGE_PROTOCOL) return this.images.handleRequest(bytes);
     if (protocol === STORE_TRIAL_PROTOCOL) return this.#stores.handleRequest(bytes);
     if (protocol === STANDING_PROTOCOL) {
       const peer = peers().find(({ name }) => name === from);

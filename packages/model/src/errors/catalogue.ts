@@ -93,7 +93,7 @@ export const CATALOGUE = {
   },
   AGENT_REFUSES: {
     what: '{problem}',
-    why: 'the configuration does not match the agent metadata; nothing was applied',
+    why: 'an agent cannot run the resource as configured; nothing was applied',
     action: 'correct the configuration, or use --force to apply it anyway',
     exitCode: EXIT.configuration,
   },

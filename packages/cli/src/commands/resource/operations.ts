@@ -1,5 +1,5 @@
 import { previewChange, primitivesIn } from '@holdfast/admin';
-import { HoldfastError, type OperationRecord, operationStatusText } from '@holdfast/model';
+import { ConfigurationFacts, HoldfastError, type OperationRecord, operationStatusText } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
