@@ -25,6 +25,7 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
     text: 'a name consisting of letters, digits, ".", "_" and "-"',
     fits: (value) => /^[\w.-]+$/.test(value),
   },
+  image: { text: 'the name of a container image', fits: (value) => /^\w[\w.:/@-]*$/.test(value) },
   servers: {
     text: 'server addresses, each with an optional :PORT and *WEIGHT',
     fits: (value) =>
