@@ -4,12 +4,18 @@ export { type ErrorCode, HoldfastError } from '@holdfast/model';
 export type * from '@holdfast/protocol';
 export {
   DRILL_KINDS,
+  IMAGE_PULL_TIMEOUT_MS,
+  IMAGE_RUNTIMES,
   lacksMajority,
   readTokenBody,
   reasonsByNode,
+  replicasOf,
+  reportedId,
   splitJoinToken,
   TOKEN_LIMITS,
   warningsOf,
+  withBundlesJoined,
+  withBundlesSplit,
 } from '@holdfast/protocol';
 export type * from './client-options.ts';
 export * from './control-client.ts';
