@@ -29,7 +29,11 @@ async function exampleFor(machines: readonly string[], device: string): Promise<
   const images = { web_image: `${REGISTRY}/front:1`, store_image: `${REGISTRY}/store:1` };
   const values = { address1: FRONT, address2: STORE, replicas: '2', device, power: 'none', ...images };
   const given = new Map(Object.entries(values));
-  const text = fillExample(example, machines, await collectValues(example, { machines, given, log: () => {} }));
+  const text = fillExample(
+    example,
+    machines,
+    await collectValues(example, { machines, given, log: () => {} }),
+  );
   // The hosts have no default route from which a pool member could take its address.
   return text.replace('pool=front-balancer', `$& network=${addressOf('public', 0)}/24`);
 }
@@ -100,7 +104,8 @@ describe.skipIf(reason)('the containers example with podman', { timeout: 300_000
 
   test('a new image is on every node when the change is applied', async () => {
     await holdfast(`resource param store-container set image ${REGISTRY}/store:2 --yes`);
-    for (const machine of room.machines) await machine.exec('podman', 'image', 'exists', `${REGISTRY}/store:2`);
+    for (const machine of room.machines)
+      await machine.exec('podman', 'image', 'exists', `${REGISTRY}/store:2`);
     await serves(`${STORE}:8080`, 'store:2');
   });
 

@@ -51,7 +51,9 @@ describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
     await room.open(5, { heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 });
     await holdfastPostgres.prepare(room);
     writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
-    await room.configure(`${baseConfiguration(room)}${holdfastPostgres.configuration}${pool(room.directory)}`);
+    await room.configure(
+      `${baseConfiguration(room)}${holdfastPostgres.configuration}${pool(room.directory)}`,
+    );
     await room.settled(300_000);
     client = startWebClient(room.network, `http://${VIRTUAL_IP}/`, answers);
   }, 480_000);

@@ -37,7 +37,9 @@ afterAll(() => cluster?.stop(), 30_000);
 test('three drains that start together run their commands one at a time', async () => {
   const trail = join(cluster.directory, 'trail');
   const script = 'echo in >> "$0"; sleep 0.5; echo out >> "$0"; printf %s "$1"';
-  const results = await Promise.all([0, 1, 2].map((index) => drain(index, 'sh', '-c', script, trail, '--a $b').ended));
+  const results = await Promise.all(
+    [0, 1, 2].map((index) => drain(index, 'sh', '-c', script, trail, '--a $b').ended),
+  );
   expect(results).toMatchObject(Array.from({ length: 3 }, () => ({ code: 0, stdout: '--a $b' })));
   expect(readFileSync(trail, 'utf8')).toBe('in\nout\n'.repeat(3));
 }, 60_000);

@@ -25,7 +25,12 @@ function send(world: InMemoryWorld, node: string, step: DrainRequest['step'], id
 }
 
 /** Repeats a step as the client does, and returns the last answer. */
-function repeat(world: InMemoryWorld, node: string, step: DrainRequest['step'], wanted: DrainAnswer['state']) {
+function repeat(
+  world: InMemoryWorld,
+  node: string,
+  step: DrainRequest['step'],
+  wanted: DrainAnswer['state'],
+) {
   let answer = send(world, node, step);
   for (let poll = 0; poll < 30 && answer?.state !== wanted; poll++) {
     world.run(500);

@@ -32,7 +32,9 @@ export function outcomeOf(
   if (startError !== undefined)
     return { step: 'failed', problem: `the command could not be started (${startError})` };
   // A shell whose child was killed exits with 128 plus the number of the signal.
-  const wasKilled = SHUTDOWN_SIGNALS.some((each) => signal === each || code === 128 + constants.signals[each]);
+  const wasKilled = SHUTDOWN_SIGNALS.some(
+    (each) => signal === each || code === 128 + constants.signals[each],
+  );
   if (wasKilled || isTerminated) return { step: expectsReboot ? 'rebooting' : 'unknown' };
   if (code === 0) return { step: expectsReboot ? 'rebooting' : 'exited' };
   const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;

@@ -69,7 +69,8 @@ export class DrainSession {
         if (answer.state !== state || state === 'queued') sinceMs = performance.now();
         state = answer.state;
       }
-      const line = answer instanceof HoldfastError ? `waiting for the cluster: ${answer.message}` : lineOf(answer);
+      const line =
+        answer instanceof HoldfastError ? `waiting for the cluster: ${answer.message}` : lineOf(answer);
       if (line !== this.#lastLine) this.#log(line);
       this.#lastLine = line;
       const timeoutMs = this.#timeoutMs;
@@ -82,7 +83,12 @@ export class DrainSession {
 
   /** Returns the answer, or an error after which the step should be repeated. */
   async #send(step: Step, problem?: string): Promise<DrainAnswer | HoldfastError> {
-    const body = { step, id: this.#id, timeoutMs: this.#timeoutMs, ...(problem === undefined ? {} : { problem }) };
+    const body = {
+      step,
+      id: this.#id,
+      timeoutMs: this.#timeoutMs,
+      ...(problem === undefined ? {} : { problem }),
+    };
     try {
       const answer = await this.#client.drain(body);
       this.#hasConnected = true;

@@ -32,7 +32,9 @@ export async function runDrain(session: DrainSession, plan: DrainPlan): Promise<
     throw known ?? new HoldfastError('DRAIN_FAILED', { node: 'this node', problem: outcome.problem });
   }
   if (outcome.step === 'unknown') {
-    log('terminated: the cluster completes the drain if the host reboots, and otherwise reports it as failed');
+    log(
+      'terminated: the cluster completes the drain if the host reboots, and otherwise reports it as failed',
+    );
     return exitFor('SIGTERM');
   }
   if (outcome.step === 'exited') {

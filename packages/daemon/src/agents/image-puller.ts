@@ -1,5 +1,10 @@
 import type { AlertRunner } from '@holdfast/ports';
-import { IMAGE_PULL_TIMEOUT_MS, IMAGE_RUNTIMES, type ImageReport, type ImageRequest } from '@holdfast/protocol';
+import {
+  IMAGE_PULL_TIMEOUT_MS,
+  IMAGE_RUNTIMES,
+  type ImageReport,
+  type ImageRequest,
+} from '@holdfast/protocol';
 import { RequestFields } from '../control/request-fields.ts';
 import { encodeJson } from '../join/join-requests.ts';
 import { readPeerObject } from '../member/peer-json.ts';

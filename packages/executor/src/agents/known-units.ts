@@ -18,7 +18,10 @@ export function runningSystemctl(): string | undefined {
  * Returns those of the units that systemd knows, which includes generated and transient units, aliases and template
  * instances. Returns undefined if systemd does not respond.
  */
-export async function knownUnits(systemctl: string, units: readonly string[]): Promise<Set<string> | undefined> {
+export async function knownUnits(
+  systemctl: string,
+  units: readonly string[],
+): Promise<Set<string> | undefined> {
   const names = [...new Set(units)].filter((each) => UNIT_NAME.test(each));
   if (names.length === 0) return new Set();
   const args = ['show', '--property=LoadState', '--no-pager', '--', ...names];

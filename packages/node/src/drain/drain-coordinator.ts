@@ -64,7 +64,8 @@ export class DrainCoordinator {
     replica.read((index) => {
       const node = request.from?.node ?? '';
       if (index === undefined) respond(refusal('NO_LEADER'));
-      else if (!replica.state.members.has(node)) respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
+      else if (!replica.state.members.has(node))
+        respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
       else this.#step(node, request, respond);
     }, nowMs);
   }
@@ -80,7 +81,8 @@ export class DrainCoordinator {
     const member = replica.state.members.get(node);
     const isAdmitted = member?.status === 'admitted';
     if (!isAdmitted || member?.leaving) this.#heardMs = nowMs;
-    const report = member && isAdmitted ? this.#sources.leader.reports.current(node, member.incarnation) : undefined;
+    const report =
+      member && isAdmitted ? this.#sources.leader.reports.current(node, member.incarnation) : undefined;
     const event = dueEvent(drain, {
       wallMs,
       isMember: member !== undefined,
@@ -185,7 +187,8 @@ export class DrainCoordinator {
   #obstacleOf(drain: Drain): string | undefined {
     const { phase, node } = drain;
     if (phase !== 'moving' && phase !== 'returning') return undefined;
-    if (this.#sources.leader.planner.kept.length === 0) return 'a new leader is reading the state of the cluster';
+    if (this.#sources.leader.planner.kept.length === 0)
+      return 'a new leader is reading the state of the cluster';
     this.#replanForStandby();
     const view = this.#view(node);
     return phase === 'moving' ? obstacleToStart(node, view) : obstacleToComplete(drain, view);

@@ -21,7 +21,9 @@ export function drainView(
     {
       voters: replica.consensus.members.members.voters,
       present: new Set(
-        status.nodes.filter(({ name, state }) => state === 'online' && isReached(name)).map(({ name }) => name),
+        status.nodes
+          .filter(({ name, state }) => state === 'online' && isReached(name))
+          .map(({ name }) => name),
       ),
       claimants: undefined,
       nextClaimants: undefined,

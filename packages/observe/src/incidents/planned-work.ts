@@ -34,7 +34,11 @@ function explains(warning: StatusWarning, condition: Condition, status: StatusRe
   }
 }
 
-function hasSameSubject(timer: StatusWarning, { nodes, resources }: Condition, status: StatusReport): boolean {
+function hasSameSubject(
+  timer: StatusWarning,
+  { nodes, resources }: Condition,
+  status: StatusReport,
+): boolean {
   if (nodes.length > 0) return nodes.every((name) => timer.nodes.includes(name));
   if (resources.length === 0) return timer.nodes.length + timer.resources.length === 0;
   return status.resources.some(

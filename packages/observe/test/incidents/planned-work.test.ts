@@ -5,7 +5,11 @@ import { node, statusOf } from '../metrics/cluster-fixtures.ts';
 
 /** Returns the conditions that can open an incident while n2 is fenced and n3 is in maintenance. */
 function opening(...warnings: readonly StatusWarning[]): string[] {
-  const nodes = [node('n1'), { ...node('n2'), state: 'fenced' as const }, { ...node('n3'), maintenance: true }];
+  const nodes = [
+    node('n1'),
+    { ...node('n2'), state: 'fenced' as const },
+    { ...node('n3'), maintenance: true },
+  ];
   const status = { ...statusOf({ nodes, resources: [] }), ...warningFields(warnings) };
   return conditionsOf(status, { reportedNodes: new Set(), unstable: new Set() })
     .filter(({ wait }) => wait !== 'never')

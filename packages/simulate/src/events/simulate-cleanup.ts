@@ -1,4 +1,9 @@
-import { type ClusterInformation, ConfigurationFacts, type NodeState, stateOfExitCode } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  ConfigurationFacts,
+  type NodeState,
+  stateOfExitCode,
+} from '@holdfast/model';
 
 /** Selects the failures to clear. An absent field matches everything. */
 export interface FailureFilter {

@@ -17,7 +17,9 @@ export function withWholeBundles(
 ): InactiveResource[] {
   const names = new Set(inactive.map(({ resource }) => resource));
   const replicas = new Map(
-    state.allResources.flatMap(({ id, replica }) => (replica && !replica.child ? [[id, replica] as const] : [])),
+    state.allResources.flatMap(({ id, replica }) =>
+      replica && !replica.child ? [[id, replica] as const] : [],
+    ),
   );
   return inactive.flatMap((each) => {
     const bundle = replicas.get(each.resource)?.bundle;

@@ -8,7 +8,8 @@ import { runDrain } from '../../drain/run-drain.ts';
 
 /** `holdfast node drain -- COMMAND`. */
 export class NodeDrain extends HoldfastCommand {
-  static override summary = 'Run a command, such as a reboot, on one node at a time with its resources moved away.';
+  static override summary =
+    'Run a command, such as a reboot, on one node at a time with its resources moved away.';
   static override description =
     'Waits for a cluster-wide lock and until the local node can be spared, moves its resources away, and runs the ' +
     'command. The lock is released when the node is back in service and its replicas have caught up. If the command ' +

@@ -1,5 +1,10 @@
 import { previewChange, primitivesIn } from '@holdfast/admin';
-import { ConfigurationFacts, HoldfastError, type OperationRecord, operationStatusText } from '@holdfast/model';
+import {
+  ConfigurationFacts,
+  HoldfastError,
+  type OperationRecord,
+  operationStatusText,
+} from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
