@@ -61,11 +61,12 @@ test('history names the nodes that did not respond and collapses repeated events
     copied: ['n3'],
     isCut: false,
   };
-  const { out } = await run(History, '--all');
+  const { out } = await runAt(server.socket, History, []);
   expect(out).toContain('no response from n2: events stored only there are missing\n');
   expect(out).toContain('no response from n3: using copies kept by other nodes\n');
   expect(out.match(/n2 was lost/g)).toHaveLength(1);
-  expect(out).toMatch(/occurred 3 times since /);
+  expect(out).toMatch(/occurred 3 times from /);
+  expect((await run(History, '--all')).out.match(/n2 was lost/g)).toHaveLength(3);
   expect((await run(History, '--node n3')).out).not.toContain('n2 was');
   expect(await run(HistoryShow, '9.9')).toMatchObject({ code: 105 });
   expect((await runAt(server.socket, HistoryShow, [])).out).toContain('n3 was lost');
