@@ -30,7 +30,7 @@ function installedVersions(): string | undefined {
 }
 
 describe.skipIf(reason)("Debian's resource agents", () => {
-  const agents = reason ? [] : installedAgents();
+  const agents = reason ? [] : installedAgents([...PACKAGES, 'pacemaker']);
 
   test('all have metadata that can be parsed', () => {
     expect(agents.length).toBeGreaterThan(100);

@@ -38,11 +38,15 @@ export interface InstalledAgent {
   readonly programs: readonly string[];
 }
 
-/** Returns the agents of the `heartbeat` and `pacemaker` providers, sorted by name. */
-export function installedAgents(): InstalledAgent[] {
+/**
+ * Returns the agents of the `heartbeat` and `pacemaker` providers that these Debian packages install, sorted by name.
+ * Other packages, such as booth-pacemaker, add agents to the same directories on some hosts.
+ */
+export function installedAgents(packages: readonly string[]): InstalledAgent[] {
+  const files = new Set(execFileSync('dpkg-query', ['-L', ...packages], { encoding: 'utf8' }).split('\n'));
   return ['heartbeat', 'pacemaker'].flatMap((provider) =>
     readdirSync(join(DIRECTORY, provider))
-      .filter((type) => !type.startsWith('.'))
+      .filter((type) => !type.startsWith('.') && files.has(join(DIRECTORY, provider, type)))
       .sort((a, b) => a.localeCompare(b, 'en'))
       .map((type) => readAgent(provider, type)),
   );
