@@ -19,7 +19,7 @@ const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, Memb
   unclean: ['lost, not fenced', 'critical'],
   fenced: ['fenced', 'warning'],
   offline: ['offline', 'warning'],
-  unknown: ['unreachable from this node', 'warning'],
+  unknown: ['no contact', 'warning'],
 };
 
 /** Converts a status report into the dashboard's view, with the summary and problems of `holdfast status`. */

@@ -229,7 +229,7 @@ function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): In
     id,
     code,
     severity,
-    summary: sentences.map(withoutLeadIn).join('; '),
+    summary: sentences.map(withoutLeadIn).join('; ').replaceAll('.; ', '; '),
     cause: first?.cause === undefined ? null : withoutLeadIn(first.cause),
     help: first?.help ?? 'holdfast status',
     ...subjectsOf(conditions),
