@@ -82,6 +82,22 @@ test('a live migration names one node and leaves no constraint; a failed one exi
   expect(await succeed('holdfast configure show')).not.toContain('cli-prefer-vm');
   const failed = await shell(`touch vm.migrate_to; holdfast resource move vm ${first}`);
   expect(failed).toEqual({ code: 1, out: expect.stringContaining('live migration of vm failed') });
+  expect(failed.out).toContain(`vm keeps running on ${second}`);
+  expect(await succeed('holdfast configure show')).not.toContain('cli-prefer-vm');
+  expect(calls().filter((each) => each === 'start vm')).toHaveLength(1);
+}, 60_000);
+
+test('standby fails while a migration is refused, and a move that restarts a guest says so', async () => {
+  const refused = await shell(`holdfast node standby ${second}`);
+  expect(refused).toEqual({ code: 1, out: expect.stringContaining(`vm keeps running on ${second}`) });
+  expect((await shell('holdfast status')).out).toContain(`could not migrate to ${first}`);
+  await succeed(`holdfast node online ${second}; rm vm.migrate_to`);
+  expect(await succeed(`holdfast node standby ${second}`)).toContain(`vm: migrated to ${first} (1 of 1)`);
+  await succeed(`holdfast node online ${second}; holdfast resource cleanup vm`);
+  await succeed(`holdfast configure primitive disk ocf:test:flag --force
+    holdfast configure colocation vm-disk inf: vm disk; holdfast configure order disk-vm Mandatory: disk vm
+    holdfast status --wait idle`);
+  expect(await succeed(`holdfast resource move vm ${second}`)).toContain('was restarted instead of migrated');
 }, 60_000);
 
 test('ticket revoke returns after the stop, and fails while the resource still runs', async () => {

@@ -202,6 +202,14 @@ function pastFailures(
     if (reported.has(id)) return [];
     const help = `holdfast resource ${isClearedByCleanup(failure, byId.get(id)) ? 'cleanup' : 'why'} ${id}`;
     const about = { subjects: [failure.resource], atMs: failure.atMs, cause: describeFailed(failure) };
-    return [{ level: 'warning', ...about, text: `failed on ${failure.node}`, help }];
+    return [{ level: 'warning', ...about, text: describePast(failure, byId.get(id)), help }];
   });
+}
+
+function describePast({ node, operation }: FailureReport, resource: ResourceReport | undefined): string {
+  if (operation !== 'migrate_to') return `failed on ${node}`;
+  const target = resource?.nodes.includes(node) ? resource.liveMigration?.failedTarget : undefined;
+  return target === undefined
+    ? `had a failed migration from ${node}`
+    : `could not migrate to ${target} and keeps running on ${node}`;
 }

@@ -48,6 +48,7 @@ const VALUES: Readonly<Record<string, string>> = {
   clients: '192.0.2.0/24',
   check: 'ping -c 1 -W 1 192.0.2.1',
   servers: '192.0.2.21:8000 192.0.2.22:8000*2',
+  definition: '/etc/guests/vm.xml',
   password: 'a "secret"',
   power_password: 'another one',
 };

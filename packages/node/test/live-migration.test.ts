@@ -38,7 +38,7 @@ function move(world: InMemoryWorld, options: Record<string, string>, devices: re
 }
 
 function watch(world: InMemoryWorld): { most: number } {
-  const seen = { most: 0 };
+  const seen = { most: world.where('vm').length };
   world.onActive = () => {
     seen.most = Math.max(seen.most, world.where('vm').length);
   };

@@ -183,6 +183,13 @@ export interface ResourceReport {
   readonly reasonParts?: ReasonParts;
   /** Since when the resource has not been running as intended, in epoch milliseconds; absent if it is. */
   readonly sinceMs?: number;
+  /** Present if the resource may be live-migrated (`allow-migrate`). */
+  readonly liveMigration?: {
+    /** When it was started on its node, in epoch milliseconds; null if it migrated there or was found running. */
+    readonly startedAtMs: number | null;
+    /** The node that it should move to, if it stays where it is because the migration there has failed. */
+    readonly failedTarget?: string;
+  };
   /** Set for an orphan: a resource that is no longer configured, shown until its last instance stops. */
   readonly removed?: true;
   /** Set if the resource runs and should have a promoted instance, but none is promoted or promoting. */

@@ -4,7 +4,7 @@ import type { GraphAction } from '@holdfast/model';
 export interface ThrottleLimits {
   /** Actions in flight in the whole cluster (`batch-limit`). */
   readonly batchLimit: number;
-  /** Live migrations in flight per node (`migration-limit`). */
+  /** Live migrations in flight from or to one node (`migration-limit`). */
   readonly migrationLimit: number;
   /** Actions in flight on one node (`node-action-limit`). */
   readonly nodeActionLimit: (node: string) => number;
@@ -33,7 +33,7 @@ export class InFlightCounts {
     const node = executingNode(action);
     this.#all += by;
     this.#perNode.set(node, this.on(node) + by);
-    if (isMigration(action)) this.#perNodeMigrations.set(node, this.migrationsOn(node) + by);
+    for (const end of migrationEnds(action)) this.#perNodeMigrations.set(end, this.migrationsOn(end) + by);
   }
 }
 
@@ -54,7 +54,9 @@ export class Throttle {
     if (batchLimit > 0 && this.#counts.total >= batchLimit) return false;
     const node = executingNode(action);
     if (this.isFull(node)) return false;
-    return !(isMigration(action) && migrationLimit > 0 && this.#counts.migrationsOn(node) >= migrationLimit);
+    // `migrate_from` only completes a migration that was admitted, and must not wait behind new ones.
+    if (action.operation !== 'migrate_to' || migrationLimit <= 0) return true;
+    return migrationEnds(action).every((end) => this.#counts.migrationsOn(end) < migrationLimit);
   }
 
   /** Returns whether a node has reached its action limit. */
@@ -77,6 +79,10 @@ export function executingNode(action: GraphAction): string {
   return action.routerNode ?? action.onNode ?? '';
 }
 
-function isMigration(action: GraphAction): boolean {
-  return action.operation === 'migrate_to' || action.operation === 'migrate_from';
+/** Returns the nodes whose `migration-limit` an action counts against. The transfer loads both of them. */
+function migrationEnds(action: GraphAction): string[] {
+  if (action.operation === 'migrate_from') return [executingNode(action)];
+  if (action.operation !== 'migrate_to') return [];
+  const target = action.attributes.CRM_meta_migrate_target;
+  return [executingNode(action), ...(target === undefined ? [] : [target])];
 }

@@ -254,6 +254,23 @@ describe('graph walker', () => {
     expect(ids(walk.next(0))).toEqual([1, 3]);
   });
 
+  test('a migration counts against the limit of its target too, and its completion never waits', () => {
+    const { header, synapses } = graph('1 migrate_to/a@n1\n2 migrate_to/b@n2\n3 migrate_from/c@n3');
+    const attributes = { CRM_meta_migrate_target: 'n3' };
+    const walk = new GraphWalker({
+      graph: {
+        header,
+        synapses: synapses.map((each) => ({ ...each, action: { ...each.action, attributes } })),
+      },
+      limits: { batchLimit: 0, migrationLimit: 1, nodeActionLimit: () => 0 },
+      clusterDelayMs: 500,
+      defaultTimeoutMs: 20_000,
+    });
+    expect(ids(walk.next(0))).toEqual([1, 3]);
+    for (const id of [1, 3]) walk.complete(id, true);
+    expect(ids(walk.next(0))).toEqual([2]);
+  });
+
   test('S7: a start waits for a stop of the same instance elsewhere even without an input', () => {
     const walk = walker('1 stop/a@n1\n2 start/a@n2');
     expect(ids(walk.next(0))).toEqual([1]);

@@ -1,11 +1,12 @@
 import { describeFailed, type FailureReport, type StatusReport } from '@holdfast/client';
 import { instancesOf, reportsOf } from './resource-state.ts';
 
-/** Watches the status during a move and detects a live migration that falls back to a stop and start. */
+/** Watches the status during a move, and detects a live migration that fails or is replaced by a stop and start. */
 export class MigrationWatch {
   /** Why the live migration failed; undefined while it has not. */
   problem: string | undefined;
   readonly #id: string;
+  readonly #before: StatusReport;
   readonly #earlier: ReadonlySet<string>;
   /** Nodes that were seen to take part in the migration. */
   readonly #nodes = new Set<string>();
@@ -13,6 +14,7 @@ export class MigrationWatch {
   /** @param before the status before the move */
   constructor(id: string, before: StatusReport) {
     this.#id = id;
+    this.#before = before;
     this.#earlier = new Set(before.failures.map(keyOf));
   }
 
@@ -30,6 +32,31 @@ export class MigrationWatch {
       ({ name, state }) => this.#nodes.has(name) && (state === 'unclean' || state === 'fenced'),
     );
     this.problem ??= failure ? describeFailed(failure) : lost && `${lost.name} was lost`;
+  }
+
+  /** Returns true if a running resource that may be live-migrated was started anew, or undefined if there is none. */
+  wasRestarted(status: StatusReport): boolean | undefined {
+    const guests = reportsOf(status, this.#id).flatMap(({ id, nodes, liveMigration }) => {
+      const earlier = this.#before.resources.find((each) => each.id === id);
+      if (!liveMigration || !earlier?.nodes.length) return [];
+      const { startedAtMs } = liveMigration;
+      const isSame = earlier.liveMigration?.startedAtMs === startedAtMs && earlier.nodes[0] === nodes[0];
+      return [startedAtMs !== null && !isSame];
+    });
+    return guests.length === 0 ? undefined : guests.includes(true);
+  }
+
+  /** Returns why the resource stays on its node, if the cluster does not repeat its migration (to `target`). */
+  whyHeld(status: StatusReport, target?: string): string | undefined {
+    const held = reportsOf(status, this.#id).find(({ liveMigration }) => {
+      const failedTarget = liveMigration?.failedTarget;
+      return failedTarget !== undefined && failedTarget === (target ?? failedTarget);
+    });
+    const failure = status.failures.find(
+      ({ resource, node, operation }) =>
+        resource === held?.id && held.nodes.includes(node) && operation === 'migrate_to',
+    );
+    return failure && describeFailed(failure);
   }
 }
 

@@ -12,6 +12,8 @@ export interface StableWait {
   readonly operation: string;
   readonly timeoutMs: number;
   readonly condition: (status: StatusReport) => boolean;
+  /** Returns true if the cluster has given up, so that actions which remain are not waited for. @default never */
+  readonly isAbandoned?: (status: StatusReport) => boolean;
 }
 
 const POLL_MS = 250;
@@ -39,7 +41,7 @@ export async function waitUntilStable(client: ControlClient, wait: StableWait): 
     // Check the condition again, because the policy engine may have seen a later state than the wait did.
     const status = await client.status();
     const isReached = isMet(status);
-    if (missing === undefined && isReached) return status;
+    if (isReached && (missing === undefined || wait.isAbandoned?.(status))) return status;
     if (performance.now() >= deadlineMs) throw timeout(missing ?? problem(status));
     await sleep(POLL_MS);
   }

@@ -111,7 +111,7 @@ export const CATALOGUE = {
   },
   MIGRATION_FAILED: {
     what: 'live migration of {id} failed: {problem}',
-    why: 'the cluster recovers by stopping and starting the resource; {state}',
+    why: '{state}',
     action: 'fix the cause, then run: holdfast resource cleanup {id}',
     exitCode: EXIT.error,
   },

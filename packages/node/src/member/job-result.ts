@@ -9,6 +9,13 @@ const STUCK_START_RESULT = {
   exitReason: 'a start operation could not be killed and may still take effect',
 };
 
+/** Turns the result of a migration that was cancelled for the loss of its target into a failure. */
+export function withTargetGone(result: AgentResult): AgentResult {
+  if (result.opStatus !== OP_STATUS.cancelled) return result;
+  const exitReason = 'the migration target is no longer available';
+  return { ...result, opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason };
+}
+
 /** Returns true for a one-time monitor. */
 export function isProbe({ operation, intervalMs }: Job): boolean {
   return operation === 'monitor' && intervalMs === 0;

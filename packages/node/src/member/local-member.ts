@@ -9,6 +9,7 @@ import type { MemberRecord } from '../replicated/member-record.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
+import { MIGRATION_CHECK_LEVEL } from './migration-check.ts';
 import { OperationExecutor } from './operation-executor.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { mustNotRunTwice, QuorumLoss } from './quorum-loss.ts';
@@ -95,6 +96,11 @@ export class LocalMember implements MemberFacts {
 
   isConfigured(instance: string): boolean {
     return this.#context.replica.facts.definitionOf(holdingSubject(instance).resource) !== undefined;
+  }
+
+  checksMigration(instance: string): boolean {
+    const { state, facts } = this.#context.replica;
+    return state.featureLevel >= MIGRATION_CHECK_LEVEL && facts.primitives.get(instance)?.exclusive === true;
   }
 
   get startFailureIsFatal(): boolean {

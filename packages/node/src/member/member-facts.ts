@@ -13,6 +13,8 @@ export interface MemberFacts {
   mayHold(resource: string): boolean;
   /** Returns false for an instance of a resource that was deleted or renamed. */
   isConfigured(instance: string): boolean;
+  /** Returns true if a failed migration of this instance is followed by a probe. It needs an ownership record. */
+  checksMigration(instance: string): boolean;
   /** Returns `monitor-retries`: how often a monitor that timed out is retried before it counts as failed. */
   monitorRetries(resource: string): number;
   /** The cluster option `start-failure-is-fatal`. */

@@ -14,8 +14,10 @@ import {
   hasResultChanged,
   isProbe,
   reportsStopped,
+  withTargetGone,
 } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
+import * as check from './migration-check.ts';
 import { MonitorScheduler } from './monitor-scheduler.ts';
 import { operationEvent, operationEventMessage } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
@@ -28,18 +30,8 @@ import { TransientAttributes } from './transient-attributes.ts';
 /** Operations that change a resource's state and therefore cancel its recurring operations. */
 const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
 
-/** Timeout of a probe that the node runs on its own initiative, in milliseconds. */
-const PROBE_TIMEOUT_MS = 20_000;
-
 /** Why this node cancels a run: it lost authority, a migration target is gone, or a newer command superseded it. */
 type CancelReason = 'authority' | 'target' | 'newer';
-
-/** The result of a live migration whose target is gone, as if the agent had detected that. */
-const TARGET_GONE = {
-  opStatus: OP_STATUS.error,
-  rcCode: OCF.unknown,
-  exitReason: 'the migration target is no longer available',
-};
 
 /** Executes commands on this node, one job at a time per resource, and records the results in its history (rule 7). */
 export class OperationExecutor {
@@ -99,8 +91,21 @@ export class OperationExecutor {
     const running = slot?.running;
     this.#runs.delete(result.runId);
     if (!slot || running?.runId !== result.runId) return;
+    const own = this.#cancelling.get(result.runId) === 'target' ? withTargetGone(result) : result;
+    if (check.needsCheck(running, own) && this.#facts.checksMigration(slot.id)) {
+      this.#cancelling.delete(result.runId);
+      slot.running = { ...running, runId: this.#runIds.next(), failure: own };
+      this.#runs.set(slot.running.runId, slot);
+      this.#outbox.emit({ kind: 'runAgent', run: check.checkRun(slot, slot.running) });
+      return;
+    }
     slot.running = null;
-    this.#finish(slot, running, result, nowMs, Math.floor(wallMs / 1000));
+    const wallSeconds = Math.floor(wallMs / 1000);
+    this.#finish(slot, running, check.resultOfStep(running, result), nowMs, wallSeconds);
+    if (check.isConclusiveCheck(running, result)) {
+      const probe = { ...running, job: check.checkJob(running), callId: ++this.lastCallId };
+      this.#finish(slot, { ...probe, attributes: probe.job.action.attributes }, result, nowMs, wallSeconds);
+    }
     this.#startNext(slot, nowMs, wallMs);
     this.#recurring.reschedule(slot, nowMs);
   }
@@ -152,7 +157,7 @@ export class OperationExecutor {
    */
   cancelMigrations(mayReceive: (resource: string, target: string) => boolean): void {
     for (const slot of this.#runs.values()) {
-      if (slot.running?.job.operation !== 'migrate_to') continue;
+      if (slot.running?.job.operation !== 'migrate_to' || slot.running.failure) continue;
       const target = slot.running.job.action.attributes.CRM_meta_migrate_target ?? '';
       if (!mayReceive(slot.id, target)) this.#cancel(slot, 'target');
     }
@@ -200,7 +205,7 @@ export class OperationExecutor {
         downed: [],
       };
       const slot = this.slots.open(action, action.resource!);
-      this.#enqueue(slot, localJob(action, PROBE_TIMEOUT_MS, OCF.notRunning), wallMs);
+      this.#enqueue(slot, localJob(action, check.PROBE_TIMEOUT_MS, OCF.notRunning), wallMs);
     }
   }
 
@@ -342,8 +347,7 @@ export class OperationExecutor {
       reported.opStatus === OP_STATUS.cancelled ? this.#cancelling.get(running.runId) : undefined;
     this.#cancelling.delete(running.runId);
     const lostAuthority = because === 'authority';
-    const result =
-      because === 'target' ? { ...reported, ...TARGET_GONE } : failIfStartStuck(slot, job, reported);
+    const result = because === 'target' ? withTargetGone(reported) : failIfStartStuck(slot, job, reported);
     if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
     // If the leader has sent this monitor again meanwhile, the lookup fails, so this job does not delay the new one.
     const recurring = slot.recurringOf(job);
@@ -446,7 +450,9 @@ export class OperationExecutor {
     if (isProbe(job) || (job.operation === 'stop' && this.#neverRan(slot))) return;
     const fatal = job.operation === 'stop' || (job.operation === 'start' && this.#facts.startFailureIsFatal);
     const { operation, intervalMs } = job;
-    this.attributes.countFailure({ resource: slot.id, operation, intervalMs, fatal, wallSeconds });
+    // A failed `migrate_to` says nothing against this node, so it must not count towards `migration-threshold`.
+    if (operation !== 'migrate_to')
+      this.attributes.countFailure({ resource: slot.id, operation, intervalMs, fatal, wallSeconds });
     this.#outbox.log('warn', 'operation-failed', `${operation} of ${slot.id} failed`, {
       resource: slot.id,
       operation,

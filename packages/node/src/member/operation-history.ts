@@ -15,6 +15,9 @@ import type { PersistedResource } from './persisted-resource.ts';
 /** A successful reload is recorded as a start with the new parameters, a failed one as a failed monitor. */
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
 
+/** Suffix of the id of the record that holds the source's probe after a failed `migrate_to`. */
+const MIGRATION_CHECK = '_migrate_check_0';
+
 /** Identifies one execution of an operation for its history record. */
 export interface ExecutedOperation {
   readonly action: GraphAction;
@@ -62,7 +65,13 @@ export class OperationHistory {
     this.#adoptPersisted(result);
     this.#trackRecovery(operation);
     if (operation === 'start' || operation === 'stop') this.#forgetMigration();
-    if (operation.startsWith('migrate_')) {
+    if (this.#isMigrationCheck(executed, result)) {
+      // A running instance keeps its start record, which also shows that earlier failures were recovered.
+      this.#put(make(`${id}${MIGRATION_CHECK}`));
+      if (isRunning(result)) return;
+      this.#records.delete(`${id}_migrate_from_0`);
+      this.#put(make(`${id}_last_0`));
+    } else if (operation.startsWith('migrate_')) {
       this.#put(make(`${id}_${operation}_0`));
     } else if (failed) {
       this.#put(make(`${id}_last_failure_0`));
@@ -88,6 +97,7 @@ export class OperationHistory {
       queueTimeMs: 0,
     };
     const isMigration = executed.operation.startsWith('migrate_');
+    if (isMigration) this.forgetCheckedMigration(true);
     const recordId = isMigration ? `${id}_${executed.operation}_0` : `${id}_last_0`;
     this.#put(this.#make(recordId, executed, pending, executed.beganAt));
   }
@@ -131,9 +141,27 @@ export class OperationHistory {
       this.#put({ ...last, id: `${id}_promote_0` });
   }
 
+  #isMigrationCheck(executed: ExecutedOperation, result: AgentResult): boolean {
+    const migration = this.#records.get(`${this.resource.id}_migrate_to_0`);
+    return migration !== undefined && isFailedMigration(migration) && isConclusiveProbe(executed, result);
+  }
+
+  /**
+   * Removes a failed `migrate_to` whose outcome on this node is known, and returns whether there was one. Unless another
+   * migration starts, a probe that found the instance gone is kept: the leader may still need it to judge the target.
+   */
+  forgetCheckedMigration(isSuperseded = false): boolean {
+    const { id } = this.resource;
+    const check = this.#records.get(`${id}${MIGRATION_CHECK}`);
+    if (!check) return false;
+    if (isSuperseded || check.rcCode === OCF.ok) this.#records.delete(check.id);
+    return this.#records.delete(`${id}_migrate_to_0`);
+  }
+
   /** Removes the migration records, which a later start or stop on this node has made obsolete. */
   #forgetMigration(): void {
     const { id } = this.resource;
+    this.#records.delete(`${id}${MIGRATION_CHECK}`);
     for (const half of ['migrate_to', 'migrate_from']) {
       const record = this.#records.get(`${id}_${half}_0`);
       this.#records.delete(`${id}_${half}_0`);
@@ -217,6 +245,11 @@ function isConclusiveProbe(
 export function isFailedMigration({ operation, opStatus, rcCode }: OperationRecord): boolean {
   if (opStatus === OP_STATUS.pending || opStatus === OP_STATUS.cancelled) return false;
   return operation.startsWith('migrate_') && hasFailed(opStatus, rcCode, OCF.ok);
+}
+
+/** Returns the source's probe after a failed `migrate_to`, if it showed the instance as running or as stopped. */
+export function migrationCheckOf(history: ResourceHistory | undefined): OperationRecord | undefined {
+  return history?.operations.find(({ id }) => id.endsWith(MIGRATION_CHECK));
 }
 
 function isRunning({ rcCode }: AgentResult): boolean {

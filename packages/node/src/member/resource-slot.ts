@@ -74,6 +74,8 @@ export class ResourceSlot {
     readonly isRepeat: boolean;
     /** Whether the job started after a process exit that is still unexplained. */
     readonly startedAfterExit: boolean;
+    /** The result of a failed migration step, which is held back while the run continues with a probe. */
+    readonly failure?: AgentResult;
   } | null = null;
   /** The most recent action, whose parameters a local stop needs. */
   lastAction: GraphAction;

@@ -127,6 +127,7 @@ export class ResourceSlots {
     for (const slot of this.#slots.values()) {
       if (resource !== undefined && slot.id !== resource) continue;
       slot.rerunFailedMonitors();
+      if (slot.history.forgetCheckedMigration()) changes.changed(slot.id);
       if (!slot.history.hasFailure) continue;
       slot.history.forgetFailures();
       changes.changed(slot.id);

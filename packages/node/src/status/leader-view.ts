@@ -3,6 +3,7 @@ import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
 import type { Admissions } from '../leader/members/admissions.ts';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import type { ActiveTransitions } from '../leader/transitions/active-transitions.ts';
+import type { MigrationHolds } from '../leader/transitions/migration-holds.ts';
 import type { StartRetries } from '../leader/transitions/start-retries.ts';
 import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
 import type { DegradedTracker } from './degraded-tracker.ts';
@@ -18,6 +19,7 @@ export interface LeaderView {
   readonly current: Pick<ActiveTransitions, 'id' | 'pendingCount' | 'doneCount' | 'refused' | 'waits'>;
   readonly planner: Pick<TransitionPlanner, 'state' | 'problem' | 'kept'> & {
     readonly retries: Pick<StartRetries, 'next'>;
+    readonly migrations: Pick<MigrationHolds, 'held'>;
   };
   readonly reading: ResourceStateCache;
   readonly losses: Pick<LossForecaster, 'latest'>;

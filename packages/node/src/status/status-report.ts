@@ -17,6 +17,7 @@ import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
+import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
@@ -37,7 +38,9 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const unreached = leadership?.hosts.health.unreached() ?? [];
   const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
-  const resources = leadership ? resourceReports(context, leadership) : [];
+  const resources = leadership
+    ? withLiveMigration(resourceReports(context, leadership), context, leadership)
+    : [];
   const databases = leadership && databaseHealth(context, leadership.reports, resources);
   const drbd = leadership && drbdHealth(context, leadership.reports, resources);
   const report: StatusReport = {

@@ -40,6 +40,7 @@ export class StopCauseChecker implements AgentObserver {
   /** Called when the cluster has settled and all failures have been cleaned up. */
   settled(): void {
     this.#failedOn.clear();
+    this.#site.migrationSources.clear();
   }
 
   startFailed(host: string): void {
@@ -73,6 +74,9 @@ export class StopCauseChecker implements AgentObserver {
   #hasCause(host: string, service: string): boolean {
     const { causes } = this.#site;
     if (causes.affectsAll || causes.evacuated.has(host) || this.#isDisturbed(service)) return true;
+    // If the source of a migration has failed, nobody knows whether the guest on the target is complete.
+    if (service === 'vm')
+      return [...this.#site.migrationSources].some((source) => causes.faultySinceMs(source) !== undefined);
     if (service === 'vip' && this.#mayMoveGroup()) return true;
     const needed = DEPENDENCIES.get(service);
     if (needed === undefined) return false;

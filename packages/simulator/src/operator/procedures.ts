@@ -29,6 +29,7 @@ import {
 } from './commands.ts';
 import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import type { Episode } from './episode.ts';
+import { MIGRATION_FAULTS } from './migration-faults.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { FOREIGN_MACHINE } from './site-design.ts';
@@ -164,22 +165,26 @@ function* move(
   { service, host } = drawPlacement(site, [DATABASE, 'worker']),
 ): Script {
   const node = site.random.pick(site.hosts.filter((each) => each !== host));
-  allowStopOf(site, service);
+  // The guest moves by live migration, which is no reason to stop it.
+  if (service !== 'vm') allowStopOf(site, service);
   const top = (draft: ConfigurationDraft, id: string) => commandTarget(draft, id);
   yield* editService(site, `move to ${node}:`, service, (draft, id) =>
     preferNode(draft, top(draft, id), { node }),
   );
   if (service === 'vm') yield* waitFor(() => site.migration !== undefined, 1000);
   yield* episode.faultPoint(site.random.pick([host, host, node]));
-  yield 3000;
+  // Sometimes withdraw the request while the guest is being transferred.
+  yield service === 'vm' ? site.random.pick([500, 1900, 3000, 3000]) : 3000;
   yield* editService(site, 'clear', service, (draft, id) => clearMoves(draft, top(draft, id)));
 }
 
 function* migrate(site: Site, episode: Episode): Script {
   const [host] = site.hostsRunning('vm');
-  site.refusesMigration = site.random.chance(0.2);
+  site.migrationFault = site.random.pick(MIGRATION_FAULTS);
+  site.world.note(`migration fault: ${site.migrationFault ?? 'none'}`);
   if (host !== undefined) yield* move(site, episode, { service: 'vm', host });
-  site.refusesMigration = false;
+  yield* waitFor(() => site.migration === undefined, 3000);
+  site.migrationFault = undefined;
 }
 
 function* removeAndRejoin(site: Site, episode: Episode): Script {

@@ -36,8 +36,9 @@ export class SiteAgents implements AgentBehavior {
     if (serviceOf(run.resource) === DATABASE) site.world.scores.ids.set(this.#host, run.resource);
     const isActive = site.servicesOn(this.#host).includes(serviceOf(run.resource));
     if (run.operation === 'stop' && isActive) return site.stopMs.get(this.#host);
-    if (run.operation !== 'migrate_to' || !isActive || site.refusesMigration) return undefined;
+    if (run.operation !== 'migrate_to' || !isActive || site.migrationFault === 'refused') return undefined;
     const target = run.attributes.CRM_meta_migrate_target ?? '';
+    site.migrationSources.add(this.#host);
     site.migration = { source: this.#host, target };
     if (site.world.isOn(target) && site.world.network.isConnected(this.#host, target, 0))
       this.#incoming.add(target);
@@ -51,15 +52,29 @@ export class SiteAgents implements AgentBehavior {
       return 1;
     }
     if (resource !== 'vm') return undefined;
-    if (operation === 'migrate_to') {
-      site.migration = undefined;
-      // The migration fails if the target was reset, or its paused guest was stopped, in the meantime.
-      return this.#incoming.delete(attributes.CRM_meta_migrate_target ?? '') ? undefined : 1;
-    }
+    if (operation === 'migrate_to') return this.#migrateTo(attributes.CRM_meta_migrate_target ?? '');
+    if (operation === 'migrate_from' && site.migrationFault === 'unconfirmed') return 1;
     if (operation === 'stop') this.#incoming.delete(this.#host);
     return this.#incoming.has(this.#host) && (operation === 'start' || operation === 'monitor')
       ? 0
       : undefined;
+  }
+
+  #migrateTo(target: string): number | undefined {
+    const site = this.#site;
+    const { migrationFault: fault, world } = site;
+    site.migration = undefined;
+    // The migration fails if the target was reset, or its paused guest was stopped, in the meantime.
+    if (!this.#incoming.has(target)) return 1;
+    if (fault === 'left over' && site.servicesOn(this.#host).includes('vm')) {
+      site.causes.services.add('vm');
+      return 1;
+    }
+    this.#incoming.delete(target);
+    if (fault === 'aborted') return 1;
+    if (fault !== 'late error' || !world.network.isConnected(this.#host, target, 0)) return undefined;
+    if (world.services.get(this.#host)?.crash('vm')) world.services.get(target)?.arrived('vm');
+    return 1;
   }
 
   powerLost(): void {

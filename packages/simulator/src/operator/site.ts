@@ -5,6 +5,7 @@ import type { World } from '../world/world.ts';
 import { Causes } from './causes.ts';
 import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { Coverage } from './coverage.ts';
+import type { MigrationFault } from './migration-faults.ts';
 import { type Feature, TICKET_SERVICE } from './site-design.ts';
 
 /** The ticket's state as the operator knows it; `unknown` while the outcome of a change is uncertain. */
@@ -21,7 +22,9 @@ export class Site {
   ticket: TicketKnowledge = 'revoked';
   /** Services whose start fails on every node. */
   readonly unstartable = new Set<string>();
-  refusesMigration = false;
+  migrationFault: MigrationFault | undefined;
+  /** The nodes from which the guest has been migrated since the cluster last settled. */
+  readonly migrationSources = new Set<string>();
   /** Duration of a service stop, for the nodes on which it takes more than a few milliseconds. */
   readonly stopMs = new Map<string, number>();
   migration: { readonly source: string; readonly target: string } | undefined;

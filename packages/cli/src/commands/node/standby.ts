@@ -1,12 +1,16 @@
-import { type EditResult, fetchConfiguration } from '@holdfast/admin';
+import { type EditResult, fetchConfiguration, waitForGuests } from '@holdfast/admin';
 import { type ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
 /** `holdfast node standby [NODE]...`. */
 export class NodeStandby extends NodeEditCommand {
   static override summary = 'Put a node in standby and move its resources away.';
+  static override description =
+    'If the node runs resources that may be live-migrated, the command waits for them and shows their progress. It ' +
+    'exits with 1 if one of them stays on the node because its migration failed. The node remains in standby.';
   static override args = NODE_ARGS;
   static override strict = false;
   static override usage = 'node standby [NODE]...';
@@ -17,11 +21,29 @@ export class NodeStandby extends NodeEditCommand {
       description: 'Keep the node in standby only until it restarts',
       default: false,
     }),
+    wait: Flags.integer({
+      description: 'Seconds to wait for live migrations (0: do not wait)',
+      default: 1800,
+      min: 0,
+    }),
   };
 
   override async run(): Promise<EditResult | undefined> {
     const { argv, flags } = await this.parse(NodeStandby);
     const nodes = await this.nodesNamed(flags, argv);
+    const waits = flags.wait > 0 && !flags['dry-run'] && this.fileOf(flags) === undefined;
+    const before = waits ? await this.client(flags).status() : undefined;
+    const result = await this.#putInStandby(flags, nodes);
+    if (before === undefined || (!flags['until-reboot'] && result?.changed && !result.applied)) return result;
+    const print = (line: string): void => this.printLines(line);
+    await waitForGuests(this.client(flags), { nodes, before, timeoutMs: flags.wait * 1000, print });
+    return result;
+  }
+
+  async #putInStandby(
+    flags: ChangeFlags & { readonly 'until-reboot': boolean },
+    nodes: readonly string[],
+  ): Promise<EditResult | undefined> {
     if (flags['until-reboot'] && !flags['dry-run']) {
       for (const node of nodes) {
         await this.client(flags).attribute({ node, name: 'standby', value: 'on', lifetime: 'reboot' });

@@ -12,6 +12,7 @@ import {
   previewChange,
   refuseImpossibleMove,
   reportsOf,
+  waitUntilStable,
 } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import {
@@ -34,7 +35,7 @@ export class ResourceMove extends ResourceCommand {
     'The move is refused immediately if the resource cannot run on the target node. The command adds a location ' +
     'constraint and removes it once the resource has moved, unless the policy engine would then move the resource ' +
     'again. Use "resource clear" to remove a remaining constraint. If the resource does not move, the constraint is ' +
-    'rolled back. Exits with 1 if a live migration fails.';
+    'rolled back. Exits with 1 if a live migration fails and the resource stays on its node or is restarted.';
   static override aliases = ['resource:migrate'];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
@@ -105,25 +106,39 @@ export class ResourceMove extends ResourceCommand {
       node === undefined
         ? nodes.some((each) => each !== source) && !nodes.includes(source ?? '')
         : nodes.includes(node);
+    const isAbandoned = (status: StatusReport): boolean => migration.whyHeld(status, node) !== undefined;
     // After a failed live migration, wait for the resource to recover on any node.
-    const isOver = (status: StatusReport): boolean => {
+    const condition = (status: StatusReport): boolean => {
       migration.observe(status);
-      return isRunning(status, id) && (migration.problem !== undefined || isAtTarget(nodesOf(status, id)));
+      const hasEnded = migration.problem !== undefined || isAbandoned(status);
+      return isRunning(status, id) && (hasEnded || isAtTarget(nodesOf(status, id)));
     };
+    let status: StatusReport | undefined;
     try {
       // Wait for the whole group: it moves together, and moves back if one member fails to start.
-      const [topLevelId = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
-      const status = await this.waitFor(client, flags.wait, topLevelId, `moving ${id}`, isOver);
-      if (migration.problem === undefined) return nodesOf(status, id);
+      const [resource = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
+      const wait = { resource, operation: `moving ${id}`, timeoutMs: flags.wait * 1000 };
+      status = await waitUntilStable(client, { ...wait, condition, isAbandoned });
     } catch (error) {
       if (migration.problem === undefined) {
         await this.#rollBack(client, id, { before, isAtTarget });
         throw error;
       }
     }
+    const nodes = status ? nodesOf(status, id) : [];
+    const wasRestarted = status && migration.wasRestarted(status);
+    const problem = (status && migration.whyHeld(status, node)) ?? migration.problem;
+    if (problem === undefined || (isAtTarget(nodes) && nodes.length === 1 && wasRestarted === false)) {
+      if (problem !== undefined) this.logToStderr(`warning: ${problem}; ${id} has migrated nevertheless`);
+      if (wasRestarted) this.printLines(`${id} was restarted instead of migrated`);
+      return nodes;
+    }
     await this.#rollBack(client, id, { before, isAtTarget });
-    const state = explainState(await client.status(), id);
-    throw new HoldfastError('MIGRATION_FAILED', { id, problem: migration.problem, state });
+    const state =
+      wasRestarted === undefined
+        ? explainState(await client.status(), id)
+        : `${id} ${wasRestarted ? 'was restarted' : 'keeps running'} on ${nodes.join(' ')}`;
+    throw new HoldfastError('MIGRATION_FAILED', { id, problem, state });
   }
 
   async #rollBack(

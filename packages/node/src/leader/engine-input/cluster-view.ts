@@ -258,7 +258,7 @@ function withoutLiveMigration(primitive: Primitive): Primitive {
 }
 
 /** Returns the resource with a meta attribute forced to false, overriding the configuration. */
-function override<T extends Definition>(primitive: T, name: 'is-managed' | 'allow-migrate'): T {
+export function override<T extends Definition>(primitive: T, name: 'is-managed' | 'allow-migrate'): T {
   const id = `${primitive.id}-holdfast-${name}`;
   const block: AttributeBlock = { id, score: 'INFINITY', rules: [], pairs: [{ id, name, value: 'false' }] };
   return { ...primitive, meta: [block, ...primitive.meta] };

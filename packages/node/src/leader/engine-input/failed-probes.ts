@@ -116,7 +116,7 @@ function nameOf(member: string, incarnation: number, resource: string): string {
 }
 
 /** Returns the history as if the probe had found the resource not running. */
-function asStopped({ triedWith: _, ...history }: ResourceHistory): ResourceHistory {
+export function asStopped({ triedWith: _, ...history }: ResourceHistory): ResourceHistory {
   const newest = newestRecord(history);
   if (newest === undefined) return history;
   const { exitReason: _reason, ...probe } = newest;

@@ -2,6 +2,7 @@ import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@hol
 import { isNotInstalled, newestRecord, provesStopped } from '../../member/operation-history.ts';
 import type { Holder } from '../../replicated/command.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import { progressOf } from './migration-progress.ts';
 
 type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members'>;
 
@@ -21,7 +22,8 @@ function hasSucceeded({ opStatus, rcCode }: OperationRecord): boolean {
   return opStatus === OP_STATUS.done && rcCode === OCF.ok;
 }
 
-function isFoundActive(history: ResourceHistory | undefined): boolean {
+/** Returns true if the newest record is a successful start or monitor. */
+export function isFoundActive(history: ResourceHistory | undefined): boolean {
   const newest = history && newestRecord(history);
   return newest !== undefined && /^(monitor|start)$/.test(newest.operation) && hasSucceeded(newest);
 }
@@ -34,11 +36,13 @@ function isFoundActive(history: ResourceHistory | undefined): boolean {
  */
 export function isInterrupted(
   { holders, members }: OwnedState,
-  { from }: Holder,
+  { from, node: target }: Holder,
   history: ResourceHistory,
   atSource: ResourceHistory | undefined,
 ): boolean {
   if (from === undefined || hasArrived(history) || isNotInstalled(history)) return false;
+  // The source has finished its part and has no instance, so a probe of the target decides.
+  if (progressOf(atSource, target) === 'gone') return false;
   const source = members.get(from.node);
   const isPresent = source?.status === 'admitted';
   // A restarted source has no record of the migration, so a start on the target would merely wait for its probe.

@@ -1,10 +1,19 @@
 import type { ResourceHistory } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import { newestRecord, provesStopped } from '../../member/operation-history.ts';
+import { migrationCheckOf, newestRecord, provesStopped } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding } from '../../replicated/command.ts';
 import { readTransitionKey } from '../../transition-key.ts';
-import { isInterrupted, withFailedMigration } from '../engine-input/interrupted-migrations.ts';
+import { asStopped } from '../engine-input/failed-probes.ts';
+import { isFoundActive, isInterrupted, withFailedMigration } from '../engine-input/interrupted-migrations.ts';
+import {
+  endsWithProbe,
+  type MigrationProgress,
+  predatesMigration,
+  progressOf,
+  withoutFailedMigration,
+  withoutTimes,
+} from '../engine-input/migration-progress.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { assessOwnership } from './ownership-evidence.ts';
@@ -69,21 +78,76 @@ export class MigrationTargets {
   needsStop(holding: Holding, entry: ReportedState): boolean {
     const history = entry.histories.get(holding.instance);
     const { state } = this.#context.replica;
-    const source = state.members.get(holding.from?.node ?? '');
-    const atSource =
-      source && this.#reports.current(source.name, source.incarnation)?.histories.get(holding.instance);
-    if (!history || !isInterrupted(state, holding, history, atSource)) return false;
+    if (!history || !isInterrupted(state, holding, history, this.#atSource(holding))) return false;
     const isStopped = provesStopped(history) && newestRecord(history)?.operation === 'stop';
     return !(isStopped && this.isFresh(holding, entry));
   }
 
-  /** Returns a node's history for the policy engine, with a failure added if a migration to it was interrupted. */
+  /** Returns how far the migration to this owner has come, according to its source. */
+  #progress(holding: Holding): MigrationProgress {
+    return progressOf(this.#atSource(holding), holding.node);
+  }
+
+  /** Returns true if `migrate_to` has failed, but probes have since found the instance on the target only. */
+  hasTakenOver(holding: Holding, entry: ReportedState): boolean {
+    const isActive = isFoundActive(entry.histories.get(holding.instance));
+    return isActive && this.#progress(holding) === 'gone' && this.isFresh(holding, entry);
+  }
+
+  /** Returns a node's history for the policy engine, adjusted for what is known of a migration from or to that node. */
   read(member: string, entry: ReportedState, history: ResourceHistory): ResourceHistory {
     const { holdings, holders } = this.#context.replica.state;
-    if (!holdings.arriving.has(history.id)) return history;
-    const holder = holders.get(history.id)?.find(({ node, from }) => node === member && from);
-    if (!holder?.from || !this.needsStop({ instance: history.id, ...holder }, entry)) return history;
-    return withFailedMigration(history, holder.from.node);
+    const isOpen = holdings.arriving.has(history.id);
+    const holder = (isOpen ? holders.get(history.id) : [])?.find(({ node, from }) => node === member && from);
+    const own =
+      migrationCheckOf(history) && !this.#isOnBothSides(history.id)
+        ? withoutFailedMigration(history)
+        : history;
+    if (!holder?.from) return own;
+    const holding = { instance: history.id, ...holder };
+    if (this.needsStop(holding, entry)) return withFailedMigration(own, holder.from.node);
+    return this.#readTarget(holding, entry, own);
+  }
+
+  /** Hides the records of a migration target that say nothing about the outcome of the migration. */
+  #readTarget(holding: Holding, entry: ReportedState, history: ResourceHistory): ResourceHistory {
+    const progress = this.#progress(holding);
+    if (progress === 'unknown') return history;
+    if (progress === 'sent') return this.#awaitsMigrateFrom(holding, entry) ? withoutTimes(history) : history;
+    if (progress !== 'sending' && this.isFresh(holding, entry)) return history;
+    const isProbed = endsWithProbe(history);
+    // Without records, the policy engine probes the target before it starts the instance anywhere.
+    if (progress !== 'sending' && this.#quietSince.has(holdingName(holding)))
+      return isProbed || provesStopped(history) ? { ...history, operations: [] } : history;
+    // A probe during the transfer finds the paused, incomplete instance.
+    return isProbed && isFoundActive(history) ? asStopped(history) : history;
+  }
+
+  /** Returns true if the instance has stayed on the source of a failed migration and may be active on its target too. */
+  #isOnBothSides(instance: string): boolean {
+    const { holders, members } = this.#context.replica.state;
+    return (holders.get(instance) ?? []).some((holder) => {
+      const holding = { instance, ...holder };
+      const entry = this.#reports.current(holder.node, members.get(holder.node)?.incarnation ?? 0);
+      const history = entry?.histories.get(instance);
+      if (!entry || !history || this.#progress(holding) !== 'stayed') return false;
+      return (
+        assessOwnership(entry, instance) === 'held' && endsWithProbe(history) && this.isFresh(holding, entry)
+      );
+    });
+  }
+
+  /** Returns true if the source has sent the instance, and nothing has been ordered on the target since. */
+  #awaitsMigrateFrom(holding: Holding, entry: ReportedState): boolean {
+    const history = entry.histories.get(holding.instance);
+    if (!history || this.#progress(holding) !== 'sent') return false;
+    return predatesMigration(history, this.#atSource(holding));
+  }
+
+  /** Returns the instance's history as reported by the current incarnation of the migration's source. */
+  #atSource({ instance, from }: Holding): ResourceHistory | undefined {
+    const source = this.#context.replica.state.members.get(from?.node ?? '');
+    return source && this.#reports.current(source.name, source.incarnation)?.histories.get(instance);
   }
 
   /** Returns true if nothing is in progress that could bring the instance to this owner. */
@@ -126,7 +190,9 @@ export class MigrationTargets {
       return false;
     }
     if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
-    if (assessOwnership(entry, instance) !== 'released' || this.needsStop(holding, entry)) {
+    const isInDoubt = assessOwnership(entry, instance) === 'released' && !this.needsStop(holding, entry);
+    // The next transition completes a migration that has been sent. Without a history it would be ordered again.
+    if (!isInDoubt || this.#awaitsMigrateFrom(holding, entry)) {
       this.#reprobeAtMs.delete(name);
       return false;
     }

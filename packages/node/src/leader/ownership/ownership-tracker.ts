@@ -219,7 +219,12 @@ export class OwnershipTracker {
             stopped.push(holding);
         } else if (!isNeeded) reported.push(holding);
         else if (incarnation < record.incarnation) moved.push(holding);
-        else if (holder.from && history && hasArrived(history)) arrived.push(holding);
+        else if (
+          holder.from &&
+          history &&
+          (hasArrived(history) || this.arrivals.hasTakenOver(holding, entry))
+        )
+          arrived.push(holding);
       }
     }
     this.#propose({ stopped, moved, reported, arrived }, record);

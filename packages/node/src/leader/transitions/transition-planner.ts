@@ -25,6 +25,7 @@ import { AwaitedReports } from '../members/awaited-reports.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import { ProbeTracker } from '../ownership/probe-tracker.ts';
 import { independentPart, ResourceFamilies } from './independent-part.ts';
+import { MigrationHolds } from './migration-holds.ts';
 import { plannedSteps } from './planned-steps.ts';
 import { StartRetries } from './start-retries.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
@@ -67,6 +68,7 @@ export class TransitionPlanner {
   /** The error of the last policy engine run for a transition; undefined if it succeeded. */
   problem: string | undefined;
   readonly retries: StartRetries;
+  readonly migrations: MigrationHolds;
   readonly #context: NodeContext;
   readonly #parts: PlannerParts;
   readonly #probes: ProbeTracker;
@@ -90,6 +92,7 @@ export class TransitionPlanner {
       view: () => withNodesBanned(this.view(), this.#beingProbed),
       compute: (input) => this.#emit(input),
     });
+    this.migrations = new MigrationHolds(context, parts.reports);
     this.#probes = new ProbeTracker(context, parts.reports);
     this.#awaited = new AwaitedReports(context, parts.reports);
     this.#tracked = new TrackedInstances(context);
@@ -122,6 +125,7 @@ export class TransitionPlanner {
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
     this.#noteFencedSources();
+    if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
     if (this.#isQuiet) this.retries.advance();
     if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete()) return;
     if (this.#walks.length === 0) {
@@ -152,7 +156,9 @@ export class TransitionPlanner {
       this.#parts.schedule.invalidateAndRetry('retrying a resource that failed on all eligible nodes');
     const computing = this.#computing;
     if (computing?.token !== token) return;
-    this.#computing = undefined;
+    const input = answer.error === undefined && this.migrations.revise(computing.input, answer.graph);
+    this.#computing = input ? { ...computing, input, token: this.#emit(input) } : undefined;
+    if (input) return;
     const { schedule, planned } = this.#parts;
     if (answer.error === undefined) {
       planned.updateFromResult(answer);
@@ -181,7 +187,8 @@ export class TransitionPlanner {
     const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
     return instances
       .filter(({ node, managed, blocked }) => node === member && !managed && !blocked)
-      .map(({ resource }) => resource);
+      .map(({ resource }) => resource)
+      .filter((resource) => !this.migrations.held.has(resource));
   }
 
   /** Requests a transition once nodes that were being probed can accept resources. */
@@ -255,9 +262,9 @@ export class TransitionPlanner {
     isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports: this.#parts.reports }, action) ||
     this.#failedProbes.isRetry(action);
 
-  /** Removes the waits for probes of a rejoined node, so that they do not delay recovery on other nodes. */
+  /** Removes the waits for probes of a rejoined node, which would delay recovery, and the stops under a held guest. */
   #withoutWaits(graph: ActionGraph): ActionGraph {
-    return withoutProbeWaits(graph, this.#isNonBlocking);
+    return withoutProbeWaits(this.migrations.protect(graph), this.#isNonBlocking);
   }
 
   #setWalks(walks: readonly TransitionWalk[]): void {
@@ -284,7 +291,7 @@ export class TransitionPlanner {
     this.#tracked.scan();
     this.#failedProbes.scan();
     this.#beingProbed = nodesBeingProbed(this.#context, reports);
-    const input = withNodesBanned(this.view(), this.#beingProbed);
+    const input = this.migrations.begin(withNodesBanned(this.view(), this.#beingProbed));
     this.#heldMigrations = sentByLostNodes(replica.state).length;
     this.#isRemoving = activeRetired(replica.state, reports).size > 0;
     this.#computing = { token: this.#emit(input), input, reportsVersion: reports.version, isLookahead };

@@ -7,6 +7,7 @@ import type { TransitionFencing } from '../fencing/transition-fencing.ts';
 import { ActionDispatcher, type DispatchParts } from '../ownership/action-dispatcher.ts';
 import type { ActiveTransition } from './active-transitions.ts';
 import type { TransitionOutcome } from './computation-schedule.ts';
+import { withMigrationsCompleted } from './migration-graph.ts';
 import { withNumberedStops } from './numbered-instances.ts';
 import { withOriginalTimeouts } from './original-timeouts.ts';
 import { withOwnedProbedFirst } from './owned-probed-first.ts';
@@ -48,7 +49,7 @@ export class TransitionWalk implements ActiveTransition {
     parts.ownership.previous.observe(graph);
     const { holdings, retired, configuration } = replica.state;
     const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
-    const ordered = withRenamedProbedLast(withTimeouts, retired, facts);
+    const ordered = withRenamedProbedLast(withMigrationsCompleted(withTimeouts), retired, facts);
     this.walker = new GraphWalker({
       graph: withOwnedProbedFirst(ordered, holdings, configuration.configuration),
       limits: {

@@ -1,0 +1,240 @@
+import { describe, expect, test } from 'vitest';
+import { CrmCluster, FENCING, service } from './crm-cluster.ts';
+
+const guest = (id: string, meta = '') =>
+  `${service(id, `meta allow-migrate=true resource-stickiness=50 ${meta} op monitor interval=1s`)}
+location ${id}-home ${id} 10: n3`;
+const MOVE = 'location place vm inf: n2';
+const STANDBY = 'node n3 attributes standby=on\nlocation next vm 5: n2';
+const MIGRATED = ['migrate_to@n3', 'migrate_from@n2', 'stop@n3'];
+
+/** A cluster with a guest on n3 and the leader on n1, which records the operations of all guests. */
+class Guests extends CrmCluster {
+  readonly calls: string[] = [];
+
+  constructor(text = guest('vm')) {
+    super(`${FENCING}\n${text}`);
+    this.onRun = (host, { operation, resource }) => {
+      if (resource !== 'power' && !/monitor|meta-data/.test(operation))
+        this.calls.push(`${operation}@${host}`);
+    };
+  }
+
+  /** Makes `migrate_to` fail on n3, and leaves the guest active on the given nodes. */
+  failWith(nodes: readonly string[]): void {
+    const record = this.onRun;
+    this.faults.set('n3 migrate_to vm', 1);
+    this.onRun = (host, run) => {
+      record(host, run);
+      if (run.operation !== 'migrate_to' || host !== 'n3') return;
+      this.host('n3').active.delete('vm');
+      for (const node of nodes) this.host(node).active.add('vm');
+    };
+  }
+
+  cleanUp(): void {
+    this.submit({ kind: 'cleanup', resource: 'vm', origin: 'test' });
+    this.run(3000);
+  }
+}
+
+/** Returns a cluster whose guest has stayed on n3, although `request` asks for n2. */
+function refused(request: string, text?: string): Guests {
+  const cluster = new Guests(text);
+  cluster.failWith(['n3']);
+  cluster.load(request, 5000);
+  expect(cluster.calls).toEqual(['migrate_to@n3']);
+  return cluster;
+}
+
+describe('a guest that runs only on its source after a failed migration', () => {
+  test.each([MOVE, STANDBY])('stays until a cleanup, also under a new leader: %s', (request) => {
+    const cluster = refused(request, guest('vm', 'migration-threshold=1'));
+    cluster.kill('n1', false);
+    cluster.boot('n1');
+    cluster.run(20_000);
+    expect(cluster.calls).toEqual(['migrate_to@n3']);
+    expect(cluster.holdings()).toContain('vm@n3');
+    expect(cluster.holdings()).not.toContain('vm@n2');
+    const state = { nodes: ['n3'], failed: false, managed: true, liveMigration: { failedTarget: 'n2' } };
+    expect(cluster.resource('vm')).toMatchObject(state);
+    expect(cluster.status().failures).toMatchObject([{ node: 'n3', operation: 'migrate_to', rcCode: 1 }]);
+    cluster.faults.clear();
+    cluster.cleanUp();
+    expect(cluster.calls.slice(1)).toEqual(MIGRATED);
+    expect(cluster.status().failures).toEqual([]);
+  });
+
+  test('is left alone after a timeout, and its dependents too', () => {
+    const cluster = new Guests(`${guest('vm')}\n${service('app')}\ncolocation with inf: app vm`);
+    cluster.late.add('n3 migrate_to vm');
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls.filter((call) => call.startsWith('migrate'))).toEqual(['migrate_to@n3']);
+    expect([cluster.where('vm'), cluster.where('app')]).toEqual([['n3'], ['n3']]);
+    expect(cluster.trail.filter((line) => line.endsWith('stop vm'))).toEqual([]);
+  });
+
+  test('is not restarted for a failure from which it had recovered before', () => {
+    const cluster = new Guests();
+    cluster.host('n3').active.delete('vm');
+    cluster.run(3000);
+    cluster.calls.length = 0;
+    cluster.failWith(['n3']);
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls).toEqual(['migrate_to@n3']);
+  });
+
+  test('keeps the storage that it needs on a node in standby', () => {
+    const storage = `${service('disk')}\nclone disks disk meta interleave=true\norder first Mandatory: disks vm`;
+    const cluster = new Guests(`${guest('vm')}\n${storage}\ncolocation on inf: vm disks`);
+    cluster.failWith(['n3']);
+    cluster.load(STANDBY, 5000);
+    expect(cluster.calls).toEqual(['migrate_to@n3']);
+  });
+
+  test('is still monitored and recovered', () => {
+    const cluster = refused(STANDBY);
+    cluster.host('n3').active.delete('vm');
+    cluster.run(3000);
+    expect(cluster.calls.slice(1)).toEqual(['stop@n3', 'start@n2']);
+  });
+
+  test('can still be stopped', () => {
+    const cluster = refused(MOVE);
+    cluster.load(guest('vm', 'target-role=Stopped'));
+    expect(cluster.calls.slice(1)).toEqual(['stop@n3']);
+  });
+
+  test('is migrated again on a new request', () => {
+    const cluster = refused(MOVE);
+    cluster.edit((draft) => draft.delete(['place']));
+    expect(cluster.resource('vm')?.liveMigration?.failedTarget).toBeUndefined();
+    cluster.load(MOVE, 10_000);
+    expect(cluster.calls).toEqual(['migrate_to@n3', 'migrate_to@n3']);
+  });
+
+  test('is stopped and started elsewhere if its node shuts down', () => {
+    const cluster = new Guests(`${guest('vm')}\nlocation next vm 5: n2`);
+    cluster.failWith(['n3']);
+    cluster.stopDaemon('n3');
+    expect(cluster.calls).toEqual(['migrate_to@n3', 'stop@n3', 'start@n2']);
+  });
+
+  test('is migrated to another node once the lost target is fenced', () => {
+    const cluster = new Guests();
+    cluster.slow.set('n3 migrate_to vm', 60_000);
+    cluster.load(STANDBY, 300);
+    cluster.slow.clear();
+    cluster.kill('n2', true);
+    cluster.run(10_000);
+    expect(cluster.calls).toEqual(['migrate_to@n3', 'migrate_to@n3', 'migrate_from@n1', 'stop@n3']);
+  });
+});
+
+describe('after a failed migration', () => {
+  test('a guest that runs only on the target stays there, and can migrate back', () => {
+    const cluster = new Guests();
+    cluster.failWith(['n2']);
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls).toEqual(['migrate_to@n3']);
+    expect(cluster.resource('vm')).toMatchObject({
+      copies: [{ node: 'n2', role: 'Started', failed: false }],
+    });
+    cluster.cleanUp();
+    expect(cluster.status().failures).toEqual([]);
+    cluster.load('location place vm inf: n3', 3000);
+    expect(cluster.calls.slice(1)).toEqual(['migrate_to@n2', 'migrate_from@n3', 'stop@n2']);
+  });
+
+  test('a guest that has arrived is kept although migrate_from failed', () => {
+    const cluster = new Guests();
+    cluster.faults.set('n2 migrate_from vm', 1);
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls).toEqual(MIGRATED);
+  });
+
+  test('a guest that is found on both nodes is stopped on both', () => {
+    const cluster = new Guests();
+    cluster.failWith(['n2', 'n3']);
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls.slice(1, 3).sort()).toEqual(['stop@n2', 'stop@n3']);
+    expect(cluster.calls.slice(3)).toEqual(['start@n2']);
+    expect(cluster.resource('vm')?.liveMigration?.startedAtMs).toBeGreaterThan(0);
+  });
+
+  test.each(['n2', 'n3'])('a guest is stopped if the probe on %s fails', (node) => {
+    const cluster = new Guests();
+    cluster.failWith(['n3']);
+    const record = cluster.onRun;
+    cluster.onRun = (host, run) => {
+      record(host, run);
+      if (run.operation === 'migrate_to') cluster.late.add(`${node} monitor vm`);
+    };
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls).toEqual(expect.arrayContaining(['stop@n2', 'stop@n3']));
+    expect(cluster.where('vm')).toEqual(['n2']);
+  });
+
+  test('a guest that is found nowhere is started', () => {
+    const cluster = new Guests();
+    cluster.failWith([]);
+    cluster.load('location place vm inf: n2', 5000);
+    expect(cluster.calls).toEqual(['migrate_to@n3', 'start@n2']);
+  });
+});
+
+describe('a migration in progress is completed', () => {
+  test.each([
+    ['an unrelated change', 'property cluster-recheck-interval=5min', []],
+    ['a move back', 'location place vm inf: n3', ['migrate_to@n2', 'migrate_from@n3', 'stop@n2']],
+    ['the standby of its target', 'node n2 attributes standby=on', ['migrate_to@n2']],
+  ])('after %s', (_what, change, later) => {
+    const cluster = new Guests();
+    cluster.slow.set('n3 migrate_to vm', 2000);
+    cluster.load(MOVE, 300);
+    cluster.load(change, 6000);
+    expect(cluster.calls.slice(0, 2)).toEqual(MIGRATED.slice(0, 2));
+    expect(cluster.calls).toEqual(expect.arrayContaining(later));
+    expect(cluster.calls.filter((call) => call.startsWith('start'))).toEqual([]);
+    expect(cluster.where('vm')).toHaveLength(1);
+  });
+
+  test('by a new leader, although the request was withdrawn and the clock of the target is ahead', () => {
+    const cluster = new Guests();
+    cluster.wallOffsets.set('n2', 3_600_000);
+    cluster.submit({ kind: 'cleanup', resource: 'vm', refresh: true, origin: 'test' });
+    cluster.run(1000);
+    cluster.slow.set('n3 migrate_to vm', 5000);
+    cluster.load(MOVE, 300);
+    cluster.edit((draft) => draft.delete(['place']), 100);
+    cluster.kill('n1', true);
+    cluster.run(15_000);
+    expect(cluster.calls).toEqual(MIGRATED);
+  });
+
+  test("although the target's daemon restarts and finds the incomplete guest", () => {
+    const cluster = new Guests();
+    cluster.slow.set('n3 migrate_to vm', 8000);
+    cluster.load(MOVE, 300);
+    cluster.host('n2').active.add('vm');
+    for (const name of ['n1', 'n2']) cluster.kill(name, false);
+    for (const name of ['n1', 'n2']) cluster.boot(name);
+    cluster.run(15_000);
+    expect(cluster.calls).toEqual(MIGRATED);
+  });
+});
+
+test('standby migrates guests one at a time with migration-limit=1, and goes on after a refusal', () => {
+  const ids = ['vm', 'vm2', 'vm3', 'vm4'];
+  const cluster = new Guests(`${ids.map((id) => guest(id)).join('\n')}\nproperty migration-limit=1`);
+  const startedAtMs: number[] = [];
+  cluster.faults.set('n3 migrate_to vm2', 1);
+  for (const id of ['vm', 'vm3', 'vm4']) cluster.slow.set(`n3 migrate_to ${id}`, 1000);
+  cluster.onRun = (_host, { operation, resource }) => {
+    if (operation === 'migrate_to' && resource !== 'vm2') startedAtMs.push(cluster.nowMs);
+    expect(`${operation} ${resource}`).not.toMatch(/^start vm/);
+  };
+  cluster.load('node n3 attributes standby=on', 10_000);
+  expect(ids.filter((id) => cluster.where(id).includes('n3'))).toEqual(['vm2']);
+  expect(startedAtMs.slice(1).map((atMs, index) => atMs - startedAtMs[index]! >= 1000)).toEqual([true, true]);
+});
