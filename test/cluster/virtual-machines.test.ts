@@ -25,12 +25,12 @@ let room: NamespaceCluster;
 let hosts: LibvirtHosts;
 let example = '';
 
-/** Loads the example. The guest ignores the power button, so it is destroyed at once. */
+/** Loads the example. The guest ignores the power button, and libvirt cannot tell that the hosts share its disk. */
 function configure(migrationTimeout = '10min'): Promise<void> {
   const fence = `primitive fence stonith:fence_rack params socket="${join(room.directory, 'power.sock')}" \
     pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list`;
   const guest = example
-    .replace('params config=', 'params force_stop=true config=')
+    .replace('params config=', 'params force_stop=true migrate_options=--unsafe config=')
     .replace('timeout=10min', `timeout=${migrationTimeout}`);
   return room.configure(`${fence}\n${guest}`);
 }

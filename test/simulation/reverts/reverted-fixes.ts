@@ -184,6 +184,19 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     finding: /^L7-status-truth: .* vm runs nowhere/,
     seed: 4,
   },
+  'failed-migration': {
+    patches: [expression('node/src/member/operation-executor.ts', 'check.needsCheck(running, own)', 'false')],
+    finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
+    seed: 1,
+  },
+  'unfinished-migration': {
+    patches: [
+      expression('node/src/leader/transitions/migration-graph.ts', 'sources.size === 0', 'true'),
+      expression('node/src/leader/transitions/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
+    ],
+    finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
+    seed: 1,
+  },
   'refused-advice': {
     patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,

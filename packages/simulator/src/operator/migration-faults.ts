@@ -6,14 +6,14 @@
  * - `late error`: the guest moves, but `migrate_to` fails.
  * - `unconfirmed`: the guest moves, but `migrate_from` fails.
  */
-export type MigrationFault = 'refused' | 'aborted' | 'left over' | 'late error' | 'unconfirmed';
+export type MigrationFault = 'none' | 'refused' | 'aborted' | 'left over' | 'late error' | 'unconfirmed';
 
 /** The faults to draw from. Half of the migrations have none. */
-export const MIGRATION_FAULTS: readonly (MigrationFault | undefined)[] = [
+export const MIGRATION_FAULTS: readonly MigrationFault[] = [
   'refused',
   'aborted',
   'left over',
   'late error',
   'unconfirmed',
-  ...Array.from({ length: 5 }, () => undefined),
+  ...Array.from({ length: 5 }, () => 'none' as const),
 ];

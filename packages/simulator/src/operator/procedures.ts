@@ -181,10 +181,10 @@ function* move(
 function* migrate(site: Site, episode: Episode): Script {
   const [host] = site.hostsRunning('vm');
   site.migrationFault = site.random.pick(MIGRATION_FAULTS);
-  site.world.note(`migration fault: ${site.migrationFault ?? 'none'}`);
+  site.world.note(`migration fault: ${site.migrationFault}`);
   if (host !== undefined) yield* move(site, episode, { service: 'vm', host });
   yield* waitFor(() => site.migration === undefined, 3000);
-  site.migrationFault = undefined;
+  site.migrationFault = 'none';
 }
 
 function* removeAndRejoin(site: Site, episode: Episode): Script {

@@ -22,7 +22,7 @@ export class Site {
   ticket: TicketKnowledge = 'revoked';
   /** Services whose start fails on every node. */
   readonly unstartable = new Set<string>();
-  migrationFault: MigrationFault | undefined;
+  migrationFault: MigrationFault = 'none';
   /** The nodes from which the guest has been migrated since the cluster last settled. */
   readonly migrationSources = new Set<string>();
   /** Duration of a service stop, for the nodes on which it takes more than a few milliseconds. */
