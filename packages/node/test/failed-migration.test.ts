@@ -146,6 +146,17 @@ describe('after a failed migration', () => {
     expect(cluster.calls.slice(1)).toEqual(['migrate_to@n2', 'migrate_from@n3', 'stop@n2']);
   });
 
+  test('the same holds for a guest that had itself come by migration', () => {
+    const cluster = new Guests();
+    for (const node of ['n2', 'n3']) cluster.load(`location place vm inf: ${node}`);
+    cluster.calls.length = 0;
+    cluster.failWith(['n2']);
+    cluster.load(MOVE, 5000);
+    expect(cluster.calls).toEqual(['migrate_to@n3']);
+    expect(cluster.holdings().filter((each) => each.startsWith('vm'))).toEqual(['vm@n2']);
+    expect(cluster.status().failures).toHaveLength(1);
+  });
+
   test('a guest that has arrived is kept although migrate_from failed', () => {
     const cluster = new Guests();
     cluster.faults.set('n2 migrate_from vm', 1);
@@ -212,6 +223,19 @@ describe('a migration in progress is completed', () => {
     expect(cluster.calls).toEqual(MIGRATED);
   });
 
+  test('by a new leader during the stop on the source, although the guest once failed there', () => {
+    const cluster = new Guests();
+    cluster.host('n3').active.delete('vm');
+    cluster.run(3000);
+    cluster.calls.length = 0;
+    cluster.slow.set('n3 stop vm', 5000);
+    cluster.load(MOVE, 300);
+    expect(cluster.resource('vm')?.failed).toBe(false);
+    cluster.kill('n1', true);
+    cluster.run(15_000);
+    expect(cluster.calls.filter((call) => call.endsWith('@n2'))).toEqual(['migrate_from@n2']);
+  });
+
   test("although the target's daemon restarts and finds the incomplete guest", () => {
     const cluster = new Guests();
     cluster.slow.set('n3 migrate_to vm', 8000);
@@ -237,4 +261,15 @@ test('standby migrates guests one at a time with migration-limit=1, and goes on 
   cluster.load('node n3 attributes standby=on', 10_000);
   expect(ids.filter((id) => cluster.where(id).includes('n3'))).toEqual(['vm2']);
   expect(startedAtMs.slice(1).map((atMs, index) => atMs - startedAtMs[index]! >= 1000)).toEqual([true, true]);
+});
+
+test('the failure stays in the status if the guest is lost with its target', () => {
+  const cluster = new Guests();
+  cluster.slow.set('n3 migrate_to vm', 60_000);
+  cluster.load(MOVE, 300);
+  cluster.host('n3').active.delete('vm');
+  cluster.kill('n2', true);
+  cluster.run(8000);
+  expect(cluster.calls).toEqual(['migrate_to@n3', 'start@n3']);
+  expect(cluster.status().failures).toMatchObject([{ node: 'n3', operation: 'migrate_to' }]);
 });

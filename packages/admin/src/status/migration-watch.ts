@@ -11,6 +11,9 @@ export class MigrationWatch {
   /** Nodes that were seen to take part in the migration. */
   readonly #nodes = new Set<string>();
 
+  /** Whether a new start was seen. The resource may migrate again afterwards, which hides that start. */
+  #hasRestarted = false;
+
   /** @param before the status before the move */
   constructor(id: string, before: StatusReport) {
     this.#id = id;
@@ -20,6 +23,7 @@ export class MigrationWatch {
 
   observe(status: StatusReport): void {
     const reports = reportsOf(status, this.#id);
+    this.#hasRestarted ||= this.wasRestarted(status) === true;
     for (const { node, role } of reports.flatMap(instancesOf))
       if (role === 'Migrating') this.#nodes.add(node);
     const failure = status.failures.find(
@@ -34,7 +38,7 @@ export class MigrationWatch {
     this.problem ??= failure ? describeFailed(failure) : lost && `${lost.name} was lost`;
   }
 
-  /** Returns true if a running resource that may be live-migrated was started anew, or undefined if there is none. */
+  /** Returns true if a resource that may be live-migrated was started anew, or undefined if there is none. */
   wasRestarted(status: StatusReport): boolean | undefined {
     const guests = reportsOf(status, this.#id).flatMap(({ id, nodes, liveMigration }) => {
       const earlier = this.#before.resources.find((each) => each.id === id);
@@ -43,7 +47,7 @@ export class MigrationWatch {
       const isSame = earlier.liveMigration?.startedAtMs === startedAtMs && earlier.nodes[0] === nodes[0];
       return [startedAtMs !== null && !isSame];
     });
-    return guests.length === 0 ? undefined : guests.includes(true);
+    return guests.length === 0 ? undefined : this.#hasRestarted || guests.includes(true);
   }
 
   /** Returns why the resource stays on its node, if the cluster does not repeat its migration (to `target`). */

@@ -30,6 +30,7 @@ export async function waitForGuests(client: ControlClient, evacuation: Evacuatio
   const isOver = (status: StatusReport): boolean => {
     if (!status.quorate || isUnheard(status)) return false;
     for (const [id, watch] of open) {
+      watch.observe(status);
       const problem = watch.whyHeld(status);
       if (problem !== undefined) held.set(id, problem);
       const outcome = problem ? `not migrated: ${problem}` : outcomeOf(status, id, watch, nodes);

@@ -4,8 +4,8 @@ import { transitionKey } from '../transition-key.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 
 /*
- * A failed step of a live migration does not show where the instance is: the hypervisor may have refused it, or may have
- * completed it before the agent gave up. The node therefore probes the instance, and reports both results together.
+ * A failed step of a live migration does not show where the instance is: the hypervisor may have refused it, or may
+ * have completed it before the agent gave up. The node therefore probes the instance, and reports both results at once.
  */
 
 type Running = NonNullable<ResourceSlot['running']>;

@@ -147,8 +147,8 @@ export class OperationHistory {
   }
 
   /**
-   * Removes a failed `migrate_to` whose outcome on this node is known, and returns whether there was one. Unless another
-   * migration starts, a probe that found the instance gone is kept: the leader may still need it to judge the target.
+   * Removes a failed `migrate_to` whose outcome on this node is known, and returns whether there was one. Unless
+   * another migration starts, a probe that found the instance gone is kept: the leader needs it to judge the target.
    */
   forgetCheckedMigration(isSuperseded = false): boolean {
     const { id } = this.resource;

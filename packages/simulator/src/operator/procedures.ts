@@ -173,8 +173,14 @@ function* move(
   );
   if (service === 'vm') yield* waitFor(() => site.migration !== undefined, 1000);
   yield* episode.faultPoint(site.random.pick([host, host, node]));
-  // Sometimes withdraw the request while the guest is being transferred.
-  yield service === 'vm' ? site.random.pick([500, 1900, 3000, 3000]) : 3000;
+  if (service === 'vm' && site.random.chance(0.4)) {
+    // Change the request while the guest is being transferred.
+    yield site.random.pick([500, 1900]);
+    yield* editService(site, `move back to ${host}:`, service, (draft, id) =>
+      preferNode(draft, id, { node: host }),
+    );
+  }
+  yield 3000;
   yield* editService(site, 'clear', service, (draft, id) => clearMoves(draft, top(draft, id)));
 }
 

@@ -38,6 +38,25 @@ export function withoutFailedMigration(history: ResourceHistory): ResourceHistor
   return { ...history, operations: history.operations.filter((each) => each !== check && each !== failure) };
 }
 
+/**
+ * Returns the history of a source that has sent its instance, without an earlier failure. The pending stop replaces the
+ * record of the start that recovered from it, so the policy engine would recover the instance again, on the target.
+ */
+export function withoutEarlierFailure(history: ResourceHistory): ResourceHistory {
+  const step = migrateToOf(history);
+  if (!step || progressOf(history, step.migrateTarget ?? '') !== 'sent') return history;
+  const isEarlier = ({ id, callId }: OperationRecord) =>
+    id.endsWith('_last_failure_0') && callId < step.callId;
+  return { ...history, operations: history.operations.filter((each) => !isEarlier(each)) };
+}
+
+/** Returns true if the history ends with the probe after a failed `migrate_to`, and that found the instance gone. */
+export function hasLeft(history: ResourceHistory | undefined): boolean {
+  return (
+    history !== undefined && migrationCheckOf(history)?.rcCode === OCF.notRunning && provesStopped(history)
+  );
+}
+
 /** Returns true if the newest record is a probe that has finished, whatever it found. */
 export function endsWithProbe(history: ResourceHistory): boolean {
   const newest = newestRecord(history);

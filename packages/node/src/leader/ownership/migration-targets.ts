@@ -8,9 +8,11 @@ import { asStopped } from '../engine-input/failed-probes.ts';
 import { isFoundActive, isInterrupted, withFailedMigration } from '../engine-input/interrupted-migrations.ts';
 import {
   endsWithProbe,
+  hasLeft,
   type MigrationProgress,
   predatesMigration,
   progressOf,
+  withoutEarlierFailure,
   withoutFailedMigration,
   withoutTimes,
 } from '../engine-input/migration-progress.ts';
@@ -67,6 +69,8 @@ export class MigrationTargets {
   isFresh(holding: Holding, entry: ReportedState): boolean {
     const quietSince = this.#quietSince.get(holdingName(holding));
     if (quietSince === undefined) return false;
+    // The instance had arrived, and has left again. A reprobe would erase the record of that.
+    if (!holding.from && hasLeft(entry.histories.get(holding.instance))) return this.isQuiet(holding);
     const { term } = this.#context.replica.consensus;
     const newest = newestOrder(entry, holding.instance);
     const from = Math.max(quietSince, this.#dispatched.get(holdingName(holding)) ?? 0);
@@ -103,7 +107,7 @@ export class MigrationTargets {
       migrationCheckOf(history) && !this.#isOnBothSides(history.id)
         ? withoutFailedMigration(history)
         : history;
-    if (!holder?.from) return own;
+    if (!holder?.from) return isOpen ? withoutEarlierFailure(own) : own;
     const holding = { instance: history.id, ...holder };
     if (this.needsStop(holding, entry)) return withFailedMigration(own, holder.from.node);
     return this.#readTarget(holding, entry, own);
@@ -123,7 +127,7 @@ export class MigrationTargets {
     return isProbed && isFoundActive(history) ? asStopped(history) : history;
   }
 
-  /** Returns true if the instance has stayed on the source of a failed migration and may be active on its target too. */
+  /** Returns true if the instance has stayed on the source of a failed migration and may be on its target too. */
   #isOnBothSides(instance: string): boolean {
     const { holders, members } = this.#context.replica.state;
     return (holders.get(instance) ?? []).some((holder) => {

@@ -21,9 +21,10 @@ export interface FailedMigration {
 /**
  * Restricts the policy engine where it would restart a healthy instance or repeat a failed migration.
  *
- * An instance that is being migrated stays assigned to its target until its source has stopped it. After a failed migration, a
- * transition that would repeat it is computed again with that instance unmanaged. Every computation starts without this
- * restriction, so it never prevents a stop or a recovery. It ends once the migration is no longer wanted, and on cleanup.
+ * An instance that is being migrated stays assigned to its target until its source has stopped it. After a failed
+ * migration, a transition that would repeat it is computed again with that instance unmanaged. Every computation starts
+ * without this restriction, so it never prevents a stop or a recovery. It ends once the migration is no longer wanted,
+ * and on cleanup.
  */
 export class MigrationHolds {
   /** The instances that the newest transition leaves on their source. */
@@ -109,7 +110,7 @@ export class MigrationHolds {
     );
   }
 
-  /** Returns the target of each instance that is being sent, or has been sent and is yet to be stopped on its source. */
+  /** Returns the target of each instance that is being sent, or has been sent and awaits the stop on its source. */
   #inProgress(): Map<string, string> {
     const { state, facts } = this.#context.replica;
     const found = new Map<string, string>();
