@@ -236,6 +236,17 @@ describe('a migration in progress is completed', () => {
     expect(cluster.calls.filter((call) => call.endsWith('@n2'))).toEqual(['migrate_from@n2']);
   });
 
+  test.each(['n2 migrate_from vm', 'n3 stop vm'])('by a leader that is elected during %s', (step) => {
+    const cluster = new Guests();
+    for (const node of ['n2', 'n3']) cluster.load(`location place vm inf: ${node}`);
+    cluster.calls.length = 0;
+    cluster.slow.set(step, 5000);
+    cluster.load(MOVE, 300);
+    cluster.kill('n1', true);
+    cluster.run(15_000);
+    expect([...new Set(cluster.calls)]).toEqual(MIGRATED);
+  });
+
   test("although the target's daemon restarts and finds the incomplete guest", () => {
     const cluster = new Guests();
     cluster.slow.set('n3 migrate_to vm', 8000);

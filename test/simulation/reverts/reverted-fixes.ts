@@ -182,12 +182,12 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/leader/engine-input/interrupted-migrations.ts', 'from === undefined', 'true'),
     ],
     finding: /^L7-status-truth: .* vm runs nowhere/,
-    seed: 4,
+    seed: 49,
   },
   'failed-migration': {
     patches: [expression('node/src/member/operation-executor.ts', 'check.needsCheck(running, own)', 'false')],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
-    seed: 1,
+    seed: 11,
   },
   'unfinished-migration': {
     patches: [
@@ -195,7 +195,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/leader/transitions/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
     ],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
-    seed: 1,
+    seed: 49,
   },
   'refused-advice': {
     patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],

@@ -39,15 +39,18 @@ export function withoutFailedMigration(history: ResourceHistory): ResourceHistor
 }
 
 /**
- * Returns the history of a source that has sent its instance, without an earlier failure. The pending stop replaces the
- * record of the start that recovered from it, so the policy engine would recover the instance again, on the target.
+ * Returns the history of the source of a completed migration without its pending stop and any earlier failure. With the
+ * stop, the policy engine takes the instance for active on both nodes. The stop has also replaced the record of the
+ * start that recovered from the failure. Either would make a new leader restart the instance on the target.
  */
-export function withoutEarlierFailure(history: ResourceHistory): ResourceHistory {
+export function asHandedOver(history: ResourceHistory): ResourceHistory {
   const step = migrateToOf(history);
   if (!step || progressOf(history, step.migrateTarget ?? '') !== 'sent') return history;
-  const isEarlier = ({ id, callId }: OperationRecord) =>
-    id.endsWith('_last_failure_0') && callId < step.callId;
-  return { ...history, operations: history.operations.filter((each) => !isEarlier(each)) };
+  const isMisleading = ({ id, operation, opStatus, callId }: OperationRecord) =>
+    id.endsWith('_last_failure_0')
+      ? callId < step.callId
+      : operation === 'stop' && opStatus === OP_STATUS.pending;
+  return { ...history, operations: history.operations.filter((each) => !isMisleading(each)) };
 }
 
 /** Returns true if the history ends with the probe after a failed `migrate_to`, and that found the instance gone. */

@@ -5,14 +5,20 @@ import type { NodeContext } from '../../node-context.ts';
 import type { Holding } from '../../replicated/command.ts';
 import { readTransitionKey } from '../../transition-key.ts';
 import { asStopped } from '../engine-input/failed-probes.ts';
-import { isFoundActive, isInterrupted, withFailedMigration } from '../engine-input/interrupted-migrations.ts';
 import {
+  hasArrived,
+  isFoundActive,
+  isInterrupted,
+  withFailedMigration,
+} from '../engine-input/interrupted-migrations.ts';
+import {
+  asHandedOver,
   endsWithProbe,
   hasLeft,
   type MigrationProgress,
+  migrateToOf,
   predatesMigration,
   progressOf,
-  withoutEarlierFailure,
   withoutFailedMigration,
   withoutTimes,
 } from '../engine-input/migration-progress.ts';
@@ -107,7 +113,7 @@ export class MigrationTargets {
       migrationCheckOf(history) && !this.#isOnBothSides(history.id)
         ? withoutFailedMigration(history)
         : history;
-    if (!holder?.from) return isOpen ? withoutEarlierFailure(own) : own;
+    if (!holder?.from) return isOpen && this.#hasArrivedElsewhere(history) ? asHandedOver(own) : own;
     const holding = { instance: history.id, ...holder };
     if (this.needsStop(holding, entry)) return withFailedMigration(own, holder.from.node);
     return this.#readTarget(holding, entry, own);
@@ -139,6 +145,12 @@ export class MigrationTargets {
         assessOwnership(entry, instance) === 'held' && endsWithProbe(history) && this.isFresh(holding, entry)
       );
     });
+  }
+
+  /** Returns true if the node to which this history's last migration went has completed it. */
+  #hasArrivedElsewhere(history: ResourceHistory): boolean {
+    const atTarget = this.#reports.get(migrateToOf(history)?.migrateTarget ?? '')?.histories.get(history.id);
+    return atTarget !== undefined && hasArrived(atTarget);
   }
 
   /** Returns true if the source has sent the instance, and nothing has been ordered on the target since. */
