@@ -18,6 +18,7 @@ import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import { joinBundles } from './joined-bundles.ts';
 import type { LeaderView } from './leader-view.ts';
+import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { plannedWorkWarnings } from './planned-work-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
@@ -39,7 +40,9 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const unreached = leadership?.hosts.health.unreached() ?? [];
   const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
-  const resources = leadership ? resourceReports(context, leadership) : [];
+  const resources = leadership
+    ? withLiveMigration(resourceReports(context, leadership), context, leadership)
+    : [];
   const databases = leadership && databaseHealth(context, leadership.reports, resources);
   const drbd = leadership && drbdHealth(context, leadership.reports, resources);
   const report: StatusReport = {
