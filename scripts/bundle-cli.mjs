@@ -111,7 +111,7 @@ function writeToolLauncher() {
   const text = `#!/bin/sh
 name=\${0##*/}
 answered=/var/lib/holdfast/commands/$name
-[ -z "\${CIB_file-}\${CIB_shadow-}" ] && [ -x "$answered" ] && exec "$answered" "$@"
+[ -z "\${CIB_file-}\${CIB_shadow-}" ] && [ -r "\${answered%/*}" ] && [ -x "$answered" ] && exec "$answered" "$@"
 self=$(readlink -f "$0")
 exec "\${self%/*}/holdfast" tool "$name" "$@"
 `;

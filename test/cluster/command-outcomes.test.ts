@@ -91,7 +91,7 @@ test('ticket revoke returns after the stop, and fails while the resource still r
   await succeed('holdfast ticket grant main --force; holdfast resource manage db');
   expect(await succeed('holdfast ticket revoke main --force')).toContain('stopped: db');
   expect(calls().at(-1)).toBe('stop db');
-  expect(await succeed('holdfast history')).toContain('ticket main granted=false');
+  expect(await succeed('holdfast history')).toContain('ticket main revoked: holdfast ticket revoke');
 }, 60_000);
 
 test('a restart whose start fails does not exit with status 0', async () => {

@@ -108,7 +108,8 @@ class StatusView {
     return words.some((word) => this.#hidden.has(word) || this.#hidden.has(word.replace(/\.+$/, '')));
   }
 
-  resource({ copies, lastSeen, missing, awaitsTicket, ...report }: ResourceReport): ResourceReport {
+  resource({ copies, lastSeen, missing, ...report }: ResourceReport): ResourceReport {
+    const { awaitsTicket, promotionAwaitsTicket } = report;
     const seesOn = (node: string) => this.seesHistory(report.id, node);
     return {
       ...this.#withVisibleReason(report),
@@ -116,7 +117,8 @@ class StatusView {
       ...(copies && { copies: copies.filter(({ node }) => seesOn(node)) }),
       ...(lastSeen && { lastSeen: lastSeen.filter(({ node }) => seesOn(node)) }),
       ...(missing && { missing: missing.map((each) => this.#withVisibleReason(each)) }),
-      ...(awaitsTicket !== undefined && { awaitsTicket: this.seesSection ? awaitsTicket : HIDDEN_NAME }),
+      ...(awaitsTicket !== undefined && !this.seesSection && { awaitsTicket: HIDDEN_NAME }),
+      ...(promotionAwaitsTicket !== undefined && !this.seesSection && { promotionAwaitsTicket: HIDDEN_NAME }),
     };
   }
 

@@ -119,6 +119,6 @@ export { type StatusView, showStatus } from './status/show-status.ts';
 export { paint, wantsColour } from './status/terminal-colours.ts';
 export { readCondition } from './status/wait-condition.ts';
 export { waitForStatus } from './status/wait-for-status.ts';
-export { ticketUsers, waitForTicketRelease } from './status/wait-for-ticket.ts';
+export { releasedResources, waitForTicketRelease } from './status/wait-for-ticket.ts';
 export { waitUntilStable } from './status/wait-until-stable.ts';
 export { wrapText } from './status/wrap-text.ts';

@@ -2,6 +2,7 @@ import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@hol
 
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
+import { standbySentence } from './ticket-text.ts';
 
 /** Age at which a status is stale; the leader publishes one at least every 5 s. Milliseconds. */
 const STALE_MS = 15_000;
@@ -50,7 +51,7 @@ function isHealthy(resource: ResourceReport): boolean {
   return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && !suspended && isComplete;
 }
 
-/** Summarizes the cluster's health and which node failures it tolerates, in up to three sentences. */
+/** Summarizes the cluster's health and which node failures it tolerates, in a few sentences. */
 export function headlineOf(status: StatusReport): string {
   const { quorate, forecast } = status;
   const suspended = status.resources.filter((each) => each.suspended).map(({ id }) => id);
@@ -82,6 +83,17 @@ function stateSentence(status: StatusReport): string {
   if (isUnheard(status) && leader === answeredBy)
     return `${answeredBy} has just become the leader and is waiting for all nodes to report.`;
   if (isUnheard(status)) return `${answeredBy} has not received a status from the leader yet.`;
+  const standby = standbySentence(servicesOf(status));
+  if (standby === undefined) return servicesSentence(status);
+  const { wanted, well, unwatched } = countServices(status);
+  // A problem comes first. Otherwise "all resources" must not be read as including those that wait.
+  if (well < wanted) return `${servicesSentence(status)} ${standby}`;
+  if (wanted === 0) return standby;
+  const caveat = unwatched === 0 ? '' : ', as far as is known in maintenance mode';
+  return `${standby} Everything that should run here is running${caveat}.`;
+}
+
+function servicesSentence(status: StatusReport): string {
   const { wanted, well, unwatched } = countServices(status);
   const missing = wanted - well;
   if (wanted === 0) return 'No resources are expected to run.';

@@ -29,3 +29,4 @@ export { lossOf, lossSentence } from './loss-sentence.ts';
 export type { Problem, ProblemLevel } from './problem.ts';
 export { levelOf, mergeProblems, nodeProblems, problemsOf, sentenceOf, warningProblem } from './problems.ts';
 export { resourceProblems } from './resource-problems.ts';
+export { ticketStateText } from './ticket-text.ts';

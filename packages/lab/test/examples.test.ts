@@ -42,6 +42,7 @@ const VALUES: Readonly<Record<string, string>> = {
   address: '192.0.2.10',
   address1: '192.0.2.10',
   address2: '192.0.2.11',
+  booth_address: '192.0.2.20',
   unit: 'nginx',
   unit1: 'postfix',
   unit2: 'dovecot',

@@ -20,6 +20,11 @@ export interface TicketReport {
   readonly expiresAtMs?: number;
   /** Why the cluster revoked the ticket by itself. Absent: it did not. */
   readonly lapsed?: TicketLapse;
-  /** Primitives that are active, or not proven stopped, in a role that requires the ticket. */
+  /** Set if booth grants and revokes the ticket. */
+  readonly managedBy?: 'booth';
+  /**
+   * Primitives that are active, or not proven stopped, in a role that requires the ticket. While the ticket is revoked
+   * or in standby, this includes those that must stop because they depend on such a primitive.
+   */
   readonly usedBy: readonly string[];
 }

@@ -193,6 +193,8 @@ export interface ResourceReport {
   readonly missing?: readonly LostService[];
   /** The ticket for which the resource is stopped as intended: it is in standby or deliberately not granted here. */
   readonly awaitsTicket?: string;
+  /** The ticket for which no instance is promoted, as intended. The unpromoted instances should still run. */
+  readonly promotionAwaitsTicket?: string;
 }
 
 /** True if the resource is intended to be stopped: by its `target-role`, or because the site lacks its ticket. */

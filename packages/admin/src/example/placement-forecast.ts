@@ -67,10 +67,11 @@ function isFenceDevice(each: Primitive): boolean {
   return each.class === 'stonith';
 }
 
-/** Returns the simulated state of a new cluster once all its resources have started. */
+/** Returns the simulated state of a new cluster once it has all its tickets and its resources have started. */
 export function newCluster(configuration: Configuration, machines: readonly string[]): ClusterInformation {
   // Without a fence device, disable fencing to model an operator who confirms that a lost node is off.
   const unfenced = { id: 'imagined-options', name: 'fencing-enabled', value: 'false' };
+  const tickets = configuration.constraints.flatMap((each) => (each.kind === 'ticket' ? [each.ticket] : []));
   const information: ClusterInformation = {
     header: { 'have-quorum': '1', 'execution-date': String(NOW) },
     configuration: {
@@ -80,7 +81,7 @@ export function newCluster(configuration: Configuration, machines: readonly stri
         : [...configuration.options, { id: unfenced.id, rules: [], pairs: [unfenced] }],
       resourceDefaults: [...configuration.resourceDefaults, INITIAL_RESOURCE_DEFAULTS],
     },
-    status: { nodes: [], tickets: [] },
+    status: { nodes: [], tickets: [...new Set(tickets)].map((id) => ({ id, granted: 'true' })) },
   };
   return after(information, { nodesUp: machines });
 }

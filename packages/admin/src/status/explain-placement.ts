@@ -6,6 +6,7 @@ import {
   FAILURE_SOURCES,
   type ResourceExplanation,
 } from '@holdfast/policy-engine';
+import { explainTickets } from './explain-tickets.ts';
 import { explainState, isRunning, nodesOf, reportsOf } from './resource-state.ts';
 
 /** The input for explaining a resource's placement. */
@@ -29,6 +30,7 @@ export function explainPlacement({ id, status, now }: PlacementQuery): string[] 
   const here = nodesOf(status, id);
   return [
     ...stateLines(status, id),
+    ...explainTickets(status, id),
     ...(here.length > 0 ? reasonsFor(parts, here) : []),
     ...reasonsAgainst(parts, here, explanation),
     ...missingInstances(status, id),

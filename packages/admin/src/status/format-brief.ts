@@ -8,6 +8,7 @@ import {
   problemsOf,
   type StatusReport,
   sentenceOf,
+  ticketStateText,
 } from '@holdfast/client';
 import { formatAge } from './format-status.ts';
 import { instancesOf } from './resource-state.ts';
@@ -26,6 +27,8 @@ export interface BriefFormat {
 const MAX_PROBLEMS = 8;
 /** Maximum number of running resources whose nodes are listed. */
 const MAX_PLACEMENTS = 20;
+/** Maximum number of tickets listed. */
+const MAX_TICKETS = 5;
 
 /** Formats the brief status: overall health, problems and suggested fixes, and where resources run if they are few. */
 export function formatBrief(status: StatusReport, format: BriefFormat): string[] {
@@ -39,8 +42,17 @@ export function formatBrief(status: StatusReport, format: BriefFormat): string[]
     ...(left > 0 ? [`  and ${left} more: holdfast status --all`] : []),
     '',
     ...formatPlacement(status, format),
+    ...formatTickets(status, format),
     ...formatRest(status, format),
   ];
+}
+
+function formatTickets({ tickets = [], quorate }: StatusReport, { nowMs, width }: BriefFormat): string[] {
+  // Without quorum the last known state of a ticket may be wrong.
+  if (!quorate) return [];
+  const lines = tickets.slice(0, MAX_TICKETS).map((each) => `Ticket ${each.id}: ${ticketStateText(each)}`);
+  if (tickets.length > MAX_TICKETS) lines.push(`and ${tickets.length - MAX_TICKETS} more tickets`);
+  return lines.flatMap((line) => wrapText(withClockTimes(line, nowMs), width, '  '));
 }
 
 /** Formats the summary sentence at the top of the status. */

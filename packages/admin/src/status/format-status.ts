@@ -5,6 +5,7 @@ import {
   type NodeReport,
   type StatusReport,
   type TicketReport,
+  ticketStateText,
 } from '@holdfast/client';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { formatResources } from './format-resources.ts';
@@ -52,9 +53,8 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
   ];
 }
 
-function formatTicket({ id, granted, standby, expiresAtMs }: TicketReport): string {
-  const expiry = expiresAtMs === undefined ? '' : ` until ${new Date(expiresAtMs).toISOString()}`;
-  return `  * ${id}: ${granted ? `granted${expiry}` : 'revoked'}${standby ? ', in standby' : ''}`;
+function formatTicket(ticket: TicketReport): string {
+  return `  * ${ticket.id}: ${ticketStateText(ticket)}`;
 }
 
 function section(title: string, lines: readonly string[], { paint }: StatusFormat): string[] {

@@ -3,8 +3,29 @@ import { explainState, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
 
 /** Returns the primitives that use the ticket according to the status. */
-export function ticketUsers({ tickets = [] }: StatusReport, ticket: string): readonly string[] {
+function ticketUsers({ tickets = [] }: StatusReport, ticket: string): readonly string[] {
   return tickets.find(({ id }) => id === ticket)?.usedBy ?? [];
+}
+
+/** Compares the status before and after a ticket was released, and returns the primitives that have given way. */
+export function releasedResources(
+  before: StatusReport,
+  after: StatusReport,
+  ticket: string,
+): { readonly stopped: string[]; readonly demoted: string[] } {
+  const users = new Set(ticketUsers(before, ticket));
+  const earlier = new Map(before.resources.map((each) => [each.id, each]));
+  const affected = after.resources.filter(({ id, awaitsTicket, promotionAwaitsTicket }) => {
+    const was = earlier.get(id);
+    if (users.has(id) || was === undefined) return users.has(id);
+    return awaitsTicket === ticket
+      ? was.nodes.length > 0
+      : promotionAwaitsTicket === ticket && was.role === 'Promoted';
+  });
+  return {
+    stopped: affected.filter(({ nodes }) => nodes.length === 0).map(({ id }) => id),
+    demoted: affected.filter(({ nodes }) => nodes.length > 0).map(({ id }) => id),
+  };
 }
 
 /**

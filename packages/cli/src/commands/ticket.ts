@@ -1,5 +1,5 @@
-import { ticketUsers, waitForTicketRelease } from '@holdfast/admin';
-import { listed } from '@holdfast/client';
+import { releasedResources, waitForTicketRelease } from '@holdfast/admin';
+import { listed, type StatusReport, ticketStateText } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
@@ -18,6 +18,15 @@ const ACTIONS = {
   delete: ['--delete-attr', 'granted'],
 } as const;
 
+/** The actions that start or stop resources, and what each makes of the ticket. */
+const OUTCOMES = {
+  grant: { granted: true },
+  revoke: { granted: false },
+  standby: { standby: true },
+  activate: { standby: false },
+} as const;
+type Change = keyof typeof OUTCOMES;
+
 /** `holdfast ticket list`, `holdfast ticket grant|revoke|standby|activate|show|time|delete NAME`. */
 export class Ticket extends HoldfastCommand {
   static override summary = 'Grant, revoke or show the tickets of this site.';
@@ -26,7 +35,8 @@ export class Ticket extends HoldfastCommand {
     'whether another site has the ticket, so "grant" and "revoke" require --force.\n\n' +
     '"revoke" applies the loss policy of the resources; with loss-policy=freeze they keep running. "standby" stops or ' +
     'demotes them, without fencing or freezing, until "activate". ' +
-    'Both wait until the resources that need the ticket are stopped or demoted. "list" lists all tickets, "show" ' +
+    'Both wait until the resources that need the ticket, and those that depend on them, are stopped or demoted. ' +
+    'If booth manages the ticket, use "booth grant" and "booth revoke" instead. "list" lists all tickets, "show" ' +
     'prints whether a ticket is granted, "time" prints when it was last granted, and "delete" deletes its "granted" ' +
     'attribute.';
   static override examples = ['<%= config.bin %> ticket grant siteA --force'];
@@ -66,20 +76,15 @@ export class Ticket extends HoldfastCommand {
     const action = args.action as keyof typeof ACTIONS;
     const force = flags.force ? ['--force'] : [];
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
-    const waits = (action === 'revoke' || action === 'standby') && flags.wait > 0 && !this.fileOf(flags);
-    const users = waits ? ticketUsers(await this.client(flags).status(), ticket) : [];
-    const { code, stdout, stderr } = await runPacemakerCommand(
-      'crm_ticket',
-      words,
-      flags,
-      typedCommand(),
-    );
+    const isLive = action in OUTCOMES && !this.fileOf(flags);
+    const before = isLive ? await this.client(flags).status() : undefined;
+    const { code, stdout, stderr } = await runPacemakerCommand('crm_ticket', words, flags, typedCommand());
     const value = stdout.trim();
     if (action !== 'show' && action !== 'time') {
       if (stdout !== '') this.printLines(value);
       if (stderr !== '') this.logToStderr(stderr.trimEnd());
       if (code !== 0) process.exitCode = 1;
-      else if (waits) await this.#awaitRelease(flags, { ticket, action, users });
+      else if (before) await this.#report(flags, { ticket, action: action as Change, before });
       return { ticket };
     }
     if (code !== 0)
@@ -92,16 +97,23 @@ export class Ticket extends HoldfastCommand {
     return { ticket, value };
   }
 
-  async #awaitRelease(
+  /** Prints the ticket's new state. After `revoke` and `standby`, waits for its resources and lists them. */
+  async #report(
     flags: ConnectionFlags & { readonly wait: number },
-    { ticket, action, users }: { ticket: string; action: string; users: readonly string[] },
+    { ticket, action, before }: { ticket: string; action: Change; before: StatusReport },
   ): Promise<void> {
-    this.printLines(`ticket ${ticket} is ${action === 'revoke' ? 'revoked' : 'in standby'}`);
-    const { resources } = await waitForTicketRelease(this.client(flags), ticket, flags.wait * 1000);
-    const demoted = users.filter((id) => resources.some((each) => each.id === id && each.nodes.length > 0));
-    const stopped = users.filter((id) => !demoted.includes(id));
+    const known = before.tickets?.find(({ id }) => id === ticket);
+    const { granted = false, standby = false } = { ...known, ...OUTCOMES[action] };
+    this.printLines(`ticket ${ticket} is ${ticketStateText({ id: ticket, granted, standby, usedBy: [] })}`);
+    if (known?.managedBy === 'booth' && 'granted' in OUTCOMES[action])
+      this.logToStderr(
+        `warning: booth manages ticket ${ticket}, does not know of this change and may undo it`,
+      );
+    if ((action !== 'revoke' && action !== 'standby') || flags.wait === 0) return;
+    const after = await waitForTicketRelease(this.client(flags), ticket, flags.wait * 1000);
+    const { stopped, demoted } = releasedResources(before, after, ticket);
     if (stopped.length > 0) this.printLines(`stopped: ${listed(stopped)}`);
     if (demoted.length > 0) this.printLines(`demoted: ${listed(demoted)}`);
-    if (users.length === 0) this.printLines('no resource that needs the ticket is active');
+    if (stopped.length + demoted.length === 0) this.printLines('no resource that needs the ticket is active');
   }
 }

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
@@ -87,8 +87,16 @@ async function daemonProgram(program: string, to: Destination): Promise<string |
   if (cibFileOf(to) !== undefined || process.env[BY_DAEMON] || remoteNode()) return undefined;
   // Daemons before 0.6.0 do not report this directory. PATH is no fallback, as it may lead to Pacemaker's program.
   const { commands } = await createClient(to).daemon();
-  // Only the daemon's user can read the directory, so for other users the script appears not to exist.
-  return commands !== undefined && existsSync(join(commands, program)) ? join(commands, program) : undefined;
+  // Only the daemon's user can list the directory. For other users the script would only start this program again.
+  return commands !== undefined && listing(commands).includes(program) ? join(commands, program) : undefined;
+}
+
+function listing(directory: string): string[] {
+  try {
+    return readdirSync(directory);
+  } catch {
+    return [];
+  }
 }
 
 function spawnProgram(path: string, args: readonly string[]): ToolResult {

@@ -86,10 +86,9 @@ const PHASES: Readonly<Record<string, string>> = {
   superseded: 'was superseded',
 };
 
-function auditText({ who, host, action, reason, version, difference = [] }: EventFields['audit']): string {
+function auditText({ who, host, action, reason, version }: EventFields['audit']): string {
   const isChange = version !== undefined;
-  const subject = action === 'ticket' ? `ticket ${difference.join(', ')}` : action;
-  const what = isChange && reason !== '' ? reason : `${subject}${reason === '' ? '' : `: ${reason}`}`;
+  const what = isChange && reason !== '' ? reason : `${action}${reason === '' ? '' : `: ${reason}`}`;
   return `${who}${host === undefined ? '' : ` on ${host}`}: ${what}${isChange ? ` (version ${version})` : ''}`;
 }
 

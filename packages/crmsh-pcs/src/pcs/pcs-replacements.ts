@@ -3,8 +3,7 @@ const SETUP =
 
 /** Alternatives to suggest for unsupported pcs commands, keyed by their first one or two arguments. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  booth:
-    '"holdfast ticket grant NAME" grants a ticket to this site; there is no automatic arbitration between sites',
+  booth: 'edit /etc/booth/booth.conf and use the "booth" command itself (docs/sites.md)',
   client:
     'no action is needed, because nodes authenticate each other without a password once they have joined',
   'cluster auth': SETUP,

@@ -36,6 +36,11 @@ folder=$(FOLDER)
 name=\${0##*/}
 # Work on a file, or what the daemon cannot read.
 apart() { exec $(COMMAND_LINE) tool "$name" "$@"; }
+bySocket() {
+  HOLDFAST_SOCKET=\${HOLDFAST_SOCKET:-$(SOCKET)}
+  export HOLDFAST_SOCKET
+  apart "$@"
+}
 # Agents pipe in what cibadmin has just told them, for the sake of an older schema: the daemon knows that by itself.
 case $name:\${OCF_RESOURCE_INSTANCE:+\${CIB_file-}} in crm_mon:/dev/fd/*) unset CIB_file ;; esac
 [ -z "\${CIB_file-}\${CIB_shadow-}" ] || apart "$@"
@@ -44,8 +49,8 @@ if ! [ -e "$folder/${DAEMON}" ]; then
   echo "$name: Could not connect to the cluster: the cluster is not running on this node" >&2
   exit 102
 elif ! { [ -w "$folder/${CALLS}" ] && read -r daemon <"$folder/${DAEMON}"; } 2>/dev/null; then
-  echo "$name: Could not connect to the cluster: Permission denied" >&2
-  exit 4
+  # Another user, such as booth's hacluster. The permissions of the control socket and the ACLs decide.
+  bySocket "$@"
 elif ! kill -0 "$daemon" 2>/dev/null; then
   echo "$name: Could not connect to the cluster: the daemon has exited" >&2
   exit 102
@@ -71,9 +76,7 @@ fi
 read -r code errors lines bytes seconds <&3
 if [ "$code" = ${DELEGATE_TO_CLI} ]; then
   exec 3>&- 4>&-
-  HOLDFAST_SOCKET=\${HOLDFAST_SOCKET:-$(SOCKET)}
-  export HOLDFAST_SOCKET
-  apart "$@"
+  bySocket "$@"
 fi
 while [ "$errors" -gt 0 ]; do
   IFS= read -r line <&3
@@ -110,13 +113,13 @@ done
 `;
 
 /**
- * Creates the directory of commands for agents. Only root and the daemon's user may access it, because the commands can
- * modify the cluster.
+ * Creates the directory of commands for agents. Every user may run them, because a service that has dropped its
+ * privileges would otherwise find Pacemaker's programs later in its PATH. Only root and the daemon's user may open the
+ * FIFO, whose calls are not subject to ACLs, or list the directory.
  * @param socket path of the daemon's control socket
  */
 export function prepareCommandDirectory(directory: string, socket: string): void {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  chmodSync(directory, 0o700);
   const client = join(directory, CLIENT);
   // Replace the file rather than overwrite it, since a shell may be reading the old one.
   rmSync(client, { force: true });
@@ -127,6 +130,7 @@ export function prepareCommandDirectory(directory: string, socket: string): void
       .replace('$(COMMAND_LINE)', () => quoteForShell(COMMAND_LINE)),
     { mode: 0o700 },
   );
+  chmodSync(client, 0o755);
   for (const name of PROGRAMS) {
     rmSync(join(directory, name), { force: true });
     symlinkSync(CLIENT, join(directory, name));
@@ -135,10 +139,18 @@ export function prepareCommandDirectory(directory: string, socket: string): void
   if (existsSync(SIMULATOR)) symlinkSync(SIMULATOR, join(directory, 'crm_simulate'));
   rmSync(join(directory, 'dlm_tool'), { force: true });
   writeFileSync(join(directory, 'dlm_tool'), DLM_TOOL, { mode: 0o700 });
-  const calls = join(directory, CALLS);
-  if (lstatSync(calls, { throwIfNoEntry: false })?.isFIFO()) return;
-  rmSync(calls, { force: true, recursive: true });
-  execFileSync('mkfifo', ['-m', '600', calls], { timeout: 5000 });
+  prepareFifo(join(directory, CALLS));
+  chmodSync(directory, 0o711);
+}
+
+/** Creates the FIFO. An existing one is kept, because it may hold calls to the previous daemon. */
+function prepareFifo(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isFIFO()) {
+    chmodSync(path, 0o600);
+    return;
+  }
+  rmSync(path, { force: true, recursive: true });
+  execFileSync('mkfifo', ['-m', '600', path], { timeout: 5000 });
 }
 
 /** Signals to callers that the daemon is serving calls. */

@@ -10,7 +10,7 @@ import { useSetting } from './setting-errors.ts';
  *       dashboard.pem       generated dashboard certificate and its key, 0600
  *       store/              LevelDB: term, vote, log, snapshots, node-owned records
  *       agents/             HA_RSCTMP of the agents, 0755
- *       commands/           cluster commands that agents call, 0700
+ *       commands/           cluster commands that agents call, 0711
  *       history/            event history, incidents and configuration versions, 0700
  *
  * While the daemon runs, `holdfastd.pid` is next to the control socket.

@@ -11,6 +11,7 @@ import { Panel } from './panel.tsx';
 import { FencingAlarm, Problems } from './problems.tsx';
 import { Fencing, RecentHistory } from './side-panels.tsx';
 import { SignIn } from './sign-in.tsx';
+import { Tickets } from './tickets.tsx';
 import { useNow } from './time.tsx';
 import { Timeline } from './timeline.tsx';
 
@@ -87,6 +88,7 @@ function Overview({
       <Matrix view={view} onChoose={onChoose} />
       <aside>
         <Problems view={view} onChoose={onChoose} />
+        {view.tickets && <Tickets tickets={view.tickets} />}
         <Timeline timeline={timeline} onChoose={onChoose} />
         {stories && <RecentHistory stories={stories} />}
         <Fencing fencing={view.fencing} />

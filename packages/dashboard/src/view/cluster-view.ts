@@ -19,8 +19,17 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
   readonly resources: readonly ResourceView[];
   readonly fencing: FencingView;
+  /** This site's tickets; absent if it has none. */
+  readonly tickets?: readonly TicketView[];
   /** Progress of the current transition; absent if there is none. */
   readonly underWay?: string;
+}
+
+export interface TicketView {
+  readonly id: string;
+  /** The ticket's state for display, such as `revoked`. */
+  readonly state: string;
+  readonly isLapsed: boolean;
 }
 
 export interface ProblemView {

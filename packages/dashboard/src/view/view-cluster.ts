@@ -12,6 +12,7 @@ import type { ClusterView, InstanceMark, MemberView, ResourceView } from './clus
 import { isFenceDevice, withoutInstance } from './resource-names.ts';
 import { viewFencing } from './view-fencing.ts';
 import { viewIncidents, viewProblems } from './view-problems.ts';
+import { viewTickets } from './view-tickets.ts';
 
 const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, MemberView['level']]>> = {
   online: ['online', 'well'],
@@ -41,6 +42,7 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
     members: status.nodes.map((node) => viewMember(node, status)),
     resources: status.resources.map((resource) => viewResource(resource, status, problems)),
     fencing: viewFencing(status, { problems: problemViews, incidents }, nowMs),
+    ...viewTickets(status),
     ...(transition?.state === 'running'
       ? { underWay: `${transition.done} of ${transition.done + transition.pending} actions completed` }
       : {}),
@@ -143,6 +145,8 @@ function stateOf(
     return [`${missing.length} missing`, levelOf(about)];
   }
   if (maintenance) return ['maintenance mode', 'note'];
+  if (resource.promotionAwaitsTicket !== undefined)
+    return [`unpromoted, waiting for ticket ${resource.promotionAwaitsTicket}`, 'note'];
   return managed ? ['running', 'well'] : ['unmanaged', 'note'];
 }
 

@@ -24,6 +24,7 @@ import { type ImportedCluster, importedCluster, missingFencing } from './importe
 import { reportLockUsers } from './lock-users.ts';
 import { defaultOutcome, type ReportChange, reportDifferences } from './object-differences.ts';
 import { replaceAgents, usesPoisonPill } from './replaced-agents.ts';
+import { reportTickets, ticketStateOutcome } from './site-tickets.ts';
 import { type DroppedObject, findUnsupportedResources } from './unsupported-resources.ts';
 
 /** Attributes that Pacemaker uses internally to track nodes and failures. */
@@ -120,6 +121,7 @@ export function importCib(cib: Cib, context: CibContext, list: ImportReport): Ci
   const cluster = importedCluster(draft.configuration(), members, isOld);
   reportDifferences(cluster, reportChange);
   reportLockUsers(cluster.configuration, reportChange);
+  reportTickets(cluster.configuration, status, reportChange);
 
   const reportUnset: ReportChange = (name, reason) => list.add('changed', cib.file.name, 1, name, reason);
   if (!isSticky)
@@ -209,7 +211,7 @@ interface OutcomeContext {
 }
 
 function outcomeOf(written: SourceObject, context: OutcomeContext): Outcome {
-  const { id = '', uname = id, type, granted = 'false' } = written.element.attributes;
+  const { id = '', uname = id, type } = written.element.attributes;
   switch (written.section) {
     case 'crm_config':
       return optionOutcome(written, context.cluster);
@@ -222,10 +224,7 @@ function outcomeOf(written: SourceObject, context: OutcomeContext): Outcome {
         ? ['kept', 'the host joins the cluster under this name']
         : ['changed', 'no holdfast.json has this name: if the host still exists, join it with --node NAME'];
     case 'tickets':
-      return [
-        'dropped',
-        `ticket state is not imported, so tickets must be granted again; previously granted: ${granted}`,
-      ];
+      return ticketStateOutcome({ ...written.element.attributes, id });
     case 'fencing-topology':
       return objectOutcome(written, context, levelLoss(written, context));
     default:
@@ -259,7 +258,7 @@ function objectOutcome(
   loss: Outcome | undefined,
 ): Outcome {
   if (loss?.[0] === 'dropped') return loss;
-  const { id = '', node, target, rsc, ticket = 'NAME' } = element.attributes;
+  const { id = '', node, target } = element.attributes;
   const inner = innerElements(element).map(({ attributes }) => attributes);
   const inRules = inner.flatMap((each) => (each['attribute'] === '#uname' ? [each['value']] : []));
   const remote = [node, target, ...inRules].find((name) => matchNodeName(gone, name ?? '') !== undefined);
@@ -269,10 +268,6 @@ function objectOutcome(
     remote !== undefined && `has no effect until ${remote} joins the cluster: ${NO_REMOTE}`,
     inner.some((each) => each['attribute'] === '#id') &&
       '#id is now the name of a node instead of its Corosync node id: use #uname in the rule',
-    element.name === 'rsc_ticket' &&
-      `${rsc ?? 'every resource in this constraint'} stops when maintenance mode is turned off, unless the ticket ` +
-        `is granted to this cluster. Only if no other site holds the ticket, run: holdfast ticket grant ${ticket} ` +
-        '--force',
   ].filter((each) => typeof each === 'string');
   const secrets = inner.filter((each) => each['value'] === SECRET_REFERENCE).map((each) => each['name']);
   const files = secrets.length > 0 ? `; keep cibsecret's files for ${secrets.join(', ')} on each node` : '';

@@ -31,7 +31,6 @@ const TIED_AGENTS: Readonly<Record<string, string>> = {
   'ocf:lvm2:clvmd': CLVMD,
   'ocf:heartbeat:clvm': CLVMD,
   'ocf:lvm2:cmirrord': needsCorosync('cmirrord', 'mirror the disks in the storage instead'),
-  'ocf:pacemaker:booth-site': 'booth is not supported; grant tickets manually: holdfast ticket grant NAME',
   'stonith:fence_watchdog':
     'watchdog fencing needs no device: it applies to every node whose holdfast.json has "watchdog"',
 };

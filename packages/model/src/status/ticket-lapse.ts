@@ -21,3 +21,16 @@ export function ticketExpiryMs({ extra }: TicketState): number | undefined {
   const seconds = Number(extra?.expires);
   return Number.isFinite(seconds) && seconds > 0 && seconds <= MAX_SECONDS ? seconds * 1000 : undefined;
 }
+
+/** Returns true if the ticket is recorded as granted although its expiry time has passed. */
+export function isGrantOverdue(ticket: TicketState, wallMs: number): boolean {
+  return isTrue(ticket.granted) && (ticketExpiryMs(ticket) ?? Number.POSITIVE_INFINITY) <= wallMs;
+}
+
+/** The agent that runs the booth daemon of a site. */
+export const BOOTH_AGENT = 'ocf:pacemaker:booth-site';
+
+/** Returns true if booth manages the ticket. It writes these attributes at every site, whichever one has the ticket. */
+export function isBoothTicket({ extra }: TicketState): boolean {
+  return extra?.owner !== undefined && extra.term !== undefined;
+}

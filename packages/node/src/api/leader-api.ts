@@ -213,13 +213,14 @@ export class LeaderApi {
       respond(command);
       return;
     }
-    // Other ticket attributes, such as the owner and expiry that booth rewrites periodically, need no new transition.
-    const affectsPlacement = ['granted', 'standby'].some(
-      (name) => name in (request.change ?? { granted: null }),
-    );
+    // booth repeats its grant or revocation with every renewal, which needs no new transition.
+    const { siteTickets } = this.#context.replica.state;
+    const { placementVersion } = siteTickets;
     this.#context.replica.propose([command], (outcomes) => {
-      if (affectsPlacement) leadership.schedule.invalidateAndRetry(`ticket ${request.id} changed`);
-      respond(commitResponse(outcomes));
+      if (siteTickets.placementVersion !== placementVersion)
+        leadership.schedule.invalidateAndRetry(`ticket ${request.id} changed`);
+      const response = commitResponse(outcomes);
+      respond(response.ok ? { ok: true, value: null } : response);
     });
   }
 

@@ -2,6 +2,7 @@ import type { ConfigurationFacts } from '@holdfast/model';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
+import { overdueTicket } from '../tickets/overdue-ticket.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
@@ -121,12 +122,14 @@ export class QuorumLoss {
   }
 
   #policy(): Policy {
-    switch (this.#context.replica.facts.value('no-quorum-policy')) {
+    const { replica, wallMs } = this.#context;
+    const hasLostTicket = overdueTicket(replica.state, wallMs) !== undefined;
+    switch (replica.facts.value('no-quorum-policy')) {
       case undefined:
       case 'ignore':
-        return this.#takeover.needsStop() ? 'stop' : 'leave';
+        return hasLostTicket || this.#takeover.needsStop() ? 'stop' : 'leave';
       case 'freeze':
-        return this.#takeover.withoutProof() ? 'stop' : 'leave';
+        return hasLostTicket || this.#takeover.withoutProof() ? 'stop' : 'leave';
       case 'demote':
         return 'demote';
       case 'fence':

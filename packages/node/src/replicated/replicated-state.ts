@@ -28,7 +28,7 @@ import { RemovedMembers } from './removed-members.ts';
 import { ReplacedIdentities } from './replaced-identities.ts';
 import { ReplicatedAttributes } from './replicated-attributes.ts';
 import { RetiredResources } from './retired-resources.ts';
-import { SiteTickets } from './site-tickets.ts';
+import { applyTicketChange, SiteTickets } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH, rollHash } from './state-hash.ts';
@@ -184,8 +184,7 @@ export class ReplicatedState {
       case 'pageAuthorityEnd':
         return { ok: true, value: this.pageTokens.apply(command) };
       case 'siteTicket':
-        if (this.siteTickets.change(command)) this.memberVersion++;
-        return DONE;
+        return applyTicketChange(this, command);
       case 'claim':
       case 'claimEnd':
         return this.claims.apply(index, command, this.members);

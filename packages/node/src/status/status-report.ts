@@ -11,7 +11,8 @@ import {
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
-import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
+import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
+import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
@@ -35,11 +36,18 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   // Omit the forecast while the policy engine is failing, because nothing would be recovered whatever it says.
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
   const unreached = leadership?.hosts.health.unreached() ?? [];
-  const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
+  const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances, awaited) : [];
   const resources = leadership ? resourceReports(context, leadership) : [];
   const databases = leadership && databaseHealth(context, leadership.reports, resources);
   const drbd = leadership && drbdHealth(context, leadership.reports, resources);
+  const shown = resources.map((each) =>
+    withAwaitedTicket(
+      withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases),
+      tickets,
+      awaited,
+    ),
+  );
   const report: StatusReport = {
     cluster: {
       name: options.clusterName,
@@ -59,13 +67,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     appliedIndex: replica.appliedIndex,
     ageMs: leadership ? 0 : null,
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
-    resources: resources.map((each) =>
-      withAwaitedTicket(
-        withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases),
-        tickets,
-        awaited,
-      ),
-    ),
+    resources: shown,
     ...(tickets.length === 0 ? {} : { tickets }),
     fencing: {
       configured: context.fenceSetup.enabled,
@@ -85,10 +87,10 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       : null,
     ...warningFields([
       ...voteWarnings(context),
-      ...warnings(context, leadership),
+      ...warnings(context, leadership).filter((each) => isRelevantHere(each, shown)),
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
-      ...ticketWarnings(tickets),
+      ...ticketWarnings(tickets, shown),
       ...adviceOf(context, leadership),
     ]),
     ...(forecast && databases && drbd

@@ -1,30 +1,29 @@
-import { holdingSubject, isTrue, type TicketLapse, ticketExpiryMs, ticketLapse } from '@holdfast/model';
-import type { InstanceState } from '@holdfast/policy-engine';
-import {
-  type ResourceReport,
-  type StatusWarning,
-  statusWarning,
-  type TicketReport,
-} from '@holdfast/protocol';
+import { holdingSubject, isBoothTicket, isTrue, ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import type { InstanceState, TicketNeed } from '@holdfast/policy-engine';
+import type { ResourceReport, TicketReport } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../io.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { InstancesByResource } from '../status/resource-state-cache.ts';
 
 type State = Pick<ReplicatedState, 'siteTickets' | 'configuration' | 'holders'>;
+type Awaited = PolicyAnswer['awaitedTickets'];
 
 /** True if the instance is active in a role that requires the ticket. */
-export function usesTicket({ tickets = [], node, role, pending }: InstanceState, ticket: string): boolean {
-  const isPromoted = role === 'Promoted' || pending === 'promote';
-  return node !== null && tickets.some((each) => each.id === ticket && (isPromoted || !each.promotedOnly));
+export function usesTicket(instance: InstanceState, ticket: string): boolean {
+  return (instance.tickets ?? []).some((need) => need.id === ticket && isInRole(instance, need));
+}
+
+function isInRole({ node, role, pending }: InstanceState, { promotedOnly }: TicketNeed): boolean {
+  return node !== null && (!promotedOnly || role === 'Promoted' || pending === 'promote');
 }
 
 /** Returns the tickets of the site, including those that only a constraint names. */
-export function ticketReports(state: State, found: InstancesByResource): TicketReport[] {
+export function ticketReports(state: State, found: InstancesByResource, awaited: Awaited): TicketReport[] {
   const tickets = new Map(state.siteTickets.list.map((each) => [each.id, each]));
   for (const each of state.configuration.configuration.constraints)
     if (each.kind === 'ticket' && !tickets.has(each.ticket)) tickets.set(each.ticket, { id: each.ticket });
   if (tickets.size === 0) return [];
-  const users = ticketUsers(state, found);
+  const users = ticketUsers(state, found, awaited);
   return [...tickets.values()].map((ticket) => {
     const granted = isTrue(ticket.granted);
     const expiresAtMs = granted ? ticketExpiryMs(ticket) : undefined;
@@ -35,59 +34,64 @@ export function ticketReports(state: State, found: InstancesByResource): TicketR
       standby: isTrue(ticket.standby),
       ...(expiresAtMs === undefined ? {} : { expiresAtMs }),
       ...(lapsed === undefined ? {} : { lapsed }),
+      ...(isBoothTicket(ticket) ? { managedBy: 'booth' } : {}),
       usedBy: [...(users.get(ticket.id) ?? [])],
     };
   });
 }
 
 /** Returns the primitives that use each ticket, including owned ones that may be starting or on a lost node. */
-function ticketUsers({ holders }: State, found: InstancesByResource): Map<string, Set<string>> {
+function ticketUsers(
+  { holders }: State,
+  found: InstancesByResource,
+  awaited: Awaited,
+): Map<string, Set<string>> {
   const users = new Map<string, Set<string>>();
   const add = (ticket: string, resource: string) =>
     users.set(ticket, (users.get(ticket) ?? new Set()).add(resource));
+  const needsOf = (resource: string): TicketNeed[] => {
+    const own = found.get(resource)?.[0]?.tickets ?? [];
+    const inherited = awaitedBy(awaited, resource);
+    return inherited ? [...own, inherited] : [...own];
+  };
   for (const [resource, instances] of found)
-    for (const instance of instances)
-      for (const { id } of instance.tickets ?? []) if (usesTicket(instance, id)) add(id, resource);
+    for (const need of needsOf(resource))
+      if (instances.some((instance) => isInRole(instance, need))) add(need.id, resource);
   for (const holding of holders.keys()) {
     const { resource, promotedRole } = holdingSubject(holding);
-    for (const { id, promotedOnly } of found.get(resource)?.[0]?.tickets ?? [])
+    for (const { id, promotedOnly } of needsOf(resource))
       if (promotedRole || !promotedOnly) add(id, resource);
   }
   return users;
 }
 
+function awaitedBy(awaited: Awaited, resource: string): TicketNeed | undefined {
+  return awaited && Object.hasOwn(awaited, resource) ? awaited[resource] : undefined;
+}
+
+/** Returns true if the resources of a ticket may run. */
+export function isUsable({ granted, standby }: TicketReport): boolean {
+  return granted && !standby;
+}
+
 /**
  * Marks a resource that is stopped or unpromoted because the site deliberately lacks its ticket. A resource whose
- * ticket lapsed is not marked, so it counts as an outage until an operator grants or revokes the ticket.
+ * ticket lapsed is not marked, so it counts as an outage until the ticket is granted or revoked. Neither is one that
+ * may still be active in the role that requires the ticket.
  */
 export function withAwaitedTicket(
   report: ResourceReport,
   tickets: readonly TicketReport[],
-  awaited: PolicyAnswer['awaitedTickets'],
+  awaited: Awaited,
 ): ResourceReport {
-  const need = awaited && Object.hasOwn(awaited, report.id) ? awaited[report.id] : undefined;
+  const need = awaitedBy(awaited, report.id);
   const ticket = need && tickets.find(({ id }) => id === need.id);
-  if (!ticket || ticket.lapsed !== undefined || (ticket.granted && !ticket.standby)) return report;
+  if (!ticket || ticket.lapsed !== undefined || isUsable(ticket)) return report;
   const { lacksPromoted: _, ...unpromoted } = report;
-  if (need.promotedOnly) return unpromoted;
-  return report.nodes.length === 0 ? { ...report, awaitsTicket: ticket.id } : report;
-}
-
-const CAUSES: Readonly<Record<TicketLapse, string>> = {
-  outage: 'was revoked because this site was out of service',
-  expiry: 'has expired',
-};
-
-/** Returns one warning for each ticket that the cluster revoked automatically. */
-export function ticketWarnings(tickets: readonly TicketReport[]): StatusWarning[] {
-  return tickets.flatMap(({ id, lapsed, usedBy }) =>
-    lapsed === undefined
-      ? []
-      : statusWarning(
-          'TICKET_LAPSED',
-          `Ticket ${id} ${CAUSES[lapsed]}. If another site has it, confirm that with "holdfast ticket revoke ${id} ` +
-            `--force". If no other site has it: holdfast ticket grant ${id} --force`,
-          { resources: usedBy },
-        ),
-  );
+  if (need.promotedOnly)
+    return ticket.usedBy.includes(report.id)
+      ? unpromoted
+      : { ...unpromoted, promotionAwaitsTicket: ticket.id };
+  const isStopped = report.nodes.length === 0 && !report.blocked && !report.failed;
+  return isStopped ? { ...report, awaitsTicket: ticket.id } : report;
 }

@@ -1,4 +1,11 @@
-import { isTrue, LAPSE_ATTRIBUTE, type TicketLapse, type TicketState, ticketExpiryMs } from '@holdfast/model';
+import {
+  isGrantOverdue,
+  isTrue,
+  LAPSE_ATTRIBUTE,
+  type TicketLapse,
+  type TicketState,
+  ticketExpiryMs,
+} from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { Hello, MemberReport } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
@@ -77,7 +84,7 @@ export class TicketRevoker {
   advance(): void {
     if (this.#isRevoking) return;
     const granted = this.#granted();
-    const expired = granted.filter((each) => (ticketExpiryMs(each) ?? NEVER) <= this.#context.wallMs);
+    const expired = granted.filter((each) => isGrantOverdue(each, this.#context.wallMs));
     if (expired.length > 0) this.#revoke(expired, 'expiry');
     else if (!this.#isSettled) this.#settle(granted);
   }

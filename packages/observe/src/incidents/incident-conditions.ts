@@ -62,6 +62,8 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   POLICY_ENGINE_FAILED: 'outage',
   RAN_TWICE: 'outage',
   TICKET_LAPSED: 'outage',
+  TICKET_NOT_RELEASED: 'outage',
+  BOOTH_SILENT: 'warning',
   EARLY_WARNING: 'outage',
   DATABASE_DEGRADED: 'warning',
   DRBD_DISCONNECTED: 'warning',

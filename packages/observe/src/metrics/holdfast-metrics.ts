@@ -2,6 +2,7 @@ import { type Incident, isHarmful, isStoppedOnPurpose, warningsOf } from '@holdf
 import { type ClusterView, isLinkUp, knowsResources } from './cluster-view.ts';
 import { isService } from './downtime-meter.ts';
 import type { Labels, MetricFamily, Sample } from './metric-family.ts';
+import { ticketMetrics } from './ticket-metrics.ts';
 
 /** Returns the `holdfast_*` cluster metrics, which ha_cluster_exporter has no equivalent for. */
 export function holdfastMetrics(view: ClusterView): MetricFamily[] {
@@ -49,6 +50,7 @@ export function holdfastMetrics(view: ClusterView): MetricFamily[] {
     ),
     gauge('node_info', 'Name of this node; always 1', [{ labels: { node: view.cluster.self }, value: 1 }]),
     ...incidentMetrics(status.incidents ?? []),
+    ...ticketMetrics(status),
   ];
 }
 

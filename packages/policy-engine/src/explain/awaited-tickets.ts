@@ -56,7 +56,12 @@ export function awaitedTickets({ state }: PolicyResult): Record<string, TicketNe
 function mandatoryOrderings(second: Action): { first: Action; second: Action }[] {
   const { resource, task } = second;
   if (resource === undefined || (task !== 'start' && task !== 'promote')) return [];
+  // An asymmetric ordering prevents an activation, but does not undo one.
+  const isDone = leavesOf(resource).some(({ role, runningOn }) =>
+    task === 'start' ? runningOn.length > 0 : role === Role.promoted,
+  );
   return second.before
+    .filter(({ flags }) => !isDone || (flags & OrderFlag.asymmetric) === 0)
     .filter(
       ({ flags, first }) =>
         (flags & OrderFlag.unrunnableFirstBlocks) !== 0 && ACTIVATIONS.includes(first.task),
