@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
@@ -47,6 +47,13 @@ describe('a command that an agent calls', () => {
       );
     });
   }
+
+  test('can be run by every user, while only the owner can call the daemon through the FIFO', () => {
+    const modes = ['.', 'crm_ticket', 'calls', 'daemon'].map(
+      (name) => statSync(join(folder, name)).mode & 0o777,
+    );
+    expect(modes).toEqual([0o711, 0o755, 0o600, 0o600]);
+  });
 
   test('has its own stdout, stderr and exit code', async () => {
     expect(await call('crm_node -n')).toEqual({ code: 0, stdout: 'n1\n', stderr: '' });

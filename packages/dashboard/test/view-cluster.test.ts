@@ -3,6 +3,14 @@ import { viewCluster } from '../src/view/view-cluster.ts';
 import { sampleStatus } from './sample-status.ts';
 
 describe('the cluster view of the dashboard', () => {
+  it('lists the tickets, whose state is unknown without quorum', () => {
+    const tickets = [{ id: 'main', granted: true, standby: true, managedBy: 'booth' as const, usedBy: [] }];
+    expect(viewCluster(sampleStatus({ tickets })).tickets).toEqual([
+      { id: 'main', state: 'granted, in standby, managed by booth', isLapsed: false },
+    ]);
+    expect(viewCluster(sampleStatus({ tickets, quorate: false })).tickets?.[0]?.state).toBe('unknown');
+  });
+
   it('contains the summary sentence and the placement', () => {
     const { sentence, level, resources, members } = viewCluster(sampleStatus());
     expect([sentence, level]).toEqual(['The only resource is running.', 'well']);

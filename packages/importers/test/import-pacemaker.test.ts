@@ -198,8 +198,24 @@ describe('features without a Holdfast equivalent', () => {
     });
     expect(printConfiguration(result.configuration)).toContain('rsc_ticket t A:');
     expect(noteOf(result, 'rsc_ticket t')).toMatch(
-      /web stops when maintenance mode is turned off.*ticket grant A/,
+      /when maintenance mode is turned off, web loses it.*ticket grant A/,
     );
-    expect(noteOf(result, 'ticket = ')).toMatch(/Stop booth at all sites/);
+  });
+
+  test('keeps booth and its address, but not a grant that may be out of date', () => {
+    const booth = `<group id="g-booth">
+      <primitive id="booth-ip" class="ocf" provider="heartbeat" type="IPaddr2"/>
+      <primitive id="boothd" class="ocf" provider="pacemaker" type="booth-site"/></group>`;
+    const result = imported(`${DUMMY}${booth}`, {
+      constraints: '<rsc_ticket id="t" rsc="web" ticket="A" loss-policy="fence"/>',
+      status: '<tickets><ticket_state id="A" granted="true" standby="true" owner="7" term="2"/></tickets>',
+      booth: 'site="10.0.0.1"\nticket="A"\nticket="B"\n  mode = "Manual"\n',
+    });
+    expect(printConfiguration(result.configuration)).toContain('group g-booth booth-ip boothd');
+    expect(noteOf(result, 'primitive boothd')).toMatch(/restart it through Holdfast/);
+    expect(noteOf(result, 'rsc_ticket t')).toMatch(/its node is fenced. booth grants it again/);
+    expect(noteOf(result, 'ticket_state')).toMatch(/^dropped.*it is granted.*holdfast ticket standby A/);
+    expect(noteOf(result, 'ticket = ')).toMatch(/^kept/);
+    expect(noteOf(result, 'mode = ')).toMatch(/^dropped.*holdfast ticket grant/);
   });
 });

@@ -10,6 +10,7 @@ export function imported(
     options = '',
     constraints = '',
     more = '',
+    status = '',
     schema = 'pacemaker-3.9',
     nodes = '<node id="1" uname="n1"/><node id="2" uname="n2"/>',
     hosts = {},
@@ -20,6 +21,7 @@ export function imported(
     options?: string;
     constraints?: string;
     more?: string;
+    status?: string;
     schema?: string;
     nodes?: string;
     hosts?: Readonly<Record<string, string>>;
@@ -33,7 +35,7 @@ ${resources}
 </resources>
 <constraints>
 ${constraints}
-</constraints>${more}</configuration></cib>`;
+</constraints>${more}</configuration>${status && `<status>${status}</status>`}</cib>`;
   return importPacemaker({
     cib: { name: 'cib.xml', text },
     ...(corosync === undefined ? {} : { corosync: { name: 'corosync.conf', text: corosync } }),

@@ -122,7 +122,7 @@ test('restarting all daemons in maintenance revokes the ticket without stopping 
   for (const name of THREE) world.kill(name, false);
   for (const name of THREE) world.boot(name);
   world.run(8000);
-  expect(statusOf(world).tickets).toMatchObject([{ granted: false, usedBy: ['db'] }]);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: false, usedBy: ['db', 'vip', 'app'] }]);
   expect({ db: world.where('db'), fenced: world.fenceRuns }).toEqual({ db: ['n3'], fenced: [] });
 });
 
@@ -165,7 +165,7 @@ test('a ticket is in use while a lost node may still be running its resource', (
   world.run(5000);
   change(world, { granted: 'false' });
   world.run(5000);
-  expect(statusOf(world).tickets).toMatchObject([{ granted: false, usedBy: ['db'] }]);
+  expect(statusOf(world).tickets).toMatchObject([{ granted: false, usedBy: ['db', 'vip'] }]);
 });
 
 test('a service that was left running in maintenance does not keep the ticket through a power cut', () => {

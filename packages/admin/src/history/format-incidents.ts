@@ -75,8 +75,5 @@ function downtimeText({ resource, outages, totalMs }: Downtime): string {
 
 function outputLines({ operation, nodes, atMs, output, repeats }: AgentOutput): string[] {
   const when = repeats === undefined ? timeText(atMs) : `${repeats} times, last ${timeText(atMs)}`;
-  return [
-    `${operation} on ${nodes.join(', ')} (${when})`,
-    ...output.split('\n').map((line) => `  | ${line}`),
-  ];
+  return [`${operation} on ${nodes.join(', ')} (${when})`, ...output.split('\n').map((line) => `  | ${line}`)];
 }

@@ -97,17 +97,13 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
     level: hasFault ? 'fault' : triggers.length > 0 || transition ? 'change' : 'note',
     causes: foldRepeats(causes),
     effects:
-      more > 0
-        ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`]
-        : effects,
+      more > 0 ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`] : effects,
     events,
   };
   // A retry may visit the nodes in another order, so only the moves that follow a change of the cluster are compared.
   const work = events.some(({ event }) => event === 'member-lost' || CLUSTER_EVENTS.has(event))
     ? [...clusterEffects, ...moves].map(({ key }) => key)
-    : events.flatMap(({ fields }) =>
-        typeof fields.resource === 'string' ? [resourceOf(fields.resource)] : [],
-      );
+    : events.flatMap(({ fields }) => (typeof fields.resource === 'string' ? [resourceOf(fields.resource)] : []));
   const keys = new Set([story.level, ...causes.map(({ key }) => key), ...work]);
   return { story, key: [...keys].sort().join('\n') };
 }
@@ -116,9 +112,7 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
 function triggersOf(events: readonly HistoryEvent[], quorum: QuorumLosses): HistoryEvent[] {
   const triggers = events.filter((event) => isFault(event) || isOperatorRequest(event));
   const leaders = new Set(
-    triggers.flatMap((each) =>
-      each.event === 'leader-lost' && quorum.textOf(each) ? [each.fields.leader] : [],
-    ),
+    triggers.flatMap((each) => (each.event === 'leader-lost' && quorum.textOf(each) ? [each.fields.leader] : [])),
   );
   return triggers.filter(
     ({ event, fields }) => event !== 'member-lost' || fields.unsafe === true || !leaders.has(fields.node),

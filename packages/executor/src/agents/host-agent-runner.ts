@@ -303,9 +303,7 @@ function cancelled(): Outcome {
 
 function needsExplanation(invocation: Invocation, report: SpawnReport): boolean {
   if (report.timedOut) return true;
-  return (
-    !report.cancelled && report.code !== undefined && invocation.exitCode(report.code, report) !== OCF.ok
-  );
+  return !report.cancelled && report.code !== undefined && invocation.exitCode(report.code, report) !== OCF.ok;
 }
 
 function outcomeOf(run: AgentRun, invocation: Invocation, report: SpawnReport): Outcome {

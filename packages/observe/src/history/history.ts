@@ -131,9 +131,7 @@ export class History {
     const [own, responses, ofNonVoters] = await Promise.all([
       readEvents(this.#journals, query),
       requestFromAll(peers, others, { kind: 'events', ...query }),
-      nonVoters.length > 0
-        ? requestFromAll(peers, nonVoters, { kind: 'events', ...query, words })
-        : undefined,
+      nonVoters.length > 0 ? requestFromAll(peers, nonVoters, { kind: 'events', ...query, words }) : undefined,
     ]);
     let { lines, isCut } = own;
     for (const text of [...responses.values(), ...(ofNonVoters?.values() ?? [])]) {

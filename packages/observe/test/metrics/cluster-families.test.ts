@@ -162,3 +162,21 @@ test('exports a thousand resources in milliseconds and never blocks the event lo
   expect(Math.min(...runs.map((turnsMs) => Math.max(...turnsMs)))).toBeLessThan(20);
   expect(Math.min(...runs.map((turnsMs) => turnsMs.reduce((sum, each) => sum + each, 0)))).toBeLessThan(100);
 });
+
+test('a site on standby exports its tickets, and no resource that is down', async () => {
+  const tickets = [
+    { id: 'main', granted: false, standby: false, usedBy: [] },
+    { id: 'mail', granted: true, standby: false, expiresAtMs: 5000, usedBy: [] },
+  ];
+  const status = statusOf({ tickets, resources: [resource('db', [], { awaitsTicket: 'main' })] });
+  const text = await metricsText({ status });
+  expect(linesOf(text, 'holdfast_resource_up')).toEqual([]);
+  for (const line of [
+    'granted{ticket="main"} 0',
+    'granted{ticket="mail"} 1',
+    'waiting_resources{ticket="main"} 1',
+  ])
+    expect(text).toContain(`holdfast_ticket_${line}\n`);
+  expect(text).toContain('holdfast_ticket_expiry_timestamp_seconds{ticket="mail"} 5\n');
+  expect(await metricsText({ status: { ...status, quorate: false } })).not.toContain('ticket="');
+});

@@ -20,10 +20,7 @@ export class HistoryIncident extends HoldfastCommand {
     '<%= config.bin %> history incident i4k2x9a',
   ];
   static override args = {
-    id: Args.string({
-      description: 'ID of an incident, as shown in brackets or in an alert',
-      ignoreStdin: true,
-    }),
+    id: Args.string({ description: 'ID of an incident, as shown in brackets or in an alert', ignoreStdin: true }),
   };
   static override flags = {
     since: Flags.string({ description: 'Start of the time range of the list' }),
