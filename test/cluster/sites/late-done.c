@@ -13,9 +13,16 @@
 
 static struct nlmsghdr done;
 
-static int is_booth_netlink(int socket) {
+static int is_booth;
+
+/* booth overwrites its name when it starts. */
+__attribute__((constructor)) static void read_name(void) {
   const char *name = program_invocation_short_name;
-  if (strncmp(name, "booth", 5) != 0 && strcmp(name, "geostore") != 0) return 0;
+  is_booth = strncmp(name, "booth", 5) == 0 || strcmp(name, "geostore") == 0;
+}
+
+static int is_booth_netlink(int socket) {
+  if (!is_booth) return 0;
   struct sockaddr_storage address;
   socklen_t length = sizeof address;
   return getsockname(socket, (struct sockaddr *)&address, &length) == 0 && address.ss_family == AF_NETLINK;

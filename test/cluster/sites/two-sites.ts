@@ -37,7 +37,7 @@ const ADDRESSES: Readonly<Record<string, string>> = {
   '203.0.113.5': addressOf('public', 5),
 };
 /** booth's times in seconds. They are short, but leave room for a busy host. */
-export const BOOTH_TIMES = { expire: 30, 'acquire-after': 10, timeout: 2, retries: 5 } as const;
+export const BOOTH_TIMES = { expire: 20, 'acquire-after': 6, timeout: 2, retries: 3 } as const;
 
 /** The service. It holds a kernel lock that all hosts share, and records each start and each failure to get it. */
 const UNIT = `[Service]
