@@ -110,7 +110,8 @@ class StatusView {
     return words.some((word) => this.#hidden.has(word) || this.#hidden.has(word.replace(/\.+$/, '')));
   }
 
-  resource({ copies, lastSeen, missing, awaitsTicket, parts, ...report }: ResourceReport): ResourceReport {
+  resource({ copies, lastSeen, missing, parts, ...report }: ResourceReport): ResourceReport {
+    const { awaitsTicket, promotionAwaitsTicket } = report;
     const seesOn = (node: string) => (parts ?? [report]).some(({ id }) => this.seesHistory(id, node));
     return {
       ...this.#withVisibleReason(report),
@@ -119,7 +120,8 @@ class StatusView {
       ...(lastSeen && { lastSeen: lastSeen.filter(({ node }) => seesOn(node)) }),
       ...(parts && { parts: parts.map((each) => this.resource(each)) }),
       ...(missing && { missing: missing.map((each) => this.#withVisibleReason(each)) }),
-      ...(awaitsTicket !== undefined && { awaitsTicket: this.seesSection ? awaitsTicket : HIDDEN_NAME }),
+      ...(awaitsTicket !== undefined && !this.seesSection && { awaitsTicket: HIDDEN_NAME }),
+      ...(promotionAwaitsTicket !== undefined && !this.seesSection && { promotionAwaitsTicket: HIDDEN_NAME }),
     };
   }
 

@@ -202,6 +202,8 @@ export interface ResourceReport {
   readonly awaitsTicket?: string;
   /** For a bundle: the reports of its containers and their IP addresses, including those that are stopped. */
   readonly parts?: readonly ResourceReport[];
+  /** The ticket for which no instance is promoted, as intended. The unpromoted instances should still run. */
+  readonly promotionAwaitsTicket?: string;
 }
 
 /** True if the resource is intended to be stopped: by its `target-role`, or because the site lacks its ticket. */
