@@ -95,6 +95,7 @@ describe('docs/openapi.json against real daemons', { timeout: 60_000 }, () => {
       await n1.attribute({ node: 'n2', name: lifetime, value: '1', lifetime });
     await n1.siteTicket({ id: 'site-a', change: { granted: 'true' } });
     for (const value of ['mine', null]) await n1.claim({ name: 'lock', copy: '', value });
+    await n1.memberVote('n2', true);
     await n1.memberAddresses('n2', cluster.record.members[1]!.addresses);
     await post('dlmView', {});
     await post('dlm', { batch: { session: 'test', first: 1, operations: [], acknowledged: 0 } });

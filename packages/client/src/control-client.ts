@@ -220,6 +220,11 @@ export class ControlClient {
     return this.#call('removeMember', body, options);
   }
 
+  /** Gives a node a vote, or takes it. Repeat the call until the change is done. */
+  memberVote(node: string, voter: boolean, options?: CallOptions): Promise<ResponseOf<'memberVote'>> {
+    return this.#call('memberVote', { node, voter, origin: this.#origin }, options);
+  }
+
   /** Changes the addresses at which a node is reached: one `host:port` per link. */
   memberAddresses(
     node: string,

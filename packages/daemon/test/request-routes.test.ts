@@ -36,6 +36,7 @@ const REQUESTS: {
   fence: [CONTROL_PATHS.fence, { node: 'n1', action: 'off', origin }],
   confirmFenced: [CONTROL_PATHS.confirmFenced, { node: 'n1', operator: 'ann', reason: 'unplugged' }],
   removeMember: [CONTROL_PATHS.removeMember, { node: 'n1', origin }],
+  memberVote: [CONTROL_PATHS.memberVote, { node: 'n1', voter: true, origin }],
   memberAddresses: [CONTROL_PATHS.memberAddresses, { node: 'n1', addresses: ['n1:7000'], origin }],
   leave: [CONTROL_PATHS.leave, { timeoutMs: 5 }],
   stopAll: [CONTROL_PATHS.stopAll, { origin }],

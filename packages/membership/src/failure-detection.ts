@@ -55,7 +55,7 @@ function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): 
 function sendIndirectProbes(core: Core, target: Peer): void {
   const candidates: Peer[] = [];
   for (const peer of core.peers.values())
-    if (peer !== target && peer.state === 'alive') candidates.push(peer);
+    if (peer !== target && peer.state === 'alive' && !(peer.isLeaf && target.isLeaf)) candidates.push(peer);
   const count = Math.min(core.options.indirectProbes, candidates.length);
   for (let picked = 0; picked < count; picked++) {
     const at = picked + Math.floor(core.random() * (candidates.length - picked));

@@ -7,6 +7,7 @@ import type { LinkView, Outputs, PeerState, PeerView } from './outputs.ts';
 import { OwnHealthMonitor } from './own-health.ts';
 import { discountPause, lastReceivedMs, newLink, newPeer, type Peer, provenContactMs } from './peer.ts';
 import { receive } from './receive.ts';
+import { answerUnmonitored } from './unmonitored.ts';
 
 /** Fraction of the interval by which a heartbeat is delayed so that it can be coalesced; exceeds network jitter. */
 const coalesceSlackFraction = 1 / 8;
@@ -15,6 +16,8 @@ const coalesceSlackFraction = 1 / 8;
 export interface PeerDefinition {
   readonly name: string;
   readonly links: readonly string[];
+  /** Leaves do not monitor each other, so no leaf is asked to probe another. Default false. */
+  readonly isLeaf?: boolean;
 }
 
 /**
@@ -61,12 +64,13 @@ export class Membership {
     const sorted = [...definitions].sort((left, right) => (left.name < right.name ? -1 : 1));
     const before = new Map(core.peers);
     core.peers.clear();
-    for (const { name, links } of sorted) {
+    for (const { name, links, isLeaf = false } of sorted) {
       assert(name !== core.options.self && !core.peers.has(name), 'a peer must be listed only once', {
         name,
       });
       const peer = before.get(name) ?? newPeer(name, links, core.nowMs);
       peer.links = links.map((link) => peer.links.find((known) => known.name === link) ?? newLink(link));
+      peer.isLeaf = isLeaf;
       core.peers.set(name, peer);
     }
     core.deadlineMs = core.nowMs;
@@ -120,6 +124,12 @@ export class Membership {
   receive(from: string, link: string, message: Message, nowMs: number): void {
     this.#advance(nowMs);
     if (!this.#core.left) receive(this.#core, from, link, message);
+  }
+
+  /** Handles a message from a node that this node does not monitor, but that monitors this node. */
+  answer(from: string, link: string, message: Message, nowMs: number): void {
+    this.#advance(nowMs);
+    if (!this.#core.left) answerUnmonitored(this.#core, from, link, message);
   }
 
   /** Announces a clean shutdown on all links, so that it is not taken for a failure, and stops sending. */

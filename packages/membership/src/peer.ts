@@ -20,6 +20,8 @@ export interface Link {
 export interface Peer {
   readonly name: string;
   links: Link[];
+  /** See `PeerDefinition`. */
+  isLeaf: boolean;
   state: PeerState;
   incarnation: number | undefined;
   health: OwnHealth;
@@ -48,6 +50,7 @@ export function newPeer(name: string, links: readonly string[], nowMs: number): 
   return {
     name,
     links: links.map((link) => newLink(link)),
+    isLeaf: false,
     state: 'waiting',
     incarnation: undefined,
     health: 'good',

@@ -150,17 +150,21 @@ function replyToRequesters(core: Core, target: Peer): void {
 
 function sendResult(core: Core, requester: Peer, targetName: string): void {
   const link = bestLink(requester);
-  if (link === undefined) return;
+  if (link !== undefined) send(core, requester, link, probeResult(core, targetName));
+}
+
+/** Returns this node's report of its latest contact with a peer. */
+export function probeResult(core: Core, targetName: string): ProbeResult {
   const target = core.peers.get(targetName);
   const contactMs =
     target?.incarnation === undefined ? core.startedMs : directContactMs(target, core.options.intervalMs);
-  send(core, requester, link, {
+  return {
     type: 'probe-result',
     incarnation: core.options.incarnation,
     target: targetName,
     targetIncarnation: target?.incarnation ?? null,
     ageMs: Math.max(0, core.nowMs - contactMs),
-  });
+  };
 }
 
 function onProbeResult(core: Core, helper: Peer, message: ProbeResult): void {

@@ -1,15 +1,21 @@
 import { NEVER, type TransportPeer } from '@holdfast/ports';
 import type { MemberContact, RosterAsk, RosterNews } from '@holdfast/protocol';
+import { majorityContactMs } from './authority/majority-contact.ts';
 import type { FirstRecord } from './first-record.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** Detection timeouts without a leader after which a node asks its peers, in turn, for their member list. */
 const REQUEST_AFTER_FACTOR = 3;
+/** Number of other leaves to which a leaf connects at a time while it searches for the cluster. */
+const SEARCH_WIDTH = 3;
+/** Number of requests after which the search moves on to other leaves. The first may precede the connection. */
+const SEARCH_ROUNDS = 3;
 
 /**
  * Keeps the monitored and allowed peers in sync with the member list in the log. A node whose log is behind may know
  * only a peer that has since been replaced, and would reject the replacement, which has the missing entries. Until its
- * own log has caught up, the node therefore accepts a newer list from a peer that it does know.
+ * own log has caught up, the node therefore accepts a newer list from a peer that it does know. A leaf (see `Mesh`)
+ * that reaches none of its peers asks other leaves, a few at a time, because all voters may have been replaced.
  */
 export class MemberList {
   readonly #context: NodeContext;
@@ -22,6 +28,11 @@ export class MemberList {
   #others: ReadonlyMap<string, MemberContact> = new Map();
   #requestAtMs = NEVER;
   #requestCount = 0;
+  /** The nodes with which this node keeps no links, although it accepts theirs. */
+  #unmonitored: ReadonlySet<string> = new Set();
+  /** The unmonitored nodes that this node is asking for their member list. */
+  #searched: readonly string[] = [];
+  #searchRound = 0;
 
   constructor(context: NodeContext, first: FirstRecord) {
     this.#context = context;
@@ -33,8 +44,20 @@ export class MemberList {
     return this.#others.get(name)?.peerId;
   }
 
+  /** Returns the peers that this node monitors. */
   otherNames(): readonly string[] {
-    return [...this.#others.keys()];
+    return [...this.#others.keys()].filter((name) => !this.#unmonitored.has(name));
+  }
+
+  isUnmonitored(name: string): boolean {
+    return this.#unmonitored.has(name);
+  }
+
+  /** Returns whether a node is in contact. For an unmonitored one, the log is trusted while the voters are in contact. */
+  seemsAlive(name: string): boolean {
+    const { membership, options, nowMs, timing } = this.#context;
+    if (this.#unmonitored.has(name)) return nowMs - majorityContactMs(this.#context) < timing.detectionMs;
+    return name === options.name || membership.stateOf(name) === 'alive';
   }
 
   /**
@@ -46,9 +69,11 @@ export class MemberList {
     return this.#others.get(name)?.peerId !== this.#context.replica.state.members.get(name)?.peerId;
   }
 
-  get isOutdated(): boolean {
-    const { state, appliedIndex } = this.#context.replica;
+  needsSync(): boolean {
+    const { replica, mesh, nowMs } = this.#context;
+    const { state, appliedIndex } = replica;
     return (
+      mesh.update(nowMs) ||
       this.#version !== state.memberVersion ||
       (this.#fromPeer !== undefined && appliedIndex >= this.#fromPeer.index)
     );
@@ -57,14 +82,41 @@ export class MemberList {
   /** Requests the member list from a peer when there has been no leader for a while. */
   advance(): void {
     const { replica, nowMs, timing, outbox } = this.#context;
-    if (replica.consensus.leader !== undefined) this.#requestAtMs = NEVER;
-    else if (this.#requestAtMs === NEVER)
+    if (replica.consensus.leader !== undefined) {
+      this.#requestAtMs = NEVER;
+      this.#endSearch();
+    } else if (this.#requestAtMs === NEVER)
       this.#requestAtMs = nowMs + REQUEST_AFTER_FACTOR * timing.detectionMs;
     if (nowMs < this.#requestAtMs) return;
     this.#requestAtMs = nowMs + timing.detectionMs;
     const names = this.otherNames();
     const name = names[this.#requestCount++ % names.length];
     if (name !== undefined) outbox.send(name, { kind: 'rosterAsk', index: replica.appliedIndex });
+    this.#search(names);
+  }
+
+  #search(monitored: readonly string[]): void {
+    const { replica, membership, outbox, options } = this.#context;
+    if (this.#unmonitored.size === 0 || monitored.some((name) => membership.stateOf(name) === 'alive')) {
+      this.#endSearch();
+      return;
+    }
+    for (const name of this.#searched) outbox.send(name, { kind: 'rosterAsk', index: replica.appliedIndex });
+    const turn = this.#searchRound++ / SEARCH_ROUNDS;
+    if (!Number.isInteger(turn)) return;
+    // Each leaf starts after its own name, so that the leaves of a cluster without voters do not all ask the same one.
+    const sorted = [...this.#unmonitored].sort();
+    const first = sorted.filter((name) => name < options.name).length + turn * SEARCH_WIDTH;
+    const count = Math.min(SEARCH_WIDTH, sorted.length);
+    this.#searched = Array.from({ length: count }, (_, at) => sorted[(first + at) % sorted.length] as string);
+    this.#emitPeers();
+  }
+
+  #endSearch(): void {
+    if (this.#searched.length === 0) return;
+    this.#searched = [];
+    this.#searchRound = 0;
+    this.#emitPeers();
   }
 
   nextDeadlineMs(): number {
@@ -94,7 +146,7 @@ export class MemberList {
 
   /** Applies the newest member list. Returns the names that now belong to another identity. */
   sync(): ReadonlySet<string> {
-    const { replica, membership, nowMs, options, outbox } = this.#context;
+    const { replica, membership, mesh, nowMs, options, outbox } = this.#context;
     const { state } = replica;
     this.#version = state.memberVersion;
     if (this.#fromPeer && replica.appliedIndex >= this.#fromPeer.index) this.#fromPeer = undefined;
@@ -105,10 +157,17 @@ export class MemberList {
       if ((this.#identities.get(name) ?? peerId) !== peerId) renewed.add(name);
       this.#identities.set(name, peerId);
     }
-    const watched = others.map(({ name, addresses }) => ({
-      name,
-      links: addresses.map((_, link) => String(link)),
-    }));
+    // The log says nothing about the vote of an identity that it does not contain.
+    const isMonitored = (name: string) =>
+      !this.#isCaughtUp || mesh.monitors(name) || this.isUnconfirmedIdentity(name);
+    this.#unmonitored = new Set(others.flatMap(({ name }) => (isMonitored(name) ? [] : name)));
+    const watched = others
+      .filter(({ name }) => !this.#unmonitored.has(name))
+      .map(({ name, addresses }) => ({
+        name,
+        links: addresses.map((_, link) => String(link)),
+        isLeaf: mesh.isLeaf(name),
+      }));
     if (renewed.size > 0) {
       membership.setPeers(
         watched.filter(({ name }) => !renewed.has(name)),
@@ -118,11 +177,19 @@ export class MemberList {
     membership.setPeers(watched, nowMs);
     outbox.singleLink.clear();
     for (const { name, addresses } of others) if (addresses.length === 1) outbox.singleLink.add(name);
-    const peers: TransportPeer[] = others.map(({ name, peerId, addresses }) => ({
+    this.#emitPeers();
+    return renewed;
+  }
+
+  #emitPeers(): void {
+    const { replica, options, outbox } = this.#context;
+    const { state } = replica;
+    const peers: TransportPeer[] = [...this.#others.values()].map(({ name, peerId, addresses }) => ({
       name,
       peerId,
       addresses,
       role: 'member',
+      ...(this.#unmonitored.has(name) ? { contact: this.#searched.includes(name) ? 'brief' : 'passive' } : {}),
     }));
     for (const { peerId } of state.invitations.values()) {
       peers.push({ name: `joiner-${peerId}`, peerId, addresses: [], role: 'joiner' });
@@ -134,7 +201,6 @@ export class MemberList {
       peers.push({ name: `replaced-${peerId}`, peerId, addresses: [], role: 'asker', ...removal });
     }
     outbox.emit({ kind: 'peers', peers });
-    return renewed;
   }
 
   /** Returns the newest known list: from a peer, from the log, or the one received when this node joined. */

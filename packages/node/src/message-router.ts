@@ -79,7 +79,9 @@ export class MessageRouter {
     const { membership, nowMs, dirtyFlags } = this.#context;
     switch (part.kind) {
       case 'membership':
-        membership.receive(from, String(link), part.body as MembershipMessage, nowMs);
+        if (this.#to.members.isUnmonitored(from))
+          membership.answer(from, String(link), part.body as MembershipMessage, nowMs);
+        else membership.receive(from, String(link), part.body as MembershipMessage, nowMs);
         return;
       case 'consensus':
         this.#receiveConsensus(from, part.body as Message);

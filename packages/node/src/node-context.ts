@@ -9,6 +9,7 @@ import type { NodeOptions } from './io.ts';
 import type { Lifecycle } from './lifecycle/lifecycle-machine.ts';
 import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import type { LocalFenceRuns } from './member/local-fence-runs.ts';
+import type { Mesh } from './mesh.ts';
 import type { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
 import type { MaintenanceScope } from './replicated/maintenance-scope.ts';
@@ -22,6 +23,7 @@ export interface NodeContext {
   readonly outbox: Outbox;
   readonly replica: Replica;
   readonly membership: Membership;
+  readonly mesh: Mesh;
   /** Returns a seeded random number in [0, 1). */
   readonly random: () => number;
   readonly incarnation: number;

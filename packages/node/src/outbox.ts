@@ -16,6 +16,8 @@ const NOTHING: readonly NodeOutput[] = [];
 export class Outbox {
   #outputs: NodeOutput[] = [];
   #drafts: Draft[] = [];
+  /** The same drafts by recipient, so that a round of heartbeats takes linear time. */
+  readonly #draftsTo = new Map<string, Draft[]>();
   readonly #piggyback = new Map<string, PeerMessage>();
   readonly #self: string;
   readonly #cluster: string;
@@ -53,11 +55,10 @@ export class Outbox {
       this.#piggyback.delete(to);
       this.send(to, before, link);
     }
-    const drafts = this.#drafts;
-    // Search from the newest, because messages to one peer are usually consecutive.
+    const drafts = this.#draftsTo.get(to) ?? [];
     for (let at = drafts.length - 1; at >= 0; at--) {
       const draft = drafts[at] as Draft;
-      if (draft.to === to && (draft.link === link || this.singleLink.has(to))) {
+      if (draft.link === link || this.singleLink.has(to)) {
         draft.message.parts.push(part);
         return;
       }
@@ -65,7 +66,9 @@ export class Outbox {
     const cluster = this.#cluster;
     const { incarnation, life } = this;
     const message = { cluster, incarnation, life, parts: [part] };
-    drafts.push(link === undefined ? { kind: 'send', to, message } : { kind: 'send', to, link, message });
+    const draft: Draft = link === undefined ? { kind: 'send', to, message } : { kind: 'send', to, link, message };
+    this.#drafts.push(draft);
+    if (drafts.push(draft) === 1) this.#draftsTo.set(to, drafts);
   }
 
   /**
@@ -100,7 +103,10 @@ export class Outbox {
     this.step++;
     const outputs = this.#outputs;
     const drafts = this.#drafts;
-    if (drafts.length > 0) this.#drafts = [];
+    if (drafts.length > 0) {
+      this.#drafts = [];
+      this.#draftsTo.clear();
+    }
     if (outputs.length === 0 && !this.last) return drafts.length > 0 ? drafts : NOTHING;
     for (const draft of drafts) outputs.push(draft);
     if (this.last) outputs.push(this.last);

@@ -41,6 +41,7 @@ import { PersistedNodeState } from './member/persisted-node-state.ts';
 import { RunIds } from './member/run-ids.ts';
 import { MemberList } from './member-list.ts';
 import { MembershipDriver } from './membership-driver.ts';
+import { Mesh } from './mesh.ts';
 import { MessageRouter } from './message-router.ts';
 import type { NodeContext } from './node-context.ts';
 import { NodeView } from './node-view.ts';
@@ -131,7 +132,8 @@ export class RunningNode {
     const fenceAgents = new FenceMetadataCache(outbox, runIds);
     const fenceRuns = new LocalFenceRuns();
     const dirtyFlags = new DirtyFlags();
-    const base = { options, timing, outbox, replica, membership, random, incarnation, nowMs, wallMs };
+    const mesh = new Mesh(replica, self);
+    const base = { options, timing, outbox, replica, membership, mesh, random, incarnation, nowMs, wallMs };
     const tie = {
       sinceMs: undefined,
       mayGoOn: false,
@@ -363,10 +365,9 @@ export class RunningNode {
   }
 
   nodes(): readonly { readonly name: string; readonly online: boolean }[] {
-    const { replica, membership, options } = this.#context;
-    return [...replica.state.members.values()].map(({ name, status }) => ({
+    return [...this.#context.replica.state.members.values()].map(({ name, status }) => ({
       name,
-      online: status === 'admitted' && (name === options.name || membership.stateOf(name) === 'alive'),
+      online: status === 'admitted' && this.#members.seemsAlive(name),
     }));
   }
 
@@ -426,7 +427,7 @@ export class RunningNode {
       });
     }
     this.#leaderRole.syncWithConsensus();
-    if (!this.#members.isOutdated) return;
+    if (!this.#members.needsSync()) return;
     dirtyFlags.dirty = true;
     for (const name of this.#members.sync()) this.#messages.forget(name);
   }

@@ -88,6 +88,7 @@ export class RandomLog {
       lost: () => ({ ...member, unsafe: flag && id === 'a', atMs }),
       leaving: () => ({ ...member, demote: flag }),
       addresses: () => ({ node, addresses: [id], ...author }),
+      vote: () => ({ node, voter: flag, ...author }),
       removeMember: () => ({ node, ...author }),
       attributes: () => ({ ...member, changes: { [id]: flag ? 'x' : null } }),
       claim: () => ({ name: id, ...member, copy: id, value: flag ? 'x' : null }),

@@ -7,6 +7,11 @@ export interface TransportPeer {
   readonly addresses: readonly string[];
   /** A `joiner` may use only the join protocol. An `asker` has no links and may only query its membership. */
   readonly role: 'member' | 'joiner' | 'asker';
+  /**
+   * Set for a member with which this node exchanges no heartbeats. A `passive` one is not dialled, but its links are
+   * accepted for as long as it uses them. A `brief` one is dialled. Neither has its links reported.
+   */
+  readonly contact?: 'passive' | 'brief';
   /** Who removed an `asker` from the cluster and when (epoch milliseconds), if an operator did. */
   readonly removal?: { readonly by: string; readonly atMs: number };
 }

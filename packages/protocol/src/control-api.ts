@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { ClaimReport } from './claim.ts';
 import type { ClusterEvent } from './cluster-event.ts';
-import type { ApiRequest, AuditRecord, PreviewAnswer, RemoveMemberAnswer, StateAnswer } from './control.ts';
+import type { ApiRequest, AuditRecord, MemberVoteAnswer, PreviewAnswer, RemoveMemberAnswer, StateAnswer } from './control.ts';
 import type {
   ChangeAnswer,
   ChangeRequest,
@@ -110,6 +110,8 @@ export interface ControlApi {
   token: { request: TokenRequest; response: TokenAnswer };
   /** Removes a node from the cluster. An online node leaves first, so repeat the request until it is `removed`. */
   removeMember: { request: Sent<'removeMember'>; response: RemoveMemberAnswer };
+  /** Gives a node a vote, or takes it. Repeat the request until it is `done`. */
+  memberVote: { request: Sent<'memberVote'>; response: MemberVoteAnswer };
   /** Changes the addresses at which a node is reached. Each link has one `host:port`. */
   memberAddresses: { request: Sent<'memberAddresses'>; response: null };
   /** Makes this node move its resources away and exit. The response is sent when that has begun. */

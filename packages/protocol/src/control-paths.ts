@@ -19,6 +19,7 @@ export const CONTROL_PATHS = {
   confirmFenced: 'POST /v1/confirm-fenced',
   token: 'POST /v1/token',
   removeMember: 'POST /v1/remove-member',
+  memberVote: 'POST /v1/member-vote',
   memberAddresses: 'POST /v1/member-addresses',
   leave: 'POST /v1/leave',
   stopAll: 'POST /v1/stop-all',

@@ -109,6 +109,8 @@ type ApiRequestBody =
       readonly origin: string;
     }
   | { readonly kind: 'removeMember'; readonly node: string; readonly origin: string }
+  /** Gives a node a vote, or takes it. From level 7. */
+  | { readonly kind: 'memberVote'; readonly node: string; readonly voter: boolean; readonly origin: string }
   /** One `host:port` per link. */
   | {
       readonly kind: 'memberAddresses';
@@ -193,6 +195,16 @@ export interface LastChange {
 /** Response of POST /v1/remove-member. While `leaving`, resources are moving; repeat until `removed`. */
 export interface RemoveMemberAnswer {
   readonly state: 'leaving' | 'removed';
+}
+
+/** Response of POST /v1/member-vote. Repeat the request until it is `done`. */
+export interface MemberVoteAnswer {
+  /** `done`: the committed voter list is as requested. */
+  readonly state: 'changing' | 'done';
+  /** The committed voter list. */
+  readonly voters: readonly string[];
+  /** What holds back a change that has been recorded. It proceeds once that is resolved. */
+  readonly problem?: string;
 }
 
 /** The response to an ApiRequest. */

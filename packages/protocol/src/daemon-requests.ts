@@ -72,7 +72,12 @@ export interface MemberReach {
   readonly addresses: readonly string[];
   /** Whether each link is up, by link number; empty for the reporting node itself. */
   readonly connected: readonly boolean[];
+  /** Set if the two nodes keep no links, because neither has a vote. */
+  readonly indirect?: true;
 }
+
+/** Protocol on which a non-voter has a voter pass a request on to another non-voter. From level 7. */
+export const RELAY_PROTOCOL = '/holdfast/relay/1';
 
 /** Body of POST /v1/agents: names like `ocf:heartbeat:IPaddr2` or `systemd:nginx`. */
 export interface AgentsRequest {

@@ -12,6 +12,7 @@ import { drawFaultSet, type FaultKind, type FaultSet } from './faults/fault-set.
 import { HungClients } from './faults/hung-clients.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { TargetedFaults } from './faults/targeted-faults.ts';
+import { startVoteChurn } from './faults/vote-churn.ts';
 import { WorldFaultTarget } from './faults/world-fault-target.ts';
 import { Bootstrap } from './workload/bootstrap.ts';
 import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workload/cluster-design.ts';
@@ -143,6 +144,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const changes = options.changing ? new ChangeChurn(world, options.seed) : undefined;
   changes?.start(endMs - QUIET_MS);
   targeted?.start(endMs - QUIET_MS);
+  if (design.shape === 'large') startVoteChurn(world, options.seed, endMs - QUIET_MS);
   const hung = options.hanging ? new HungClients(world, options.seed) : undefined;
   hung?.start(endMs - QUIET_MS);
   const dlm = options.dlm ? new DlmWorkload(world, options.seed) : undefined;

@@ -3,6 +3,7 @@ import type { PolicyAnswer } from '@holdfast/node';
 import { Bootstrap } from './workload/bootstrap.ts';
 import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workload/cluster-design.ts';
 import { type Extras, NO_EXTRAS, withExtras } from './workload/extras.ts';
+import { JoinProcedure } from './workload/join-procedure.ts';
 import type { FenceFaults } from './world/fence-device.ts';
 import type { ForecastLoss } from './world/forecast.ts';
 import { SeededRandom } from './world/random.ts';
@@ -61,6 +62,12 @@ export class Scenario {
   run(forMs: number, isDone: () => boolean = () => false): void {
     const { queue, checkers } = this.world;
     queue.runUntil(queue.nowMs + forMs, () => checkers.findings.length > 0 || isDone());
+  }
+
+  /** Joins a host whose disk is empty, and runs until it has authority. */
+  join(name: string, via: string): void {
+    new JoinProcedure({ world: this.world, name, via: () => via, onJoined: () => undefined }).start();
+    this.run(60_000, () => this.world.host(name).node?.inspect().hasAuthority === true);
   }
 
   /** Sets the message loss probability of all links, for each direction. */

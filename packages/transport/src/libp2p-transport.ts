@@ -216,14 +216,17 @@ export class Libp2pTransport implements Transport {
 
   #onChange(link: PeerLink, reason: Error | undefined): void {
     const connected = link.current !== undefined;
-    const { name: peer, role } = link.peer;
+    const { name: peer, role, contact } = link.peer;
     const fields = {
       node: peer,
       link: link.link,
       ...(reason ? { reason: reason.message, ...codeOf(reason) } : {}),
     };
-    if (connected) this.#log('info', 'link-up', `link ${link.link} to ${peer} is up`, fields);
-    else this.#log('warn', 'link-down', `link ${link.link} to ${peer} is down`, fields);
+    // A link without heartbeats comes and goes by design.
+    if (contact === undefined) {
+      if (connected) this.#log('info', 'link-up', `link ${link.link} to ${peer} is up`, fields);
+      else this.#log('warn', 'link-down', `link ${link.link} to ${peer} is down`, fields);
+    }
     if (connected) this.#requests.linkUp();
     if (role !== 'member') return;
     this.#attachGossip(peer);

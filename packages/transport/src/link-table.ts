@@ -106,7 +106,7 @@ export class LinkTable {
     const nowMs = performance.now();
     const doubtfulMs = this.#owner.timing.stallMs / 2;
     for (const link of this.of(name)) {
-      if (!link.current || link.current.silentMs(nowMs) > doubtfulMs) link.dialNow();
+      if (!link.current || link.current.silentMs(nowMs) > doubtfulMs) link.answerKnock();
     }
   }
 
@@ -143,7 +143,7 @@ export class LinkTable {
 
   states(): LinkState[] {
     return this.all()
-      .filter((link) => link.peer.role === 'member')
+      .filter((link) => link.peer.role === 'member' && link.peer.contact === undefined)
       .map(linkState);
   }
 

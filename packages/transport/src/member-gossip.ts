@@ -32,6 +32,9 @@ export class MemberGossip {
       allowedTopics: [...this.#options.topics],
       fallbackToFloodsub: false,
       floodPublish: true,
+      // A voter forwards a message to twelve peers at most, and non-voters have no links among themselves. The others
+      // must all be told of the message, so that they fetch it.
+      gossipFactor: 1,
       fastMsgIdFn: fastMessageId,
       maxInboundDataLength: this.#options.limits.maxGossipBytes + 64 * 1024,
       maxOutboundBufferSize: 4 * this.#options.limits.maxGossipBytes,

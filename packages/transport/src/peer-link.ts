@@ -53,6 +53,8 @@ export class PeerLink {
   #hasPathRecovered = false;
   #penalizedUntilMs = Number.NEGATIVE_INFINITY;
   #penaltyMs = 0;
+  /** Until when a passive peer is dialled, because it has knocked. */
+  #knockedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(peer: TransportPeer, link: number, owner: PeerLinkOwner) {
     this.#peer = peer;
@@ -74,8 +76,9 @@ export class PeerLink {
    */
   updatePeer(peer: TransportPeer): void {
     const hasMoved = this.#peer.addresses[this.link] !== peer.addresses[this.link];
+    const isWantedNow = this.#peer.contact === 'passive' && peer.contact !== 'passive';
     this.#peer = peer;
-    if (hasMoved && !this.#current) this.dialNow();
+    if ((hasMoved || isWantedNow) && !this.#current) this.dialNow();
   }
 
   get current(): LinkConnection | undefined {
@@ -87,6 +90,12 @@ export class PeerLink {
     this.#backOff.reset();
     clearTimeout(this.#timer);
     if (!this.#dialling) void this.#dial();
+  }
+
+  /** Dials at the peer's request. */
+  answerKnock(): void {
+    this.#knockedUntilMs = performance.now() + this.#owner.timing.helloTimeoutMs;
+    this.dialNow();
   }
 
   /** Adopts an inbound connection whose hello named this link. */
@@ -103,8 +112,12 @@ export class PeerLink {
     return connection.send(payload);
   }
 
-  /** Redials if the connection seems stalled. Called periodically. */
+  /** Redials if the connection seems stalled, or closes it if neither side needs it. Called periodically. */
   check(nowMs: number): void {
+    if (this.peer.contact === 'passive') {
+      if ((this.#current?.silentMs(nowMs) ?? 0) > this.#owner.timing.idleMs) this.#current?.close();
+      return;
+    }
     const stalled = this.#current?.isStalled(nowMs, this.#owner.timing.stallMs) ?? false;
     if (stalled && !this.#dialling && !this.#timer) void this.#dial();
   }
@@ -158,6 +171,7 @@ export class PeerLink {
   async #dial(): Promise<void> {
     if (this.#closed || this.peer.role !== 'member' || this.peer.addresses[this.link] === undefined) return;
     this.#timer = undefined;
+    if (this.peer.contact === 'passive' && performance.now() > this.#knockedUntilMs) return;
     const abort = new AbortController();
     this.#dialling = abort;
     const { dialTimeoutMs, helloTimeoutMs, probeTimeoutMs } = this.#owner.timing;
@@ -196,7 +210,7 @@ export class PeerLink {
    * grows with the length of the outage. A host that accepts every probe is merely busy and is not redialled.
    */
   async #probePath(isDown: () => boolean): Promise<void> {
-    if (this.#isProbingPath || !this.#owner.dials(this.peer)) return;
+    if (this.#isProbingPath || this.peer.contact !== undefined || !this.#owner.dials(this.peer)) return;
     this.#isProbingPath = true;
     let misses = 0;
     let isOpen = false;

@@ -57,6 +57,8 @@ export interface TransportTiming {
    * authenticated inbound connection has the same time to send its hello.
    */
   readonly helloTimeoutMs: number;
+  /** A link to a passive peer is closed after this long without a frame. Must be several heartbeat intervals. */
+  readonly idleMs: number;
   /** Timeout for a request handler. */
   readonly handlerTimeoutMs: number;
 }
@@ -88,6 +90,7 @@ export const TRANSPORT_TIMING: TransportTiming = {
   stuckMs: 300,
   lagMs: 150,
   helloTimeoutMs: 2000,
+  idleMs: 5000,
   handlerTimeoutMs: 60_000,
 };
 

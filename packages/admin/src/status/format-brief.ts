@@ -9,6 +9,7 @@ import {
   type StatusReport,
   sentenceOf,
 } from '@holdfast/client';
+import { nodeNames } from './fold-nodes.ts';
 import { formatAge } from './format-status.ts';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
@@ -82,10 +83,17 @@ function formatPlacement(status: StatusReport, { width }: BriefFormat): string[]
     const places = instancesOf(each).map(({ node, role }) =>
       role === 'Promoted' ? `${node} (promoted)` : node,
     );
-    return [...new Set(places)].join(', ');
+    return JSON.stringify([...new Set(places)]);
   });
-  const lines = [...byPlacement].map(([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${places}`);
+  const lines = [...byPlacement].map(([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${placesText(JSON.parse(places))}`);
   return [...lines.flatMap((line) => wrapText(line, width, '  ')), ''];
+}
+
+function placesText(places: readonly string[]): string {
+  const promoted = places.filter((each) => each.endsWith(' (promoted)'));
+  const all = nodeNames(places, ', ');
+  // A list that is cut short must still name the promoted instances.
+  return promoted.every((each) => all.includes(each)) ? all : nodeNames([...new Set([...promoted, ...places])], ', ');
 }
 
 function formatRest(status: StatusReport, { paint, width }: BriefFormat): string[] {

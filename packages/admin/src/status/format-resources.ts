@@ -1,4 +1,5 @@
 import type { CopyReport, ResourceReport } from '@holdfast/client';
+import { nodeNames } from './fold-nodes.ts';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
 
@@ -57,7 +58,7 @@ function statesOf(resource: ResourceReport, paint: Paint): string {
     nodesByState.set(state, [...(nodesByState.get(state) ?? []), node]);
   }
   if (nodesByState.size === 0) return roleOf(resource, paint);
-  return [...nodesByState].map(([state, nodes]) => `${state} ${nodes.join(' ')}`).join(', ');
+  return [...nodesByState].map(([state, nodes]) => `${state} ${nodeNames(nodes, ' ')}`).join(', ');
 }
 
 interface DisplayedState {

@@ -7,6 +7,7 @@ import {
   type TicketReport,
 } from '@holdfast/client';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
+import { foldNodes } from './fold-nodes.ts';
 import { formatResources } from './format-resources.ts';
 import { isIsolated } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
@@ -28,7 +29,7 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
     ...formatSummary(status, format),
     '',
     format.paint.bold('Node List:'),
-    ...formatNodes(status.nodes, status.leader, format.paint),
+    ...formatNodeList(status, format.paint),
     '',
     format.paint.bold(isAlone ? `Resources on ${status.answeredBy}:` : 'Full List of Resources:'),
     ...(status.ageMs === null
@@ -114,6 +115,13 @@ function formatRecovery({ cluster }: StatusReport, paint: Paint): string[] {
 function freshness({ ageMs }: StatusReport, paint: Paint): string {
   if (ageMs === null) return paint.bad('which has no status from a leader of this term yet');
   return ageMs < 5000 ? 'up to date' : paint.warn(`as of ${formatAge(ageMs)} ago`);
+}
+
+function formatNodeList({ nodes, leader }: StatusReport, paint: Paint): string[] {
+  const { shown, folded } = foldNodes(nodes);
+  if (folded.length === 0) return formatNodes(shown, leader, paint);
+  const rest = `  * ${count(folded.length, 'non-voting node')} ${paint.good('online')} (holdfast node list shows all)`;
+  return [...(shown.length > 0 ? formatNodes(shown, leader, paint) : []), rest];
 }
 
 /** Formats one line per node with its state, flags and failed links. */

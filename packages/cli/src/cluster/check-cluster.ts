@@ -68,7 +68,8 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
     return [{ level: 'problem', subject, text, action: 'start the other nodes' }, ...notOnline, ...unheard];
   }
   if (notOnline.length > 0) return [...notOnline, ...unheard];
-  const text = `${listOf(nodes.map(({ name }) => name).sort())}: all online, with ${votes.total} vote${votes.total === 1 ? '' : 's'}`;
+  const names = nodes.length > 16 ? `${nodes.length} nodes` : listOf(nodes.map(({ name }) => name).sort());
+  const text = `${names}: all online, with ${votes.total} vote${votes.total === 1 ? '' : 's'}`;
   return [{ level: 'good', subject, text }, ...unheard];
 }
 

@@ -83,6 +83,12 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
     node: fields.text('node'),
     origin: fields.text('origin'),
   }),
+  [CONTROL_PATHS.memberVote]: (fields) => ({
+    kind: 'memberVote',
+    node: fields.text('node'),
+    voter: fields.flag('voter'),
+    origin: fields.text('origin'),
+  }),
   [CONTROL_PATHS.memberAddresses]: (fields) => ({
     kind: 'memberAddresses',
     node: fields.text('node'),

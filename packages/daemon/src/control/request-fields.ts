@@ -25,7 +25,7 @@ export class RequestFields {
     return { [name]: this.text(name) } as { readonly [P in K]?: string };
   }
 
-  flag(name: string, fallback: boolean): boolean {
+  flag(name: string, fallback?: boolean): boolean {
     return this.read(name, flag, 'true or false', fallback);
   }
 

@@ -1,5 +1,6 @@
-import type { LinkState, Transport, TransportPeer } from '@holdfast/ports';
+import type { LinkState, TransportPeer } from '@holdfast/ports';
 import { type MemberReach, STANDING_PROTOCOL } from '@holdfast/protocol';
+import type { RequestRelay } from './request-relay.ts';
 
 /** Interval at which a ping checks whether the peer's links are still up. */
 const LINK_POLL_MS = 200;
@@ -12,8 +13,9 @@ export function memberReach(
 ): readonly MemberReach[] {
   const isUp = (name: string, link: number) =>
     links.some((each) => each.peer === name && each.link === link && each.connected);
-  const reached = others.map(({ name, addresses }): MemberReach => {
-    return { name, addresses, connected: addresses.map((_, link) => isUp(name, link)) };
+  const reached = others.map(({ name, addresses, contact }): MemberReach => {
+    const connected = addresses.map((_, link) => isUp(name, link));
+    return { name, addresses, connected, ...(contact === undefined ? {} : { indirect: true }) };
   });
   return [{ name: self.name, addresses: self.addresses, connected: [] }, ...reached];
 }
@@ -23,11 +25,12 @@ export function memberReach(
  * The request is the identity query, which older versions also serve and which has no side effects.
  */
 export async function pingPeer(
-  transport: Pick<Transport, 'request' | 'links'>,
+  relay: Pick<RequestRelay, 'request' | 'isIndirect'>,
+  links: () => readonly LinkState[],
   to: string,
   timeoutMs: number,
 ): Promise<boolean> {
-  const isLinked = () => transport.links().some(({ peer, connected }) => peer === to && connected);
+  const isLinked = () => relay.isIndirect(to) || linkedPeers(links()).includes(to);
   if (!isLinked()) return false;
   const lost = new AbortController();
   const poll = setInterval(() => {
@@ -35,11 +38,21 @@ export async function pingPeer(
   }, LINK_POLL_MS);
   try {
     const bytes = new TextEncoder().encode('0');
-    await transport.request({ to, protocol: STANDING_PROTOCOL, bytes, timeoutMs, signal: lost.signal });
+    await relay.request({ to, protocol: STANDING_PROTOCOL, bytes, timeoutMs, signal: lost.signal });
     return true;
   } catch {
     return false;
   } finally {
     clearInterval(poll);
   }
+}
+
+/** Returns the peers that have a link that is up. */
+export function linkedPeers(links: readonly LinkState[]): string[] {
+  return [...new Set(links.flatMap(({ peer, connected }) => (connected ? peer : [])))];
+}
+
+/** Returns the nodes that are asked about this node's identity: those that monitor it, and those being searched. */
+export function identityWitnesses(members: readonly TransportPeer[]): TransportPeer[] {
+  return members.filter(({ contact }) => contact !== 'passive');
 }

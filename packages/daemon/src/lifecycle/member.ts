@@ -48,9 +48,10 @@ import { readBootId } from './boot-id.ts';
 import { createClusterView } from './cluster-view.ts';
 import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
-import { memberReach, pingPeer } from './member-reach.ts';
+import { identityWitnesses, linkedPeers, memberReach, pingPeer } from './member-reach.ts';
 import { nodeOptions } from './node-options.ts';
 import { PeerRequests } from './peer-requests.ts';
+import { RequestRelay } from './request-relay.ts';
 import { stopPart } from './stop-part.ts';
 
 export interface MemberOptions {
@@ -92,6 +93,7 @@ export class Member implements MeasuredMember {
   readonly #peers: EnvelopePort;
   readonly #core: NodeCore;
   readonly #driver: MemberDriver;
+  readonly #relay: RequestRelay;
   readonly #peerRequests: PeerRequests;
   readonly #agentCommands: AgentCommandServer;
   readonly #leaderless: LeaderlessWatch;
@@ -147,7 +149,7 @@ export class Member implements MeasuredMember {
         this.#driver.feed({ kind: 'gossip', nowMs: now(), from, topic, payload });
       },
       verifyIdentity: (members) => {
-        const queryPeer = () => adapters.queryIdentity(options.identity, members);
+        const queryPeer = () => adapters.queryIdentity(options.identity, identityWitnesses(members));
         const hasBooted = hasBootedSince(options.stored.records, readBootId());
         return refuseDuplicateIdentity(queryPeer, this.#facts, configuration, hasBooted).catch((error) => {
           options.onFatal(error);
@@ -192,10 +194,13 @@ export class Member implements MeasuredMember {
     this.#replacementWatch = new ReplacementWatch({
       ...this.#facts,
       knowsLeader: () => this.#core.inspect().leader !== null,
-      ask: () => adapters.queryIdentity(options.identity, this.#otherMembers()),
+      ask: () => adapters.queryIdentity(options.identity, identityWitnesses(this.#otherMembers())),
       onReplaced: options.onFatal,
     });
     const request = (apiRequest: ApiRequest) => this.request(apiRequest);
+    const linked = () => linkedPeers(this.links());
+    const relay = new RequestRelay({ transport, peers: () => this.#peers.peers, linked });
+    this.#relay = relay;
     this.#peerRequests = new PeerRequests({
       self: first.name,
       clusterUuid: first.clusterUuid,
@@ -203,6 +208,7 @@ export class Member implements MeasuredMember {
       adapters,
       runners,
       transport,
+      relay,
       history: options.history,
       drills: () => this.drills,
       applied: () => this.configuration?.configuration,
@@ -218,14 +224,14 @@ export class Member implements MeasuredMember {
       fences,
       request,
       reach: () => this.reach(),
-      ping: (node, timeoutMs) =>
-        pingPeer({ request: (sent) => transport.request(sent), links: () => this.links() }, node, timeoutMs),
+      ping: (node, timeoutMs) => pingPeer(relay, () => this.links(), node, timeoutMs),
     });
     this.#agentCommands = new AgentCommandServer({
       folder: paths.commands,
       socket: configuration.socket,
       cluster: this.seen,
     });
+    const isVoter = () => this.voters.includes(first.name);
     this.alerts = new AlertDispatcher({
       seen: this.seen,
       sender: new ResolvingAlertSender({
@@ -236,6 +242,7 @@ export class Member implements MeasuredMember {
         builtInProgram: adapters.alertProgram,
       }),
       isLeader: () => this.#core.inspect().leader === first.name,
+      isVoter,
       publish: (topic, payload) => peers.publish(topic, payload),
       logger,
       count: (alert, result, events) => metrics.alerts.add({ alert, result }, events),
@@ -257,6 +264,7 @@ export class Member implements MeasuredMember {
       delivery: this.alerts,
       warnings: () => this.warnings(),
       file: join(paths.history, 'incidents.json'),
+      isVoter,
       publish: (topic, payload) => peers.publish(topic, payload),
       logger,
     });
@@ -379,6 +387,7 @@ export class Member implements MeasuredMember {
 
   /** Sends a request to another node. Rejects at once if it is not connected, and otherwise on timeout. */
   async queryPeer(request: Parameters<Transport['request']>[0]): Promise<Uint8Array> {
+    if (this.#relay.isIndirect(request.to)) return this.#relay.request(request);
     const isLinked = this.#transport.links().some(({ peer, connected }) => peer === request.to && connected);
     if (!isLinked) throw new Error(`${request.to} is not connected`);
     return this.#transport.request(request);

@@ -13,6 +13,7 @@ import {
   JOIN_PROTOCOL,
   MACHINE_PROTOCOL,
   type MachinesReport,
+  RELAY_PROTOCOL,
   STANDING_PROTOCOL,
   STORE_TRIAL_PROTOCOL,
   type StoreTrialRequest,
@@ -28,6 +29,7 @@ import { machineFacts } from '../machines/machine-facts.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { MemberAdapters } from './member-adapters.ts';
+import type { RequestRelay } from './request-relay.ts';
 
 export interface PeerRequestsOptions {
   readonly self: string;
@@ -36,6 +38,7 @@ export interface PeerRequestsOptions {
   readonly adapters: Pick<MemberAdapters, 'missingAgents'>;
   readonly runners: Pick<ReturnType<MemberAdapters['createRunners']>, 'describe' | 'installed'>;
   readonly transport: Transport;
+  readonly relay: RequestRelay;
   readonly history: History;
   readonly drills: () => DrillCoordinator;
   /** Returns the configuration as applied by this node; undefined before it has started. */
@@ -63,7 +66,7 @@ export class PeerRequests {
 
   constructor(options: PeerRequestsOptions) {
     this.#options = options;
-    const { self, clusterUuid, configuration, adapters, runners, transport, others, voters } = options;
+    const { self, clusterUuid, configuration, adapters, runners, relay, others, voters } = options;
     this.#agents = new AgentDirectory({
       node: self,
       missing: (agents) => adapters.missingAgents(configuration, agents),
@@ -83,14 +86,14 @@ export class PeerRequests {
       },
       others,
       queryPeer: (to, bytes) =>
-        transport.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs: AGENTS_TIMEOUT_MS }),
+        relay.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs: AGENTS_TIMEOUT_MS }),
     });
     this.#stores = new ObjectStoreChecks({
       self,
       clusterUuid,
       voters,
       queryPeer: (to, bytes) =>
-        transport.request({ to, protocol: STORE_TRIAL_PROTOCOL, bytes, timeoutMs: STORE_TIMEOUT_MS }),
+        relay.request({ to, protocol: STORE_TRIAL_PROTOCOL, bytes, timeoutMs: STORE_TIMEOUT_MS }),
     });
   }
 
@@ -117,6 +120,7 @@ export class PeerRequests {
       const peer = peers().find(({ name }) => name === from);
       return encodeJson(identityStatusOf(peer, transport.links()));
     }
+    if (protocol === RELAY_PROTOCOL) return this.#options.relay.handleRequest(bytes);
     if (protocol === DRILL_PROTOCOL) return drills().answer(bytes);
     if (protocol === HISTORY_PROTOCOL) return history.answer(bytes);
     const joiner = peers().find((peer) => peer.name === from && peer.role === 'joiner');
@@ -132,7 +136,7 @@ export class PeerRequests {
     const bytes = encodeJson(request);
     const timeoutMs = AGENTS_TIMEOUT_MS;
     return decodeAgentsReport(
-      await this.#options.transport.request({ to, protocol: AGENTS_PROTOCOL, bytes, timeoutMs }),
+      await this.#options.relay.request({ to, protocol: AGENTS_PROTOCOL, bytes, timeoutMs }),
     );
   }
 }

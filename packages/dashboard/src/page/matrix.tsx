@@ -1,6 +1,7 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { ClusterView } from '../view/cluster-view.ts';
 import type { Subject } from './available-actions.ts';
+import { matrixColumns } from './matrix-columns.ts';
 import { matrixSections, troubledIn } from './matrix-rows.ts';
 import { Legend, MatrixTable } from './matrix-table.tsx';
 
@@ -21,10 +22,13 @@ export function Matrix({ view: { resources, members, ageMs }, onChoose }: Matrix
   );
   const toggle = (ids: readonly string[], isOpen: boolean) =>
     setToggled((old) => new Map([...old, ...ids.map((id) => [id, isOpen] as const)]));
+  const [showsAllNodes, setShowsAllNodes] = useState(false);
+  const chosen = useMemo(() => matrixColumns({ members, resources }, search), [members, resources, search]);
+  const columns = showsAllNodes ? members : chosen;
   // A large table is not rendered again for each keep-alive.
   const table = useMemo(
-    () => <MatrixTable sections={sections} members={members} onChoose={onChoose} onToggle={toggle} />,
-    [sections, members],
+    () => <MatrixTable sections={sections} members={columns} onChoose={onChoose} onToggle={toggle} />,
+    [sections, columns],
   );
   const containers = resources.flatMap(({ parents }) => parents);
   const hasClosed = sections.some(({ rows }) => rows.some(({ isOpen }) => isOpen === false));
@@ -32,19 +36,18 @@ export function Matrix({ view: { resources, members, ageMs }, onChoose }: Matrix
   return (
     <section aria-label="Resources" class="matrix card">
       <div class="toolbar">
-        <input
-          type="search"
-          placeholder="Filter by name, agent, state or node"
-          aria-label="Filter resources"
-          value={search}
-          onInput={({ currentTarget }) => setSearch(currentTarget.value)}
-        />
+        <Filter search={search} onChange={setSearch} />
         <button type="button" aria-pressed={onlyProblems} onClick={() => setOnlyProblems(!onlyProblems)}>
           Problems only
         </button>
         {containers.length > 0 && (
           <button type="button" onClick={() => toggle(containers, hasClosed)}>
             {hasClosed ? 'Expand all' : 'Collapse all'}
+          </button>
+        )}
+        {chosen.length < members.length && (
+          <button type="button" onClick={() => setShowsAllNodes(!showsAllNodes)}>
+            {showsAllNodes ? 'Hide' : 'Show'} {members.length - chosen.length} healthy nodes
           </button>
         )}
       </div>
@@ -61,6 +64,18 @@ export function Matrix({ view: { resources, members, ageMs }, onChoose }: Matrix
         </button>
       )}
     </section>
+  );
+}
+
+function Filter({ search, onChange }: { readonly search: string; readonly onChange: (text: string) => void }) {
+  return (
+    <input
+      type="search"
+      placeholder="Filter by name, agent, state or node"
+      aria-label="Filter resources"
+      value={search}
+      onInput={({ currentTarget }) => onChange(currentTarget.value)}
+    />
   );
 }
 

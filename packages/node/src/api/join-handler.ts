@@ -143,21 +143,19 @@ export class JoinHandler {
     const reissue: ReplicatedCommand[] =
       isUsed && invitation.more ? [{ kind: 'ticket', ...invitation, more: invitation.more - 1 }] : [];
     replica.propose([command, ...reissue], (outcomes) => {
-      respond(commitResponse(outcomes, () => this.#grant()));
+      respond(commitResponse(outcomes, () => this.#grant(name)));
       this.#joins.delete(ticketPeerId);
       for (const next of waiting) next();
     });
   }
 
-  /** Returns the cluster identity and member list that a joining node needs. */
-  #grant(): JoinGrant {
-    const { options, replica } = this.#context;
+  /** Returns the cluster identity and the nodes that a joining node contacts. It reads the others from the log. */
+  #grant(joiner?: string): JoinGrant {
+    const { options, replica, mesh } = this.#context;
     const { clusterUuid, clusterName } = options;
-    const members = [...replica.state.members.values()].map(({ name, peerId, addresses }) => ({
-      name,
-      peerId,
-      addresses,
-    }));
+    const members = [...replica.state.members.values()]
+      .filter(({ name }) => name === joiner || !mesh.isLeaf(name))
+      .map(({ name, peerId, addresses }) => ({ name, peerId, addresses }));
     return { clusterUuid, clusterName, members };
   }
 }

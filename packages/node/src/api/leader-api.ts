@@ -22,15 +22,18 @@ import { stagedCommand } from './staged-requests.ts';
 import { dryRunChange, explainTransition, previewChange } from './transition-queries.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
+import { VoteRequests } from './vote-requests.ts';
 
 /** Handles the requests that need the leader. Every request gets a response; a write gets it after commit. */
 export class LeaderApi {
   readonly #members: MemberChanges;
+  readonly #votes: VoteRequests;
   readonly #joins: JoinHandler;
   readonly #context: NodeContext;
 
   constructor(context: NodeContext) {
     this.#members = new MemberChanges(context);
+    this.#votes = new VoteRequests(context);
     this.#joins = new JoinHandler(context);
     this.#context = context;
   }
@@ -116,6 +119,9 @@ export class LeaderApi {
       case 'removeMember':
       case 'memberAddresses':
         this.#members.handle(leadership, request, authorshipOf(this.#context, request), respond);
+        return;
+      case 'memberVote':
+        this.#votes.handle(request, respond);
         return;
       case 'join':
         this.#joins.join(leadership, request, respond);

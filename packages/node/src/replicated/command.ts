@@ -169,6 +169,15 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
+  /** Records whether a node should vote. The leader then changes the voter list (rule 4). From level 7. */
+  | {
+      readonly kind: 'vote';
+      readonly node: string;
+      readonly voter: boolean;
+      readonly origin: string;
+      readonly atMs: number;
+      readonly by?: Author;
+    }
   /** Removes a node that has left, was fenced, or was never admitted. From level 2. */
   | {
       readonly kind: 'removeMember';

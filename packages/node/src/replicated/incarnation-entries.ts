@@ -172,6 +172,9 @@ export function recover(
     // it.
     if (state.featureLevel >= 2) state.updateMember(state.members.get(member.name)!, { watchdogMs: null });
   }
+  // The survivor keeps the vote that the recovery has given it, even if an operator had taken it before.
+  const own = state.members.get(survivor);
+  if (own?.isVoteTaken) state.updateMember(own, { voter: true, isVoteTaken: false });
   state.stopAll = false;
   state.recovery = { ...decision, barred };
   const loss = `writes acknowledged after log index ${lastIndex} are lost; left behind: ${barred.join(', ')}`;

@@ -65,6 +65,19 @@ export function moveMember(
   return DONE;
 }
 
+/** Records an operator's decision about a node's vote. */
+export function setVote(
+  state: ReplicatedState,
+  command: Extract<ReplicatedCommand, { kind: 'vote' }>,
+): CommandOutcome {
+  const { node, voter } = command;
+  const member = state.members.get(node);
+  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: node });
+  state.updateMember(member, { voter, isVoteTaken: !voter });
+  state.audits.add({ ...authorOf(command), action: `vote of ${node} turned ${voter ? 'on' : 'off'}` });
+  return DONE;
+}
+
 /** Removes a node that is down from the member list. */
 export function removeMember(
   state: ReplicatedState,

@@ -8,6 +8,11 @@ export interface MemberRecord {
   readonly addresses: readonly string[];
   /** Whether the node becomes a voter once it has caught up. */
   readonly voter: boolean;
+  /**
+   * Whether an operator has taken the node's vote, so that it must leave the voter list. `voter` alone does not say so,
+   * because a forced recovery makes a non-voter the only voter. From level 7.
+   */
+  readonly isVoteTaken?: boolean;
   readonly witness: boolean;
   readonly status: 'new' | 'admitted' | 'lost' | 'fenced' | 'left';
   /** The newest admitted incarnation; 0 before the first. */

@@ -20,7 +20,7 @@ import {
   markOutdated,
   recover,
 } from './incarnation-entries.ts';
-import { addMember, invite, moveMember, removeMember } from './member-list-entries.ts';
+import { addMember, invite, moveMember, removeMember, setVote } from './member-list-entries.ts';
 import { commonFeatureLevel, type Invitation, type MemberRecord, type ProofRecord } from './member-record.ts';
 import { nodeAttributeChange } from './node-attribute-change.ts';
 import { Holdings } from './ownership-records.ts';
@@ -174,6 +174,8 @@ export class ReplicatedState {
         return addMember(this, index, command);
       case 'removeMember':
         return removeMember(this, index, command);
+      case 'vote':
+        return setVote(this, command);
       case 'addresses':
         return moveMember(this, command);
       case 'ticket':

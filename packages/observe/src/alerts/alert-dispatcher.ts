@@ -26,6 +26,8 @@ export interface AlertDispatcherOptions {
   readonly seen: Cluster;
   readonly sender: AlertSender;
   readonly isLeader: () => boolean;
+  /** Default: true. */
+  readonly isVoter?: () => boolean;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly logger: Logger;
   /** Counts delivery outcomes per alert. Called with 0 events to create the series before first use. */
@@ -84,7 +86,7 @@ export class AlertDispatcher {
     if (name === 'leader-changed' && fields.leader !== null) {
       for (const timer of this.#resyncTimers) clearTimeout(timer);
       this.#resyncTimers = RESYNC_DELAYS_MS.map((afterMs) =>
-        setTimeout(() => this.#publish({ asks: true }), afterMs),
+        setTimeout(() => this.#requestPending(), afterMs),
       );
     }
     if (name === 'member-lost' || name === 'member-left' || name === 'member-admitted')
@@ -185,6 +187,11 @@ export class AlertDispatcher {
     for (const timer of this.#resyncTimers) clearTimeout(timer);
     clearTimeout(this.#gossipTimer);
     for (const { queue } of this.#queues.values()) queue.stop();
+  }
+
+  /** Only a voter can have to take deliveries over. If every node asked, each would get a message from all others. */
+  #requestPending(): void {
+    if (this.#options.isVoter?.() !== false) this.#publish({ asks: true });
   }
 
   /** Publishes this node's pending deliveries and those left behind by nodes that are offline. */

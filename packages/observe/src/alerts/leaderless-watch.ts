@@ -1,13 +1,14 @@
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { NodeReport, TypedEvent } from '@holdfast/protocol';
 import { type AlertFacts, nodeAlert } from './alert-event.ts';
+import { reportsWithoutLeader } from './leaderless-reporter.ts';
 
 /** Delay before the check for missing nodes. Longer than an election or a restart of the leader. */
 const DELAY_MS = 10_000;
 
 /**
  * Raises node alerts while the cluster has no leader. The leader normally raises them, but without quorum there is
- * none, which is when operators need them most. After a delay, the reachable node with the lowest name reports the
+ * none, which is when operators need them most. After a delay, the reachable voter with the lowest name reports the
  * missing nodes, and later their return.
  */
 export class LeaderlessWatch {
@@ -49,11 +50,11 @@ export class LeaderlessWatch {
   }
 
   #reportMissing(nodes: readonly NodeReport[]): void {
-    const present = nodes.filter(({ state }) => state === 'online' || state === 'pending');
-    const [first] = present.map(({ name }) => name).sort();
-    if (first !== this.#cluster.self) return;
-    for (const { name, state, incarnation } of nodes) {
-      if (state !== 'unknown' || this.#missing.has(name)) continue;
+    if (!reportsWithoutLeader(this.#cluster.self, nodes)) return;
+    for (const { name, state, incarnation, voter, links } of nodes) {
+      // A non-voter does not monitor the other non-voters, so it cannot tell whether they are lost.
+      const isMonitored = voter || links.length > 0;
+      if (state !== 'unknown' || !isMonitored || this.#missing.has(name)) continue;
       this.#missing.set(name, incarnation);
       this.#raise(nodeAlert(name, 'lost', Date.now()));
     }

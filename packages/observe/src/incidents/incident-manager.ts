@@ -13,6 +13,7 @@ import {
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
+import { reportsWithoutLeader } from '../alerts/leaderless-reporter.ts';
 import { type IncidentDelays, IncidentDetector, type Moment } from './incident-detector.ts';
 import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
@@ -24,6 +25,8 @@ export interface IncidentManagerOptions {
   readonly warnings: () => readonly StatusWarning[];
   /** The file in which the incidents survive a restart. */
   readonly file: string;
+  /** Default: true. */
+  readonly isVoter?: () => boolean;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly logger: Logger;
 }
@@ -42,7 +45,7 @@ const ID_LENGTH = 6;
 
 /**
  * Opens and resolves incidents, and has their alerts sent. The leader is responsible for both. Among nodes that have no
- * leader, the first by name is. Nothing that the cluster does depends on incidents.
+ * leader, the first voter by name is. Nothing that the cluster does depends on incidents.
  */
 export class IncidentManager {
   readonly #options: IncidentManagerOptions;
@@ -68,6 +71,7 @@ export class IncidentManager {
     this.#replicator = new LedgerReplicator({
       file,
       publish,
+      isVoter: options.isVoter ?? (() => true),
       onMerged: () => this.#schedule(CHECK_MS),
       onProblem: (problem) =>
         logger.log({ level: 'warn', event: 'history-lost', message: problem, fields: { problem } }),
@@ -158,8 +162,7 @@ export class IncidentManager {
     if (isStopping(status)) return;
     const { open } = this.#replicator.ledger;
     this.#detector.observeLeaderless(status, open, this.#leaderlessSince, !this.#hasHadLeader);
-    const reachable = status.nodes.filter(({ state }) => state === 'online' || state === 'pending');
-    if (reachable.every(({ name }) => name >= seen.self)) this.#act(false);
+    if (reportsWithoutLeader(seen.self, status.nodes)) this.#act(false);
     else this.#resign();
   }
 

@@ -9,6 +9,8 @@ export const INCIDENTS_TOPIC = 'incidents';
 export interface LedgerReplicatorOptions {
   readonly file: string;
   readonly publish: (topic: string, payload: unknown) => void;
+  /** Default: true. */
+  readonly isVoter?: () => boolean;
   /** Called when another node has added to the ledger. */
   readonly onMerged: () => void;
   readonly onProblem: (problem: string) => void;
@@ -69,7 +71,7 @@ export class LedgerReplicator {
 
   /** Publishes the ledger soon, unless another node publishes at least as much first. */
   offer(): void {
-    this.#schedule(Math.random() * ANSWER_MS);
+    this.#schedule(this.#turn() * ANSWER_MS);
   }
 
   /** Resolves when the ledger has been written. */
@@ -81,7 +83,12 @@ export class LedgerReplicator {
 
   #repeatLater(): void {
     clearTimeout(this.#timer);
-    if (this.ledger.entries.length > 0) this.#schedule(REPEAT_MS * (1 + Math.random()));
+    if (this.ledger.entries.length > 0) this.#schedule(REPEAT_MS * (1 + this.#turn()));
+  }
+
+  /** Voters speak first. Every node hears them at once, whereas non-voters hear each other too late to keep quiet. */
+  #turn(): number {
+    return Math.random() + (this.#options.isVoter?.() === false ? 1.5 : 0);
   }
 
   #schedule(afterMs: number): void {

@@ -47,7 +47,9 @@ export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Prom
   if (!self)
     throw new CommandFailure(EXIT.error, 'Could not get the local node id: the daemon reports no links');
   const head = `Local node ID ${self.id}, transport ${TRANSPORT}\n`;
-  const text = command === 'nodes' ? nodesText(self, members) : linksText(self, members, given.has('brief'));
+  // Two non-voters keep no links, which must not look like a fault.
+  const linked = members.filter(({ indirect }) => !indirect);
+  const text = command === 'nodes' ? nodesText(self, linked) : linksText(self, linked, given.has('brief'));
   return succeed(`${head}${text}`);
 }
 

@@ -45,7 +45,8 @@ function unsettled(site: Site): string | undefined {
     configured.includes(service) && (service !== TICKET_SERVICE || site.ticket !== 'revoked');
   const unwanted = site.hosts.flatMap((host) => site.servicesOn(host)).find((service) => !isWanted(service));
   if (unwanted !== undefined) return `${unwanted} still runs`;
-  if (status.votes.present !== site.hosts.length) return 'a node has no vote';
+  const voteless = status.nodes.filter(({ name, voter }) => !voter && site.mayLackVote.has(name));
+  if (status.votes.present + voteless.length !== site.hosts.length) return 'a node has no vote';
   if (status.fencing.pending.length > 0 || status.transition?.state !== 'idle')
     return 'a transition is in progress';
   const awaitsTicket = (subject: string) =>

@@ -21,6 +21,7 @@ import { type Script, spawn, waitFor } from './script.ts';
 import { Site } from './site.ts';
 import { SiteAgents } from './site-agents.ts';
 import { drawSiteDesign, FOREIGN_MACHINE, TICKET_SERVICE, WATCHDOG_MS } from './site-design.ts';
+import { changeVotes } from './vote-change.ts';
 
 /** Options for one operator run. */
 export interface OperatorSeedOptions {
@@ -140,6 +141,14 @@ function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Scr
     yield* new Episode(site, versions).run(count === EPISODES - 1 ? assignedPair(seed) : undefined);
     yield* recover(site, advice);
     if (dlm) yield* settleDlm(site, dlm);
+  }
+  // This episode comes last, so that it does not change the course of the others.
+  if (seed % 3 === 0) {
+    yield* tidyUp(site);
+    yield* recover(site, advice);
+    site.causes.clear();
+    stops.settled();
+    yield* changeVotes(site, advice);
   }
   writer.stop();
   const reads = new FinalReads(world);

@@ -12,6 +12,8 @@ export type TicketKnowledge = 'granted' | 'revoked' | 'unknown';
 
 /** The world of an operator run, with the state shared by the operator, the faults and the checkers. */
 export class Site {
+  /** The nodes whose vote the operator may have taken. */
+  readonly mayLackVote = new Set<string>();
   readonly world: World;
   readonly random: SeededRandom;
   readonly features: ReadonlySet<Feature>;

@@ -11,9 +11,10 @@ export interface HostRole {
 /**
  * Kind of cluster. `plain`: only data voters. `pair`: two voters (rule 9). `witness`: two voters and a witness.
  * `learners`: three voters and two learners. `unsafe`: three voters that recover without fencing (rule 17's opt-out).
- * `object`: two voters and a witness object (rule 19); never drawn at random.
+ * `object`: two voters and a witness object (rule 19); never drawn at random. `large`: non-voters with three
+ * voters, or with five from twelve hosts on; never drawn at random.
  */
-export type ClusterShape = 'plain' | 'pair' | 'witness' | 'learners' | 'unsafe' | 'object';
+export type ClusterShape = 'plain' | 'pair' | 'witness' | 'learners' | 'unsafe' | 'object' | 'large';
 
 const DATA: HostRole = { voter: true, witness: false };
 const WITNESS: HostRole = { voter: true, witness: true };
@@ -37,7 +38,7 @@ export function drawShape(random: SeededRandom): ClusterShape {
   ] as const);
 }
 
-/** Returns the hosts of a cluster shape in join order. `size` fixes the size of a `plain` cluster. */
+/** Returns the hosts of a cluster shape in join order. `size` fixes the size of a `plain` or `large` cluster. */
 export function drawRoles(shape: ClusterShape, random: SeededRandom, size?: number): Map<string, HostRole> {
   const drawn = random.pick([3, 3, 3, 4, 5, 5, 7]);
   const roles: Record<ClusterShape, readonly HostRole[]> = {
@@ -47,6 +48,7 @@ export function drawRoles(shape: ClusterShape, random: SeededRandom, size?: numb
     learners: [DATA, DATA, DATA, LEARNER, LEARNER],
     unsafe: [DATA, DATA, DATA],
     object: [DATA, DATA],
+    large: Array.from({ length: size ?? 8 }, (_, at) => (at < ((size ?? 8) < 12 ? 3 : 5) ? DATA : LEARNER)),
   };
   return new Map(roles[shape].map((role, at) => [HOST_NAMES[at] ?? `n${at + 1}`, role]));
 }
@@ -60,6 +62,7 @@ const EXCLUDED: Readonly<Record<ClusterShape, readonly FaultKind[]>> = {
   plain: [],
   witness: [],
   learners: [],
+  large: [],
   pair: ['replaceDisk', 'corruptStore', 'restoreDisk'],
   object: ['replaceDisk', 'corruptStore', 'restoreDisk'],
   unsafe: [

@@ -17,7 +17,7 @@ export class Connection {
     this.receiver = receiver;
   }
 
-  /** Whether each host has the other on its peer list. Cached, because it is checked for every message. */
+  /** Whether each host has the other on its peer list, and one dials. Cached, as it is checked for every message. */
   get open(): boolean {
     const { sender, receiver } = this;
     if (
@@ -30,7 +30,8 @@ export class Connection {
       this.#receiverAdmits = receiver.admitted;
       this.#senderId = sender.peerId;
       this.#receiverId = receiver.peerId;
-      this.#known = receiver.admitted.has(sender.peerId) && sender.admitted.has(receiver.peerId);
+      const isDialled = !receiver.passive.has(sender.peerId) || !sender.passive.has(receiver.peerId);
+      this.#known = isDialled && receiver.admitted.has(sender.peerId) && sender.admitted.has(receiver.peerId);
     }
     return this.#known;
   }

@@ -50,6 +50,10 @@ export class SimulatedHost {
   peerId: string;
   /** Peer ids that the daemon accepts and connects to. */
   admitted: ReadonlySet<string> = new Set();
+  /** The number of frames that this host's daemons have sent. */
+  sentFrames = 0;
+  /** The admitted peers that this host does not dial. It is replaced together with `admitted`. */
+  passive: ReadonlySet<string> = new Set();
   readonly connections = new Map<string, Connection>();
   /** Highest feature level that the host's software supports; undefined for the current release. */
   featureLevel: number | undefined;

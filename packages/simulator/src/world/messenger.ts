@@ -27,6 +27,7 @@ export class Messenger {
   }
 
   send(host: SimulatedHost, to: string, link: number | undefined, message: unknown): void {
+    host.sentFrames++;
     const connection = this.#connection(host, to);
     if (!connection?.receiver.node) return;
     this.#world.checkers.sent(host.name, to, message as Envelope);

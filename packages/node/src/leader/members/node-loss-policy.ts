@@ -70,9 +70,12 @@ export class NodeLossPolicy {
       this.#inherited.add(name);
       return nowMs + timing.heartbeatMs;
     }
-    const isBooting = this.#haveAllBooted && this.#context.membership.peer(name)?.incarnation === undefined;
-    if (state === 'waiting' || state === undefined || isBooting)
+    const isUnseen = this.#context.membership.peer(name)?.incarnation === undefined;
+    if (state === 'waiting' || state === undefined || (this.#haveAllBooted && isUnseen))
       return this.#listensSinceMs + timing.startGraceMs;
+    // A leader that has only just got its vote may still be connecting to the non-voters.
+    const connectedMs = this.#context.mesh.addedAtMs(name) + timing.startGraceMs;
+    if (isUnseen && nowMs < connectedMs) return connectedMs;
     const silence = this.#silences.get(name) ?? this.#silenceOf(record);
     this.#silences.set(name, silence);
     if (this.#inherited.has(name) && this.#isBack(name, silence)) {

@@ -1,4 +1,4 @@
-import { findVoter, type Voter } from '@holdfast/consensus';
+import { findVoter, isMajority, type Voter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
@@ -18,6 +18,34 @@ export function isPresent({ replica, membership }: NodeContext, name: string): b
 export function witnessHasVeto(voters: readonly Voter[]): boolean {
   const witnesses = voters.filter(({ witness }) => witness).length;
   return witnesses > 0 && witnesses * 2 >= voters.length;
+}
+
+/** Returns the voters that remain after a node's vote, and all others that an operator has taken, are gone. */
+function remainingVoters({ replica }: NodeContext, without: string): Voter[] {
+  const { consensus, state } = replica;
+  return consensus.members.members.voters.filter(
+    ({ name }) => name !== without && !state.members.get(name)?.isVoteTaken,
+  );
+}
+
+function isStaying(context: NodeContext, name: string): boolean {
+  const { consensus, state } = context.replica;
+  const record = state.members.get(name);
+  return record !== undefined && !record.leaving && (name === consensus.self || isPresent(context, name));
+}
+
+/** Returns why an operator's request to take a voter's vote cannot be carried out now, if it cannot. */
+export function demotionProblem(context: NodeContext, { name, status }: MemberRecord): string | undefined {
+  const rest = remainingVoters(context, name);
+  const another = 'give another node a vote first';
+  if (rest.length === 0) return `it is the last voter; ${another}`;
+  if (witnessHasVeto(rest)) return `witnesses would hold half of the votes or more; ${another}`;
+  if (status === 'lost') return `it is lost and has not been fenced; fence it first: holdfast node fence ${name}`;
+  if (findVoter(context.replica.consensus.members.members, name)?.weight !== 1)
+    return 'it has more than one vote, which cannot be changed after bootstrap';
+  if (isMajority(rest, (each) => isStaying(context, each))) return undefined;
+  const missing = rest.flatMap((each) => (isStaying(context, each.name) ? [] : each.name));
+  return `the remaining voters would have no quorum without ${missing.join(' and ')}; ${another}`;
 }
 
 /** Reconciles the Raft voter list with the node records, one change at a time (rules 4, 12, 13, 16). */
@@ -106,6 +134,8 @@ export class VoterReconciler {
         replica.proposeMembershipChange({ type: 'add-learner', member: name }, nowMs);
       } else if (learns && record.voter && !record.outdated && this.#isWanted(record)) {
         replica.proposeMembershipChange({ type: 'promote', member: name, witness: record.witness }, nowMs);
+      } else if (votes && record.isVoteTaken && demotionProblem(this.#context, record) === undefined) {
+        this.#takeVote(name);
       } else if (votes && status === 'fenced' && voters.length > 3) {
         // Rule 13. A list of three is not shrunk, because two voters could tie where three would keep quorum.
         replica.proposeMembershipChange({ type: 'demote', member: name, details: 'fenced' }, nowMs);
@@ -115,6 +145,19 @@ export class VoterReconciler {
       this.#recheckIn(timing.heartbeatMs);
       return;
     }
+  }
+
+  /** A leader cannot demote itself, so it hands over to a voter that then does. */
+  #takeVote(member: string): void {
+    const { replica, nowMs } = this.#context;
+    if (member !== replica.consensus.self) {
+      replica.proposeMembershipChange({ type: 'demote', member, details: 'operator' }, nowMs);
+      return;
+    }
+    const successor = remainingVoters(this.#context, member).find(
+      ({ name, witness }) => !witness && isStaying(this.#context, name),
+    );
+    if (successor) replica.consensus.transferLeadership(successor.name, nowMs);
   }
 
   #recheckIn(afterMs: number): void {

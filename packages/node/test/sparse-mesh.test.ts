@@ -1,0 +1,97 @@
+import { expect, test } from 'vitest';
+import { bootCluster, fenceDevice } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
+
+const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+
+/** Returns three voters and three non-voters, of which n1 supports only the given feature level. */
+function cluster(level: number): InMemoryWorld {
+  const world = new InMemoryWorld();
+  world.featureLevels.set('n1', level);
+  bootCluster(world, NAMES.slice(0, 3));
+  for (const name of NAMES.slice(3)) {
+    const invitation = { ticketPeerId: `ticket-${name}`, voter: false, witness: false, validMs: 60_000 };
+    world.request('n1', { kind: 'token', ...invitation, origin: 'test' });
+    world.run(100);
+    const { ticketPeerId } = invitation;
+    world.request('n1', { kind: 'join', ticketPeerId, peerId: `peer-${name}`, name, addresses: [`${name}:1`] });
+    world.run(100);
+    world.addHost(name, 'joiner', NAMES.slice(0, 3));
+    world.boot(name);
+  }
+  world.configure('n1', { resources: [fenceDevice()] });
+  world.run(15_000);
+  return world;
+}
+
+function linked(world: InMemoryWorld, name: string): string {
+  return world.host(name).peers.flatMap((peer) => (peer.role === 'member' && !peer.contact ? peer.name : [])).join();
+}
+
+function complaints(world: InMemoryWorld, name: string, about: RegExp): string[] {
+  return world.host(name).logs.filter((line) => /peer-(suspected|lost|unreachable)|link-down/.test(line) && about.test(line));
+}
+
+function vote(world: InMemoryWorld, node: string, voter: boolean): number {
+  const request = world.request('n2', { kind: 'memberVote', node, voter, origin: 'ann' });
+  world.run(500);
+  return request;
+}
+
+test('the full mesh lasts until every node is upgraded, and a node whose log lags suspects nobody', () => {
+  const world = cluster(6);
+  expect(linked(world, 'n6')).toBe('n1,n2,n3,n4,n5');
+  expect(JSON.stringify(world.answers.get(vote(world, 'n4', true)))).toContain('older version');
+  // n6 gets heartbeats, but no log entries.
+  world.decode = (to, envelope) => ({
+    ...envelope,
+    parts: envelope.parts.filter(
+      (part) => to.name !== 'n6' || part.kind !== 'consensus' || (part.body as { type: string }).type !== 'append',
+    ),
+  });
+  world.featureLevels.delete('n1');
+  world.kill('n1', false);
+  world.boot('n1');
+  world.run(10_000);
+  expect([linked(world, 'n5'), linked(world, 'n6')]).toEqual(['n1,n2,n3', 'n1,n2,n3,n4,n5']);
+  world.decode = (_to, envelope) => envelope;
+  world.run(5000);
+  expect(linked(world, 'n6')).toBe('n1,n2,n3');
+  expect(NAMES.flatMap((name) => complaints(world, name, /n[456]: /))).toEqual([]);
+});
+
+test('a non-voter that only the leader cannot reach is probed through the voters', () => {
+  const world = cluster(7);
+  const helpers = new Set<string>();
+  world.decode = (to, envelope) => {
+    if (JSON.stringify(envelope).includes('"target":"n6"') && to.name !== 'n1') helpers.add(to.name);
+    return envelope;
+  };
+  world.cut('n1', 'n6');
+  world.run(3000);
+  expect(complaints(world, 'n1', /n6: peer-(unreachable|lost)/)).toEqual([expect.stringContaining('unreachable')]);
+  expect([...helpers].sort()).toEqual(['n2', 'n3']);
+});
+
+test('a leader that has just got its vote waits for its links to the non-voters', () => {
+  const world = cluster(7);
+  world.cut('n4', 'n6');
+  vote(world, 'n4', true);
+  for (const name of ['n2', 'n3', 'n1']) vote(world, name, false);
+  world.run(8000);
+  expect(world.leader()?.name).toBe('n4');
+  expect(world.fenceRuns).toEqual([]);
+  world.run(15_000);
+  expect(world.fenceRuns).toEqual([expect.stringContaining('reboot n6')]);
+});
+
+test('a voter that is shut down is still monitored by the non-voters, and none of them is promoted', () => {
+  const world = cluster(7);
+  world.request('n3', { kind: 'leave', timeoutMs: 10_000, origin: 'ann' });
+  world.run(5000);
+  expect(world.leader()?.node?.inspect().voters).toEqual(['n1', 'n2']);
+  expect(linked(world, 'n6')).toBe('n1,n2,n3');
+  world.boot('n3');
+  world.run(5000);
+  expect(world.leader()?.node?.inspect().voters).toEqual(['n1', 'n2', 'n3']);
+});

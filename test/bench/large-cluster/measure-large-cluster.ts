@@ -1,0 +1,67 @@
+/**
+ * Measures messages and CPU time per node in simulated clusters with five voters, with all checkers on.
+ *
+ *   node --conditions=source test/bench/large-cluster/measure-large-cluster.ts [SIZE...]
+ *
+ * The CPU time is that of the node core: no encoding, encryption, socket or policy engine is included.
+ */
+import { ClusterNode } from '@holdfast/node';
+import type { Scenario } from '@holdfast/simulator';
+import { largeCluster, nodesWith, type Role } from '../../simulation/large-cluster.ts';
+
+const ROLES: readonly Role[] = ['leader', 'voter', 'non-voter'];
+const SECONDS = 20;
+const spentMs = new Map<ClusterNode, number>();
+
+const { step } = ClusterNode.prototype;
+ClusterNode.prototype.step = function (this: ClusterNode, input) {
+  const startMs = performance.now();
+  const outputs = step.call(this, input);
+  spentMs.set(this, (spentMs.get(this) ?? 0) + performance.now() - startMs);
+  return outputs;
+};
+
+/** Runs the cluster for `SECONDS`, of which `disturb` takes the first, and prints the mean cost of each role. */
+function measure(scenario: Scenario, phase: string, disturb: () => string): void {
+  const { world, nowMs: startMs } = scenario;
+  spentMs.clear();
+  for (const host of world.hosts.values()) host.sentFrames = 0;
+  const note = disturb();
+  scenario.run(startMs + SECONDS * 1000 - scenario.nowMs);
+  const cells = ROLES.flatMap((role) => {
+    const hosts = nodesWith(scenario, role).map((name) => world.host(name));
+    const mean = (values: readonly number[]) => values.reduce((sum, each) => sum + each, 0) / hosts.length / SECONDS;
+    const cpuMs = mean(hosts.map(({ node }) => (node ? (spentMs.get(node) ?? 0) : 0)));
+    return [mean(hosts.map(({ sentFrames }) => sentFrames)).toFixed(0), cpuMs.toFixed(2)];
+  });
+  console.log(`| ${[world.hosts.size, phase, ...cells, note].join(' | ')} |`);
+  const [finding] = world.checkers.findings;
+  if (finding) throw new Error(`${finding.checker}: ${finding.message}`);
+}
+
+/** Powers a node off for good, and waits until a leader has fenced it. */
+function lose(scenario: Scenario, role: Role): string {
+  const { world, nowMs: startMs } = scenario;
+  const victim = nodesWith(scenario, role).at(-1) as string;
+  const before = world.fencing.executed;
+  world.broken.add(victim);
+  world.powerOff(victim, 'benchmark');
+  scenario.run(SECONDS * 1000, () => world.fencing.executed > before);
+  if (world.fencing.executed === before) throw new Error(`${victim} was not fenced`);
+  return `fenced after ${Math.round(scenario.nowMs - startMs)} virtual ms`;
+}
+
+const heads = ['nodes', 'phase', ...ROLES.flatMap((role) => [`${role}: messages/s`, 'CPU ms/s']), 'note'];
+console.log(`| ${heads.join(' | ')} |\n|${'---|'.repeat(heads.length)}`);
+for (const size of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [12, 50, 200]) {
+  const scenario = largeCluster(size);
+  // The first phase would otherwise measure the JIT compiler.
+  scenario.run(SECONDS * 1000);
+  measure(scenario, 'idle', () => {
+    const report = scenario.world.host(nodesWith(scenario, 'leader')[0] as string).node?.status();
+    return `status report of ${Math.round(JSON.stringify(report).length / 1000)} kB`;
+  });
+  measure(scenario, 'loss of a non-voter', () => lose(scenario, 'non-voter'));
+  measure(scenario, 'loss of the leader', () => lose(scenario, 'leader'));
+  if (scenario.world.fencing.executed !== 2) throw new Error('a healthy node was fenced');
+}
