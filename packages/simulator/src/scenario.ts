@@ -67,7 +67,7 @@ export class Scenario {
   /** Joins a host whose disk is empty, and runs until it has authority. */
   join(name: string, via: string): void {
     new JoinProcedure({ world: this.world, name, via: () => via, onJoined: () => undefined }).start();
-    this.run(60_000, () => this.world.host(name).node?.inspect().hasAuthority === true);
+    this.run(60_000, () => this.world.host(name).node?.inspect().authority === true);
   }
 
   /** Sets the message loss probability of all links, for each direction. */

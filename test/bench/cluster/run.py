@@ -9,7 +9,7 @@ import argparse, atexit, json, os, sys, time, traceback
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
-import cost, failover, overload
+import cost, failover, large, overload
 from holdfast_cluster import bench
 from table import tables
 
@@ -30,6 +30,7 @@ SCENARIOS = {
 EXTRA_SCENARIOS = {
     'crash-unsafe': ('pacemaker', lambda side, a: failover.crash(side, a.reps, fencing=False)),
     'partition': ('pacemaker', lambda side, a: failover.partition(side, a.reps)),
+    'large': ('pacemaker', lambda side, a: large.large(side, a.nodes, a.reps, a.token_coefficient, a.settle)),
     'calls': ('pacemaker', lambda side, a: cost.calls(side, a.reps)),
 }
 
@@ -47,6 +48,9 @@ def read_arguments(known):
     parser.add_argument('scenarios', nargs='*', metavar='SCENARIO', help=' '.join(known))
     parser.add_argument('--reps', type=int, default=5, help='repetitions of each measurement')
     parser.add_argument('--minutes', type=int, default=10, help='duration of busy-host')
+    parser.add_argument('--nodes', type=int, default=32, help='size of the cluster in large')
+    parser.add_argument('--settle', type=int, default=30, help='seconds that large waits before it measures the cost')
+    parser.add_argument('--token-coefficient', type=int, default=0, help="Corosync's token_coefficient in large")
     parser.add_argument('--only', choices=['holdfast', 'peer'])
     parser.add_argument('--out', default=HERE + '/dist', help='directory for results.json and TABLE.md')
     parser.add_argument('--shares', type=int, default=0, help='CPU weight of the clusters on a host with other work')

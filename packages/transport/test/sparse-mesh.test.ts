@@ -1,0 +1,43 @@
+import { afterEach, expect, test } from 'vitest';
+import { dialOrder, isConnected, pause, startMember, stopMembers, type TestMember, until } from './test-members.ts';
+
+afterEach(stopMembers);
+
+const BYTES = Buffer.from('x');
+const listen = ['127.0.0.1:0'];
+const passive = ({ peer }: TestMember) => ({ ...peer, contact: 'passive' as const });
+
+test.each([0, 1])('a passive peer is linked only while one side wants it (side %i)', async (side) => {
+  const identities = await dialOrder();
+  const timing = { idleMs: 100 };
+  const wanting = await startMember('a', { identity: identities[side]!, listen, timing });
+  const other = await startMember('b', { identity: identities[1 - side]!, listen, timing });
+  wanting.transport.setPeers([passive(other)]);
+  other.transport.setPeers([passive(wanting)]);
+  await pause(200);
+  expect(wanting.transport.send('b', BYTES)).toBe(false);
+  wanting.transport.setPeers([{ ...other.peer, contact: 'brief' }]);
+  await until(() => wanting.transport.send('b', BYTES) && other.received.length > 0);
+  wanting.transport.setPeers([passive(other)]);
+  await pause(1100);
+  await until(() => !wanting.transport.send('b', BYTES), 1000);
+  expect([...wanting.transport.links(), ...other.transport.links()]).toEqual([]);
+  expect([...wanting.log, ...other.log]).toEqual([]);
+});
+
+test('gossip from one leaf reaches more leaves than fit into the mesh of their only hub', async () => {
+  const hub = await startMember('hub', { listen });
+  const leaves: TestMember[] = [];
+  for (let at = 0; at < 40; at++) leaves.push(await startMember(`leaf${at}`, { listen }));
+  hub.transport.setPeers(leaves.map(({ peer }) => peer));
+  for (const leaf of leaves) {
+    leaf.transport.setPeers([hub.peer, ...leaves.map(passive)]);
+    await until(() => isConnected(leaf));
+  }
+  // Gossipsub builds and prunes its mesh once a second.
+  await pause(2200);
+  const [author, ...others] = leaves;
+  author?.transport.publish('compliance', BYTES);
+  await until(() => others.every(({ gossip }) => gossip.length > 0), 5000);
+  expect(new Set(others.map(({ gossip }) => gossip.join()))).toEqual(new Set(['leaf0 compliance x']));
+}, 30_000);
