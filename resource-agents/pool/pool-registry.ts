@@ -47,6 +47,8 @@ export class PoolRegistry {
       this.#run('crm_node', ['--partition']),
     ]);
     const present = new Set(partition.trim().split(/\s+/));
+    if (values.some(({ node }) => !present.has(node)))
+      for (const node of await this.#unmonitoredNodes()) present.add(node);
     return values.flatMap(({ node, value }) => {
       const server = present.has(node) ? readServer(value) : '';
       return typeof server === 'string' ? [] : [{ ...server, name: node }];
@@ -65,6 +67,22 @@ export class PoolRegistry {
   async states(): Promise<PoolState[]> {
     const values = await this.#all(this.#state);
     return values.flatMap(({ value }) => poolStateFromText(value) ?? []);
+  }
+
+  /**
+   * Returns the nodes with which this one exchanges no heartbeats, because neither votes. They leave the partition
+   * when quorum is lost, although they may be well. Their servers stay in the pool, and the health checks decide.
+   */
+  async #unmonitoredNodes(): Promise<string[]> {
+    const [nodes, links] = await Promise.all([
+      this.#run('crm_node', ['--list']),
+      this.#run('corosync-cfgtool', ['-s']).catch(() => ''),
+    ]);
+    const linked = new Set([...links.matchAll(/nodeid:\s+(\d+):/g)].map(([, id]) => id));
+    if (linked.size === 0) return [];
+    return [...nodes.matchAll(/^(\d+) (\S+) lost$/gm)].flatMap(([, id, name]) =>
+      linked.has(id) ? [] : (name ?? []),
+    );
   }
 
   async #set(name: string, value: string): Promise<void> {

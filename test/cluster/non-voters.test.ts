@@ -26,7 +26,8 @@ describe('a cluster with many non-voters', () => {
   const nonVoters = () => cluster.record.members.slice(0, -VOTERS);
   const holdfast = async (at: number, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: member(at).socket };
-    return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), [...args], { env })).stdout;
+    return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), [...args], { env }))
+      .stdout;
   };
   const configure = (text: string) => {
     const file = join(cluster.directory, 'change.crm');
@@ -52,17 +53,22 @@ describe('a cluster with many non-voters', () => {
 
   test('node vote takes votes, and the non-voters close their connections without a warning', async () => {
     const sinceMs = Date.now();
-    for (const { name } of nonVoters()) expect(await holdfast(1, 'node', 'vote', name, 'off')).toContain('does not vote');
+    for (const { name } of nonVoters())
+      expect(await holdfast(1, 'node', 'vote', name, 'off')).toContain('does not vote');
     expect((await clientOf(member(0)).status()).votes.total).toBe(VOTERS);
     await until('the sparse mesh', 30_000, async () => {
       const ends = nonVoters().map(({ addresses }) => addresses[0]!.split(':')[0]!);
       const sockets = (await promisify(execFile)('ss', ['-Htn', 'state', 'established'])).stdout.split('\n');
       return sockets.every((line) => ends.filter((each) => line.includes(`${each}:`)).length < 2);
     });
-    const records = cluster.record.members.flatMap(({ logFile }) => readFileSync(logFile, 'utf8').trim().split('\n'));
+    const records = cluster.record.members.flatMap(({ logFile }) =>
+      readFileSync(logFile, 'utf8').trim().split('\n'),
+    );
     const complaints = records.filter((line) => /"(link-down|peer-lost|peer-unreachable)"/.test(line));
     expect(complaints.filter((line) => JSON.parse(line).time >= sinceMs)).toEqual([]);
-    expect(await holdfast(0, 'status', '--all')).toContain(NODES > 16 ? `${NODES - VOTERS} non-voting nodes online` : 'non-voting');
+    expect(await holdfast(0, 'status', '--all')).toContain(
+      NODES > 16 ? `${NODES - VOTERS} non-voting nodes online` : 'non-voting',
+    );
   }, 180_000);
 
   test('a non-voter gets answers from all nodes through a voter', async () => {
@@ -74,11 +80,15 @@ describe('a cluster with many non-voters', () => {
   test('what one non-voter publishes reaches all others', async () => {
     // Only the node on which an agent runs reports it, so the failed delivery is known to no other node.
     await configure(
-      `primitive one ocf:holdfast:dummy\nlocation there one inf: ${member(1).name}\n` +
+      'primitive one ocf:holdfast:service params command="sleep 1000"\n' +
         `location only one rule -inf: #uname ne ${member(1).name}\nalert broken /bin/false select resources to nobody`,
     );
-    await onAll('the status everywhere', cluster.record.members, (status) => status.includes('"role":"Started"'));
-    await onAll('the warning everywhere', cluster.record.members, (status) => status.includes('Alert broken'));
+    await onAll('the status everywhere', cluster.record.members, (status) =>
+      status.includes('"role":"Started"'),
+    );
+    await onAll('the warning everywhere', cluster.record.members, (status) =>
+      status.includes('Alert broken'),
+    );
   }, 90_000);
 
   test('the loss of quorum is reported once, by a voter, and every non-voter learns of the incident', async () => {

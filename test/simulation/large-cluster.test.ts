@@ -8,7 +8,9 @@ import { largeCluster, measureFrames, nodesWith } from './large-cluster.ts';
 function vote(scenario: Scenario, node: string, voter: boolean, via = 'n8'): string {
   for (let attempt = 0; attempt < 50; attempt++) {
     const responses: ApiResponse[] = [];
-    scenario.world.request(via, { kind: 'memberVote', node, voter, origin: 'ann' }, (each) => responses.push(each));
+    scenario.world.request(via, { kind: 'memberVote', node, voter, origin: 'ann' }, (each) =>
+      responses.push(each),
+    );
     scenario.run(25_000, () => responses.length > 0);
     const [response] = responses;
     if (response?.ok && (response.value as MemberVoteAnswer).state === 'done') return 'done';
@@ -39,7 +41,9 @@ function start({ world }: Scenario, name: string): void {
 function expectCalm({ world }: Scenario): void {
   expect(world.checkers.findings).toEqual([]);
   expect(world.fencing.executed).toBe(0);
-  expect(world.trace.lines().filter((line) => /peer-(suspected|lost|unreachable)|link-down/.test(line))).toEqual([]);
+  expect(
+    world.trace.lines().filter((line) => /peer-(suspected|lost|unreachable)|link-down/.test(line)),
+  ).toEqual([]);
 }
 
 describe('a cluster with non-voters', () => {
@@ -58,7 +62,11 @@ describe('a cluster with non-voters', () => {
 
   test('shows the other non-voters on a non-voter as the leader sees them', () => {
     const scenario = largeCluster(8);
-    const offline = () => scenario.world.host('n8').node?.nodes().flatMap(({ name, online }) => (online ? [] : name));
+    const offline = () =>
+      scenario.world
+        .host('n8')
+        .node?.nodes()
+        .flatMap(({ name, online }) => (online ? [] : name));
     expect(offline()).toEqual([]);
     scenario.world.broken.add('n7');
     scenario.world.powerOff('n7', 'test');
@@ -87,7 +95,12 @@ describe('a cluster with non-voters', () => {
     }
     start(scenario, 'n8');
     scenario.run(20_000);
-    expect(world.host('n8').node?.status()?.nodes.find(({ name }) => name === 'n8')?.state).toBe('online');
+    expect(
+      world
+        .host('n8')
+        .node?.status()
+        ?.nodes.find(({ name }) => name === 'n8')?.state,
+    ).toBe('online');
     expect(world.host('n8').node?.inspect().voters).toEqual(['n4', 'n5', 'n6']);
     expect(measureFrames(scenario, 5)['non-voter']).toBeLessThanOrEqual(3 * 5 + 2);
     expect(world.checkers.findings).toEqual([]);
@@ -101,7 +114,11 @@ describe('a cluster with non-voters', () => {
 describe('a change of votes', () => {
   test('replaces every voter, including the leader, without a suspicion', () => {
     const scenario = largeCluster(8, 1, 100_000);
-    for (const [from, to] of [['n1', 'n4'], ['n2', 'n5'], ['n3', 'n6']] as const) {
+    for (const [from, to] of [
+      ['n1', 'n4'],
+      ['n2', 'n5'],
+      ['n3', 'n6'],
+    ] as const) {
       expect(vote(scenario, to, true)).toBe('done');
       expect(vote(scenario, from, false)).toBe('done');
     }
@@ -113,15 +130,22 @@ describe('a change of votes', () => {
 
   test('is audited once, and survives a restart', () => {
     const scenario = largeCluster(8);
-    for (const _ of [1, 2]) expect([vote(scenario, 'n4', true), vote(scenario, 'n2', false)]).toEqual(['done', 'done']);
+    for (const _ of [1, 2])
+      expect([vote(scenario, 'n4', true), vote(scenario, 'n2', false)]).toEqual(['done', 'done']);
     for (const name of ['n4', 'n2']) {
       stop(scenario, name);
       start(scenario, name);
       scenario.run(5000);
     }
     expect(votersOf(scenario)).toBe('n1,n3,n4');
-    const actions = scenario.world.host('n8').node?.audits().map(({ action }) => action);
-    expect(actions?.filter((each) => each.startsWith('vote'))).toEqual(['vote of n4 turned on', 'vote of n2 turned off']);
+    const actions = scenario.world
+      .host('n8')
+      .node?.audits()
+      .map(({ action }) => action);
+    expect(actions?.filter((each) => each.startsWith('vote'))).toEqual([
+      'vote of n4 turned on',
+      'vote of n2 turned off',
+    ]);
   });
 
   test('is refused for an offline node, a lost voter, the last voter, and if it would cost quorum', () => {

@@ -24,8 +24,19 @@ test('the full status of 200 nodes lists the problems first and folds the health
 });
 
 test('the brief status of a clone on 200 nodes names the promoted instance', () => {
-  const copies = names.map((name) => ({ node: name, role: name === 'n77' ? 'Promoted' : 'Unpromoted', failed: false, blocked: false }) as const);
-  const lines = showStatus(status({ nodes: healthy, resources: [resource('db', { role: 'Promoted', nodes: names, copies })] }), {});
+  const copies = names.map(
+    (name) =>
+      ({
+        node: name,
+        role: name === 'n77' ? 'Promoted' : 'Unpromoted',
+        failed: false,
+        blocked: false,
+      }) as const,
+  );
+  const lines = showStatus(
+    status({ nodes: healthy, resources: [resource('db', { role: 'Promoted', nodes: names, copies })] }),
+    {},
+  );
   expect(lines).toContain('db on n77 (promoted), n1, n2, n3 and 196 more');
   expect(lines.length).toBeLessThan(12);
 });

@@ -9,15 +9,29 @@ const members = Array.from({ length: 200 }, (_, at): MemberView => {
 });
 
 function resource(copies: ResourceView['copies']): ResourceView {
-  return { id: 'r', parents: [], agent: 'a', level: 'well', state: 'running', copies, disabled: false, maintenance: false };
+  return {
+    id: 'r',
+    parents: [],
+    agent: 'a',
+    level: 'well',
+    state: 'running',
+    copies,
+    disabled: false,
+    maintenance: false,
+  };
 }
 
 test('the matrix of 200 nodes shows problems first, then the node searched for, the leader, hosts and voters', () => {
-  const everywhere = resource({ ...Object.fromEntries(members.map(({ name }) => [name, 'S'] as const)), n90: '!' });
+  const everywhere = resource({
+    ...Object.fromEntries(members.map(({ name }) => [name, 'S'] as const)),
+    n90: '!',
+  });
   const columns = matrixColumns({ members, resources: [everywhere, resource({ n40: 'S' })] }, 'N77');
   expect(columns.map(({ name }) => name)).toEqual(['n150', 'n90', 'n77', 'n1', 'n40', 'n2', 'n3']);
 });
 
 test('a small cluster keeps all its columns in order', () => {
-  expect(matrixColumns({ members: members.slice(140, 156), resources: [] }, '')).toEqual(members.slice(140, 156));
+  expect(matrixColumns({ members: members.slice(140, 156), resources: [] }, '')).toEqual(
+    members.slice(140, 156),
+  );
 });

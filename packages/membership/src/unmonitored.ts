@@ -18,5 +18,13 @@ function replyTo(core: Core, message: Message): Message | undefined {
   if (message.type !== 'heartbeat' || message.isReply) return undefined;
   const { sequence, nowMs: sentAtMs } = core;
   const { health } = core.ownHealth;
-  return { type: 'heartbeat', incarnation, sequence, sentAtMs, echoMs: message.sentAtMs, health, isReply: true };
+  return {
+    type: 'heartbeat',
+    incarnation,
+    sequence,
+    sentAtMs,
+    echoMs: message.sentAtMs,
+    health,
+    isReply: true,
+  };
 }

@@ -189,7 +189,9 @@ export class MemberList {
       peerId,
       addresses,
       role: 'member',
-      ...(this.#unmonitored.has(name) ? { contact: this.#searched.includes(name) ? 'brief' : 'passive' } : {}),
+      ...(this.#unmonitored.has(name)
+        ? { contact: this.#searched.includes(name) ? 'brief' : 'passive' }
+        : {}),
     }));
     for (const { peerId } of state.invitations.values()) {
       peers.push({ name: `joiner-${peerId}`, peerId, addresses: [], role: 'joiner' });

@@ -47,7 +47,8 @@ export class Mesh {
     const leaves = this.#findLeaves();
     if (leaves.size === before.size && [...leaves].every((name) => before.has(name))) return false;
     this.#leaves = leaves;
-    if (before.has(this.#self)) for (const name of before) if (this.monitors(name)) this.#addedAtMs.set(name, nowMs);
+    if (before.has(this.#self))
+      for (const name of before) if (this.monitors(name)) this.#addedAtMs.set(name, nowMs);
     return true;
   }
 

@@ -66,7 +66,8 @@ export class Outbox {
     const cluster = this.#cluster;
     const { incarnation, life } = this;
     const message = { cluster, incarnation, life, parts: [part] };
-    const draft: Draft = link === undefined ? { kind: 'send', to, message } : { kind: 'send', to, link, message };
+    const draft: Draft =
+      link === undefined ? { kind: 'send', to, message } : { kind: 'send', to, link, message };
     this.#drafts.push(draft);
     if (drafts.push(draft) === 1) this.#draftsTo.set(to, drafts);
   }

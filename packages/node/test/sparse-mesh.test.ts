@@ -14,7 +14,13 @@ function cluster(level: number): InMemoryWorld {
     world.request('n1', { kind: 'token', ...invitation, origin: 'test' });
     world.run(100);
     const { ticketPeerId } = invitation;
-    world.request('n1', { kind: 'join', ticketPeerId, peerId: `peer-${name}`, name, addresses: [`${name}:1`] });
+    world.request('n1', {
+      kind: 'join',
+      ticketPeerId,
+      peerId: `peer-${name}`,
+      name,
+      addresses: [`${name}:1`],
+    });
     world.run(100);
     world.addHost(name, 'joiner', NAMES.slice(0, 3));
     world.boot(name);
@@ -25,11 +31,16 @@ function cluster(level: number): InMemoryWorld {
 }
 
 function linked(world: InMemoryWorld, name: string): string {
-  return world.host(name).peers.flatMap((peer) => (peer.role === 'member' && !peer.contact ? peer.name : [])).join();
+  return world
+    .host(name)
+    .peers.flatMap((peer) => (peer.role === 'member' && !peer.contact ? peer.name : []))
+    .join();
 }
 
 function complaints(world: InMemoryWorld, name: string, about: RegExp): string[] {
-  return world.host(name).logs.filter((line) => /peer-(suspected|lost|unreachable)|link-down/.test(line) && about.test(line));
+  return world
+    .host(name)
+    .logs.filter((line) => /peer-(suspected|lost|unreachable)|link-down/.test(line) && about.test(line));
 }
 
 function vote(world: InMemoryWorld, node: string, voter: boolean): number {
@@ -46,7 +57,8 @@ test('the full mesh lasts until every node is upgraded, and a node whose log lag
   world.decode = (to, envelope) => ({
     ...envelope,
     parts: envelope.parts.filter(
-      (part) => to.name !== 'n6' || part.kind !== 'consensus' || (part.body as { type: string }).type !== 'append',
+      (part) =>
+        to.name !== 'n6' || part.kind !== 'consensus' || (part.body as { type: string }).type !== 'append',
     ),
   });
   world.featureLevels.delete('n1');
@@ -69,7 +81,9 @@ test('a non-voter that only the leader cannot reach is probed through the voters
   };
   world.cut('n1', 'n6');
   world.run(3000);
-  expect(complaints(world, 'n1', /n6: peer-(unreachable|lost)/)).toEqual([expect.stringContaining('unreachable')]);
+  expect(complaints(world, 'n1', /n6: peer-(unreachable|lost)/)).toEqual([
+    expect.stringContaining('unreachable'),
+  ]);
   expect([...helpers].sort()).toEqual(['n2', 'n3']);
 });
 

@@ -1,7 +1,14 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { ClaimReport } from './claim.ts';
 import type { ClusterEvent } from './cluster-event.ts';
-import type { ApiRequest, AuditRecord, MemberVoteAnswer, PreviewAnswer, RemoveMemberAnswer, StateAnswer } from './control.ts';
+import type {
+  ApiRequest,
+  AuditRecord,
+  MemberVoteAnswer,
+  PreviewAnswer,
+  RemoveMemberAnswer,
+  StateAnswer,
+} from './control.ts';
 import type {
   ChangeAnswer,
   ChangeRequest,

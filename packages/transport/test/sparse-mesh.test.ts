@@ -1,5 +1,13 @@
 import { afterEach, expect, test } from 'vitest';
-import { dialOrder, isConnected, pause, startMember, stopMembers, type TestMember, until } from './test-members.ts';
+import {
+  dialOrder,
+  isConnected,
+  pause,
+  startMember,
+  stopMembers,
+  type TestMember,
+  until,
+} from './test-members.ts';
 
 afterEach(stopMembers);
 

@@ -30,7 +30,8 @@ function measure(scenario: Scenario, phase: string, disturb: () => string): void
   scenario.run(startMs + SECONDS * 1000 - scenario.nowMs);
   const cells = ROLES.flatMap((role) => {
     const hosts = nodesWith(scenario, role).map((name) => world.host(name));
-    const mean = (values: readonly number[]) => values.reduce((sum, each) => sum + each, 0) / hosts.length / SECONDS;
+    const mean = (values: readonly number[]) =>
+      values.reduce((sum, each) => sum + each, 0) / hosts.length / SECONDS;
     const cpuMs = mean(hosts.map(({ node }) => (node ? (spentMs.get(node) ?? 0) : 0)));
     return [mean(hosts.map(({ sentFrames }) => sentFrames)).toFixed(0), cpuMs.toFixed(2)];
   });

@@ -10,9 +10,14 @@ export function nodeNames(names: readonly string[], separator: string): string {
 }
 
 /** Divides the nodes of a large cluster into those that get a line, problems first, and the healthy non-voters. */
-export function foldNodes(nodes: readonly NodeReport[]): { shown: readonly NodeReport[]; folded: readonly string[] } {
+export function foldNodes(nodes: readonly NodeReport[]): {
+  shown: readonly NodeReport[];
+  folded: readonly string[];
+} {
   if (nodes.length <= MAX_LISTED_NODES) return { shown: nodes, folded: [] };
-  const shown = nodes.filter((node) => rankOf(node) < HEALTHY_NON_VOTER).sort((a, b) => rankOf(a) - rankOf(b));
+  const shown = nodes
+    .filter((node) => rankOf(node) < HEALTHY_NON_VOTER)
+    .sort((a, b) => rankOf(a) - rankOf(b));
   return { shown, folded: nodes.flatMap((node) => (rankOf(node) === HEALTHY_NON_VOTER ? node.name : [])) };
 }
 

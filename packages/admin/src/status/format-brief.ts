@@ -85,7 +85,9 @@ function formatPlacement(status: StatusReport, { width }: BriefFormat): string[]
     );
     return JSON.stringify([...new Set(places)]);
   });
-  const lines = [...byPlacement].map(([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${placesText(JSON.parse(places))}`);
+  const lines = [...byPlacement].map(
+    ([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${placesText(JSON.parse(places))}`,
+  );
   return [...lines.flatMap((line) => wrapText(line, width, '  ')), ''];
 }
 
@@ -93,7 +95,9 @@ function placesText(places: readonly string[]): string {
   const promoted = places.filter((each) => each.endsWith(' (promoted)'));
   const all = nodeNames(places, ', ');
   // A list that is cut short must still name the promoted instances.
-  return promoted.every((each) => all.includes(each)) ? all : nodeNames([...new Set([...promoted, ...places])], ', ');
+  return promoted.every((each) => all.includes(each))
+    ? all
+    : nodeNames([...new Set([...promoted, ...places])], ', ');
 }
 
 function formatRest(status: StatusReport, { paint, width }: BriefFormat): string[] {

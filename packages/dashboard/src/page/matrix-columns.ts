@@ -34,5 +34,7 @@ export function matrixColumns(
     return marks.includes('non-voting') ? 6 : 5;
   };
   const ranked = members.map((member) => ({ member, rank: rankOf(member) })).sort((a, b) => a.rank - b.rank);
-  return ranked.filter(({ rank }, at) => rank <= 2 || (rank < 6 && at < MAX_COLUMNS)).map(({ member }) => member);
+  return ranked
+    .filter(({ rank }, at) => rank <= 2 || (rank < 6 && at < MAX_COLUMNS))
+    .map(({ member }) => member);
 }

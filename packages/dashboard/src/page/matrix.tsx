@@ -67,7 +67,13 @@ export function Matrix({ view: { resources, members, ageMs }, onChoose }: Matrix
   );
 }
 
-function Filter({ search, onChange }: { readonly search: string; readonly onChange: (text: string) => void }) {
+function Filter({
+  search,
+  onChange,
+}: {
+  readonly search: string;
+  readonly onChange: (text: string) => void;
+}) {
   return (
     <input
       type="search"

@@ -76,6 +76,8 @@ export class VoteRequests {
     if (!voter) return votes ? demotionProblem(this.#context, record) : undefined;
     if (votes) return undefined;
     if (outdated) return 'its store is outdated; wipe its state directory and join it again';
-    return isPresent(this.#context, name) && !leaving ? undefined : 'it is not online; start its daemon first';
+    return isPresent(this.#context, name) && !leaving
+      ? undefined
+      : 'it is not online; start its daemon first';
   }
 }

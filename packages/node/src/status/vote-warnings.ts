@@ -5,6 +5,8 @@ import { claimText } from './witness-object-warnings.ts';
 
 /** Time without a leader after which an election counts as stuck, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 10;
+/** More nodes than these are counted instead of named. */
+const MAX_NAMED = 8;
 
 /**
  * Returns true if the whole cluster is stopping, including this incarnation. A node that has restarted since the stop
@@ -99,9 +101,10 @@ function recoveryAdvice({ options, replica, membership }: StatusView, flags: str
   const running = [...replica.state.members.keys()].filter(
     (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
   );
+  const names = running.length > MAX_NAMED ? `the ${running.length} running nodes` : running.join(' and ');
   return running.length < 2
     ? `: holdfast cluster recover ${flags}`
-    : `, stop the daemon on all but one of ${running.join(' and ')}, then: holdfast cluster recover --help`;
+    : `, stop the daemon on all but one of ${names}, then: holdfast cluster recover --help`;
 }
 
 /** Returns a warning if elections have failed for so long that an operator should look for the cause. */

@@ -29,7 +29,9 @@ function* setVote(site: Site, node: string, voter: boolean): Script<boolean> {
 /** An episode in which the operator takes up to two votes while a fault strikes, and later gives them back. */
 export function* changeVotes(site: Site, advice: AdviceChecker): Script {
   const { random, hosts, world } = site;
-  const nodes = [...new Set([random.pick([site.leader() ?? random.pick(hosts), random.pick(hosts)]), random.pick(hosts)])];
+  const nodes = [
+    ...new Set([random.pick([site.leader() ?? random.pick(hosts), random.pick(hosts)]), random.pick(hosts)]),
+  ];
   for (const node of nodes) site.mayLackVote.add(node);
   const changes = nodes.map((node) => spawn(world.queue, takeVote(site, node)));
   yield random.pick([0, 5, 30, 200, 3000]);
@@ -40,7 +42,8 @@ export function* changeVotes(site: Site, advice: AdviceChecker): Script {
     yield* waitFor(isDone, FAULT_MS);
   yield* recover(site, advice);
   for (const node of nodes)
-    if (!(yield* setVote(site, node, true))) world.checkers.report('L1-settles', `${node} did not regain its vote`);
+    if (!(yield* setVote(site, node, true)))
+      world.checkers.report('L1-settles', `${node} did not regain its vote`);
   site.mayLackVote.clear();
   yield* recover(site, advice);
 }

@@ -47,7 +47,9 @@ export class NodeEffects {
         host.admitted = new Set(
           output.peers.flatMap(({ peerId, role }) => (role === 'asker' ? [] : [peerId])),
         );
-        host.passive = new Set(output.peers.flatMap(({ peerId, contact }) => (contact === 'passive' ? peerId : [])));
+        host.passive = new Set(
+          output.peers.flatMap(({ peerId, contact }) => (contact === 'passive' ? peerId : [])),
+        );
         return;
       case 'gossip':
         this.#messenger.gossip(host, output.topic, output.payload);

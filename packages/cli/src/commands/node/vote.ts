@@ -34,7 +34,9 @@ export class NodeVote extends HoldfastCommand {
       if (answer?.state === 'done') {
         this.printLines(
           `${args.node} ${voter ? 'votes' : 'does not vote'}; the voters are: ${answer.voters.join(', ')}`,
-          ...(answer.voters.length < 3 ? ['with fewer than three voters, the loss of one costs the majority'] : []),
+          ...(answer.voters.length < 3
+            ? ['with fewer than three voters, the loss of one costs the majority']
+            : []),
         );
         return answer;
       }

@@ -40,7 +40,8 @@ export function demotionProblem(context: NodeContext, { name, status }: MemberRe
   const another = 'give another node a vote first';
   if (rest.length === 0) return `it is the last voter; ${another}`;
   if (witnessHasVeto(rest)) return `witnesses would hold half of the votes or more; ${another}`;
-  if (status === 'lost') return `it is lost and has not been fenced; fence it first: holdfast node fence ${name}`;
+  if (status === 'lost')
+    return `it is lost and has not been fenced; fence it first: holdfast node fence ${name}`;
   if (findVoter(context.replica.consensus.members.members, name)?.weight !== 1)
     return 'it has more than one vote, which cannot be changed after bootstrap';
   if (isMajority(rest, (each) => isStaying(context, each))) return undefined;
