@@ -5,7 +5,7 @@ import { repeatRandomly } from './repeat-randomly.ts';
 const MEAN_PAUSE_MS = 15_000;
 const STREAM = 0x766f7465;
 
-/** Moves votes between the hosts at random, regardless of the faults in progress. */
+/** Moves votes between the hosts at random, regardless of the faults in progress, and afterwards moves them back. */
 export function startVoteChurn(world: World, seed: number, untilMs: number): void {
   const random = new SeededRandom(seed ^ STREAM);
   const { hostNames } = world.design;
@@ -21,4 +21,12 @@ export function startVoteChurn(world: World, seed: number, untilMs: number): voi
     else wanted.delete(node);
     world.request(via, { kind: 'memberVote', node, voter, origin: 'churn' }, () => undefined);
   });
+  // The requests are repeated, because one is refused while its node is down.
+  for (let round = 1; round <= 9; round++)
+    hostNames.forEach((node, at) => {
+      const voter = world.design.roles.get(node)?.voter ?? true;
+      world.queue.after(untilMs - world.queue.nowMs + round * 10_000 + at * 500, () =>
+        world.request(node, { kind: 'memberVote', node, voter, origin: 'churn' }, () => undefined),
+      );
+    });
 }
