@@ -48,6 +48,8 @@ describe('a cluster with many non-voters', () => {
   afterAll(async () => {
     receiver.closeAllConnections();
     receiver.close();
+    // Without quorum, each daemon would take seconds to refuse a clean stop.
+    await cluster?.supervisor.stopAll(0);
     await cluster?.stop();
   }, 60_000);
 
@@ -95,6 +97,7 @@ describe('a cluster with many non-voters', () => {
     const port = await freePort(OWN_PORT + 10);
     await new Promise<void>((resolve) => receiver.listen(port, '127.0.0.1', resolve));
     await configure(`property incident-delay=1s\nalert hook webhook to http://127.0.0.1:${port}/`);
+    cluster.supervisor.stopRestarting();
     for (const at of [-1, -2]) killMember(cluster.record, member(at).name);
     await onAll('the incident everywhere', nonVoters(), (status) => /"incidents":.*"NO_QUORUM"/.test(status));
     await until('the alert', 30_000, async () => posted.some((each) => each.includes('NO_QUORUM')));

@@ -1,7 +1,7 @@
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
-import { demotionProblem, isPresent } from '../leader/members/voter-reconciler.ts';
+import { demotionProblem } from '../leader/members/voter-reconciler.ts';
 import { SPARSE_MESH_LEVEL } from '../mesh.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
@@ -67,7 +67,7 @@ export class VoteRequests {
 
   #problem(record: MemberRecord, voter: boolean): string | undefined {
     const { consensus, state } = this.#context.replica;
-    const { name, witness, outdated, leaving } = record;
+    const { name, status, witness, outdated, leaving } = record;
     if (state.featureLevel < SPARSE_MESH_LEVEL) return 'some nodes run an older version; upgrade them first';
     if (state.stopAll) return 'the whole cluster is being stopped';
     const votes = findVoter(consensus.members.members, name) !== undefined;
@@ -76,8 +76,6 @@ export class VoteRequests {
     if (!voter) return votes ? demotionProblem(this.#context, record) : undefined;
     if (votes) return undefined;
     if (outdated) return 'its store is outdated; wipe its state directory and join it again';
-    return isPresent(this.#context, name) && !leaving
-      ? undefined
-      : 'it is not online; start its daemon first';
+    return status === 'admitted' && !leaving ? undefined : 'it is not online; start its daemon first';
   }
 }
