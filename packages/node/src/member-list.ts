@@ -53,7 +53,7 @@ export class MemberList {
     return this.#unmonitored.has(name);
   }
 
-  /** Returns whether a node is in contact. For an unmonitored one, the log is trusted while the voters are in contact. */
+  /** Returns whether a node is in contact. For an unmonitored one, the log is trusted while there is a majority. */
   seemsAlive(name: string): boolean {
     const { membership, options, nowMs, timing } = this.#context;
     if (this.#unmonitored.has(name)) return nowMs - majorityContactMs(this.#context) < timing.detectionMs;
