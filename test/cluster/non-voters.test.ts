@@ -34,7 +34,11 @@ describe('a cluster with many non-voters', () => {
     writeFileSync(file, text);
     return holdfast(0, 'configure', 'load', 'update', file);
   };
-  const onAll = (what: string, members: ReturnType<typeof nonVoters>, holds: (status: string) => boolean) =>
+  const onAll = (
+    what: string,
+    members: Readonly<ReturnType<typeof nonVoters>>,
+    holds: (status: string) => boolean,
+  ) =>
     until(what, 30_000, async () => {
       const reports = await Promise.all(members.map((each) => clientOf(each).status()));
       return reports.every((each) => holds(JSON.stringify(each)));

@@ -28,7 +28,7 @@ function votersOf(scenario: Scenario): string {
 function stop(scenario: Scenario, name: string): void {
   const { world } = scenario;
   world.stopped.add(name);
-  world.request(name, { kind: 'leave', timeoutMs: 20_000, origin: 'ann' }, () => undefined);
+  world.request(name, { kind: 'leave', timeoutMs: 20_000 }, () => undefined);
   scenario.run(30_000, () => !world.host(name).node);
 }
 

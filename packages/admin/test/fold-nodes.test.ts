@@ -27,6 +27,7 @@ test('the brief status of a clone on 200 nodes names the promoted instance', () 
   const copies = names.map(
     (name) =>
       ({
+        id: 'db',
         node: name,
         role: name === 'n77' ? 'Promoted' : 'Unpromoted',
         failed: false,

@@ -216,8 +216,7 @@ export class ControlClient {
 
   /** Removes a node from the cluster. An online node leaves first, so repeat the call until it is removed. */
   removeMember(node: string, options?: CallOptions): Promise<RemoveMemberAnswer> {
-    const body = { node, origin: this.#origin };
-    return this.#call('removeMember', body, options);
+    return this.#call('removeMember', { node, origin: this.#origin }, options);
   }
 
   /** Gives a node a vote, or takes it. Repeat the call until the change is done. */
@@ -226,11 +225,7 @@ export class ControlClient {
   }
 
   /** Changes the addresses at which a node is reached: one `host:port` per link. */
-  memberAddresses(
-    node: string,
-    addresses: readonly string[],
-    options?: CallOptions,
-  ): Promise<ResponseOf<'memberAddresses'>> {
+  memberAddresses(node: string, addresses: readonly string[], options?: CallOptions): Promise<null> {
     return this.#call('memberAddresses', { node, addresses, origin: this.#origin }, options);
   }
 

@@ -101,7 +101,7 @@ test('a leader that has just got its vote waits for its links to the non-voters'
 
 test('a voter that is shut down is still monitored by the non-voters, and none of them is promoted', () => {
   const world = cluster(7);
-  world.request('n3', { kind: 'leave', timeoutMs: 10_000, origin: 'ann' });
+  world.request('n3', { kind: 'leave', timeoutMs: 10_000 });
   world.run(5000);
   expect(world.leader()?.node?.inspect().voters).toEqual(['n1', 'n2']);
   expect(linked(world, 'n6')).toBe('n1,n2,n3');
