@@ -46,7 +46,8 @@ function unsettled(site: Site): string | undefined {
   const unwanted = site.hosts.flatMap((host) => site.servicesOn(host)).find((service) => !isWanted(service));
   if (unwanted !== undefined) return `${unwanted} still runs`;
   if (status.warningDetails?.some(({ code }) => code === 'NODE_DRAINING')) return 'a drain is in progress';
-  if (status.votes.present !== site.hosts.length) return 'a node has no vote';
+  const voteless = status.nodes.filter(({ name, voter }) => !voter && site.mayLackVote.has(name));
+  if (status.votes.present + voteless.length !== site.hosts.length) return 'a node has no vote';
   if (status.fencing.pending.length > 0 || status.transition?.state !== 'idle')
     return 'a transition is in progress';
   const awaitsTicket = (subject: string) =>
