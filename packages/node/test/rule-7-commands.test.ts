@@ -38,6 +38,7 @@ class ExecutorHarness {
       incarnation: 4,
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
+      checksMigration: () => false,
       isConfigured: () => true,
       mayHold: () => false,
       notGranted: () => null,

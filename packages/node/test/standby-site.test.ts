@@ -86,7 +86,6 @@ test('a promotable resource whose promotion needs the ticket is healthy without 
     id: 'dbs',
     meta,
     params: [],
-    utilization: [],
     child: primitive('db'),
   };
   const world = site(

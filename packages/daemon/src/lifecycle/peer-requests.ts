@@ -97,7 +97,7 @@ export class PeerRequests {
       self,
       runner: runners.alerts,
       queryPeer: (to, bytes) =>
-        transport.request({ to, protocol: IMAGE_PROTOCOL, bytes, timeoutMs: IMAGE_TIMEOUT_MS }),
+        relay.request({ to, protocol: IMAGE_PROTOCOL, bytes, timeoutMs: IMAGE_TIMEOUT_MS }),
     });
     this.#stores = new ObjectStoreChecks({
       self,
