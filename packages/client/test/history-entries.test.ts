@@ -100,6 +100,35 @@ describe('grouping history events into entries', () => {
     expect(stories[1]?.causes).toHaveLength(3);
   });
 
+  test('the return of a lost node is listed, but not the leader that it finds', () => {
+    const stories = storiesOf([
+      event(0, 'member-lost', { node: 'n2', incarnation: 2, unsafe: false }),
+      { ...event(3000, 'booted', {} as EventFields['booted']), from: 'n2' },
+      { ...event(3500, 'leader-changed', { leader: 'n1', term: 5 }), from: 'n2' },
+      event(4000, 'member-admitted', { node: 'n2', incarnation: 3 }),
+    ]);
+    expect(stories.map(({ causes, effects }) => [causes, effects])).toEqual([
+      [['n2 was lost'], ['n2 rejoined the cluster (incarnation 3)']],
+    ]);
+  });
+
+  test('a crash loop does not stay in the entry of the command that preceded it', () => {
+    const crash = (atMs: number) => {
+      const monitor = done(atMs, 'monitor', 'n1');
+      const fields = { ...monitor.fields, transition: null, intervalMs: 1000, rcCode: 7, failed: true };
+      return { ...monitor, fields };
+    };
+    const command = { index: 1, version: 7, who: 'alice', host: 'n1', action: 'configure', atMs: 0 };
+    const stories = storiesOf([
+      event(0, 'audit', { ...command, reason: 'holdfast resource start web' }),
+      ...[1, 2, 3, 4, 5].map((second) => crash(second * 1000)),
+    ]);
+    expect(stories.map(({ atMs, endMs }) => [atMs, endMs])).toEqual([
+      [0, 1000],
+      [2000, 5000],
+    ]);
+  });
+
   test('a transition that was lost with its leader does not keep an entry open', () => {
     const stories = storiesOf([
       begins(0, '1.1', ['x']),

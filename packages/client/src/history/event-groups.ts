@@ -36,6 +36,8 @@ const MEMBERSHIP_ACTION = /^(stop-all$|fence |fenced |confirm-fenced |member )/;
 interface Group {
   readonly kind: 'membership' | 'failure' | 'request' | 'timer' | 'note';
   readonly events: HistoryEvent[];
+  /** The resources whose monitor has failed in this entry. */
+  readonly failed: Set<string>;
   /** The number of its transitions that are running. */
   running: number;
   lastMs: number;
@@ -171,12 +173,16 @@ class EventGrouper {
   #takeLocal(event: HistoryEvent, instance: string): void {
     const resource = resourceOf(instance);
     const isFailure = isFault(event);
+    const concerned = this.#active(this.#byResource.get(resource));
+    // A crash loop gets its own entry. It would otherwise keep the entry of a command or of a lost node open forever.
+    const isLoop = isFailure && concerned?.kind !== 'failure' && concerned?.failed.has(resource);
     const group =
       (isFailure ? undefined : this.#withoutQuorum.get(event.from)) ??
-      this.#active(this.#byResource.get(resource)) ??
+      (isLoop ? undefined : concerned) ??
       (isFailure ? this.#simultaneousFailure(event) : undefined) ??
       this.#create(isFailure ? 'failure' : 'note');
     this.#byResource.set(resource, group);
+    if (isFailure) group.failed.add(resource);
     if (isFailure || event.fields.failed === true) this.#addTrigger(group, event);
     else this.#add(group, event);
   }
@@ -275,7 +281,7 @@ class EventGrouper {
 
   #create(kind: Group['kind']): Group {
     const progress = { running: 0, hasSettled: false, isComplete: false };
-    const group: Group = { kind, events: [], lastMs: 0, untilMs: 0, ...progress };
+    const group: Group = { kind, events: [], failed: new Set(), lastMs: 0, untilMs: 0, ...progress };
     this.groups.push(group);
     this.#newest.set(kind, group);
     return group;

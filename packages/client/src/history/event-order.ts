@@ -25,13 +25,19 @@ function inOrder(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
     .map(({ event }) => event);
 }
 
-/** Keeps one `leader-changed` per term, dropping those that name no leader. */
+/**
+ * Keeps one `leader-changed` per term. Drops those that name no leader, and the one with which a node that has started
+ * learns of the leader, because that election may have been long before.
+ */
 export function oneElectionPerTerm(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const terms = new Set<number>();
+  const starting = new Set<string>();
   return events.filter((event) => {
+    if (event.event === 'booted') starting.add(event.from);
     if (!isTypedEvent(event) || event.event !== 'leader-changed') return true;
     const { leader, term } = event.fields;
-    if (leader === null || terms.has(term)) return false;
+    if (leader === null || (starting.delete(event.from) && leader !== event.from) || terms.has(term))
+      return false;
     terms.add(term);
     return true;
   });

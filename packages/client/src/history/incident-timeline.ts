@@ -54,13 +54,17 @@ export function timelineOf(events: readonly HistoryEvent[], incident: Incident):
     if (resources.size > 0) return resources.has(resourceOf(fields.resource));
     return nodes.size === 0 || nodes.has(from) || incident.code === 'NO_QUORUM';
   };
+  const lost = new Set<unknown>();
   const chosen = new Set<HistoryEvent>();
   for (const group of groupEvents(oneElectionPerTerm(sorted), quorum)) {
     if (group.every(({ atMs }) => atMs < incident.sinceMs - LEAD_MS)) continue;
     // The loss of another node matters if it led to operations on the incident's resources.
     const isInvolved = group.some(isOwn) || incident.code === 'NO_QUORUM';
     for (const event of group) {
-      const isOfNode = NODE_EVENTS.has(event.event) && (isInvolved || nodes.has(event.fields.node));
+      const { node } = event.fields;
+      const isReturn = event.event === 'member-admitted' && lost.delete(node);
+      const isOfNode = NODE_EVENTS.has(event.event) && (isInvolved || isReturn || nodes.has(node));
+      if (isOfNode && event.event === 'member-lost') lost.add(node);
       if (isOfNode || isOwn(event) || CLUSTER_EVENTS.has(event.event) || isOperatorRequest(event))
         chosen.add(event);
     }

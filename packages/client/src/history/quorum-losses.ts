@@ -145,7 +145,7 @@ export class QuorumLosses {
     const { first, end } = loss;
     const nodes = listed([...loss.nodes].sort());
     const absent = [...loss.missing].filter((name) => !loss.nodes.has(name));
-    const noContact = `no contact with ${listed((absent.length > 0 ? absent : [...loss.missing]).sort())}`;
+    const noContact = `no contact with ${absent.length > 0 ? listed(absent.sort()) : 'each other'}`;
     const isAlone = isIsolated(loss);
     if (isAlone) this.#texts.set(first, `${nodes} lost quorum (${noContact}); the other nodes kept it`);
     else if (end) this.#texts.set(first, `the cluster lost quorum: ${nodes} had ${noContact}`);

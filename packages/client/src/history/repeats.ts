@@ -13,7 +13,7 @@ const VARYING = new RegExp(
   [
     String.raw`\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d[\d.,]*`,
     String.raw`\((?:term|incarnation) \d+\)`,
-    String.raw`(?<![\w.-])(?:\d+ h \d+ min|[\d.]+ ?(?:ms|s|min)|\d{4,})(?![\w-])`,
+    String.raw`(?<![\w.-])(?:\d+ h \d+ min|\d+ min \d+ s|[\d.]+ ?(?:ms|s|min)|\d{4,})(?![\w-])`,
   ].join('|'),
   'g',
 );

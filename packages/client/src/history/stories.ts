@@ -85,7 +85,10 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
   const transition = events.find(({ event }) => event === 'transition');
   const triggers = linesOf(triggersOf(events, quorum), quorum);
   const causes = triggers.length > 0 ? triggers : otherCauses(events, transition, quorum);
-  const clusterEffects = events.flatMap((event) => effectOf(event, quorum));
+  const causeKeys = new Set(causes.map(({ key }) => key));
+  const clusterEffects = events
+    .flatMap((event) => effectOf(event, quorum))
+    .filter(({ key }) => !causeKeys.has(key));
   const moves = movesOf(events);
   const effects = foldRepeats([...clusterEffects, ...moves]);
   const more = effects.length - MAX_EFFECTS;
@@ -108,7 +111,7 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
     : events.flatMap(({ fields }) =>
         typeof fields.resource === 'string' ? [resourceOf(fields.resource)] : [],
       );
-  const keys = new Set([story.level, ...causes.map(({ key }) => key), ...work]);
+  const keys = new Set([story.level, ...causeKeys, ...work]);
   return { story, key: [...keys].sort().join('\n') };
 }
 
@@ -132,8 +135,8 @@ function otherCauses(
   quorum: QuorumLosses,
 ): Line[] {
   const first = events[0] as HistoryEvent;
-  const admitted = events.filter(({ event }) => event === 'member-admitted');
-  if (admitted.length > 0) return linesOf(admitted, quorum);
+  const changes = events.filter(({ event }) => event === 'member-admitted' || event === 'member-left');
+  if (changes.some(({ event }) => event === 'member-admitted')) return linesOf(changes, quorum);
   const typed = transition && known(transition);
   // An audit record says more than the cause that it becomes, such as "ticket main changed".
   if (first.event !== 'audit' && typed?.event === 'transition' && typed.fields.causes.length > 0)
@@ -164,7 +167,8 @@ function movesOf(events: readonly HistoryEvent[]): Line[] {
 
 function effectOf(event: HistoryEvent, quorum: QuorumLosses): Line[] {
   const typed = known(event);
-  if (typed?.event === 'leader-changed') return linesOf([event], quorum);
+  if (typed?.event === 'leader-changed' || typed?.event === 'member-admitted')
+    return linesOf([event], quorum);
   if (typed?.event === 'quorum-reached' && quorum.beginningOf(event)) return linesOf([event], quorum);
   if (typed?.event === 'fencing-failed')
     return [lineOf(event, `fencing of ${typed.fields.target} FAILED: ${typed.fields.reason}`)];

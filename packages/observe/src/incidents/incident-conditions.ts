@@ -50,6 +50,8 @@ export interface ConditionContext {
   readonly reportedNodes: ReadonlySet<string>;
   /** The resources that keep failing and being restarted. */
   readonly unstable: ReadonlySet<string>;
+  /** Returns the id under which an open incident knows a resource that was renamed, or else the id itself. */
+  readonly formerId: (id: string) => string;
 }
 
 /** The wait of each status warning. `never`: it describes a choice of configuration, or repeats another condition. */
@@ -107,13 +109,16 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
   const isFencingDue = status.nodes.some(isUnfenced);
   const blocked = isFencingDue ? down.filter(({ id }) => !failing.has(id)) : [];
   const blockedIds = new Set(blocked.map(({ id }) => id));
+  // A resource in maintenance mode is not monitored, so nothing shows that it has recovered.
+  const isInDoubt = ({ id, sinceMs, maintenance, disabled }: ResourceReport) =>
+    sinceMs !== undefined || (maintenance === true && !disabled) || context.unstable.has(id);
   const resources = status.resources
-    .filter((each) => isService(each) && (each.sinceMs !== undefined || context.unstable.has(each.id)))
+    .filter((each) => isService(each) && isInDoubt(each))
     .map((each) => {
       const own = problemsOf(each.id).filter(({ level }) => level !== 'note');
       const isFailing = failing.has(each.id);
       const wait = blockedIds.has(each.id) ? 'never' : resourceWait(each, own, isFailing, context);
-      return { isFailing, condition: resourceCondition(each, own, wait) };
+      return { isFailing, condition: resourceCondition(each, own, wait, context) };
     })
     // The resource that failed explains why those that depend on it are stopped.
     .sort((one, other) => Number(other.isFailing) - Number(one.isFailing))
@@ -184,13 +189,18 @@ function resourceWait(
   return isFailing || problems.some(({ level }) => level === 'critical') ? 'outage' : 'warning';
 }
 
-function resourceCondition(resource: ResourceReport, problems: readonly Problem[], wait: Wait): Condition {
+function resourceCondition(
+  resource: ResourceReport,
+  problems: readonly Problem[],
+  wait: Wait,
+  { formerId }: ConditionContext,
+): Condition {
   const { id, sinceMs, parents } = resource;
   const [first] = problems;
   const repeated = { subjects: [id], text: 'fails repeatedly', manyText: 'fail repeatedly' };
   return {
     ...subjectless('RESOURCE_DOWN', wait, first ? [wait === 'none' ? { ...first, ...repeated } : first] : []),
-    key: resourceKey(id),
+    key: resourceKey(formerId(id)),
     severity: 'critical',
     resources: [id],
     sinceMs,

@@ -4,10 +4,12 @@ import {
   type Condition,
   conditionsOf,
   quorumCondition,
+  resourceIdOf,
   resourceKey,
   type Wait,
 } from './incident-conditions.ts';
 import { activeKeys, type LedgerEntry } from './incident-ledger.ts';
+import { RenamedResources } from './renamed-resources.ts';
 import { RepeatedFailures } from './repeated-failures.ts';
 
 /** The values of the cluster options `incident-delay`, `incident-warning-delay` and `incident-maintenance-delay`. */
@@ -48,6 +50,7 @@ const STATUS_INTERVAL_MS = 5000;
 export class IncidentDetector {
   readonly #newId: () => string;
   readonly #failures = new RepeatedFailures();
+  readonly #renamed = new RenamedResources();
   readonly #reportedNodes = new Set<string>();
   #held = new Map<string, HeldCondition>();
   /** Since when nothing keeps each open incident open, by its id. */
@@ -70,13 +73,18 @@ export class IncidentDetector {
   /** Observes a status report of a leader that has quorum. */
   observe(status: StatusReport, open: readonly LedgerEntry[], now: Moment): void {
     this.#isQuorumLossReported = false;
+    const isReported = (id: string) =>
+      open.some(({ incident }) => incident.resources.some((each) => resourceIdOf(each) === id));
+    for (const [from, to] of this.#renamed.observe(status.resources, isReported))
+      this.#failures.rename(from, to);
     this.#failures.observe(status.failures, now.nowMs);
     for (const { name, state } of status.nodes) if (state === 'online') this.#reportedNodes.delete(name);
     for (const { incident } of open)
       if (incident.code === 'NO_QUORUM' || incident.code === 'FENCING_FAILED')
         for (const name of incident.nodes) this.#reportedNodes.add(name);
     const unstable = this.#failures.unstable(now.nowMs);
-    const conditions = conditionsOf(status, { reportedNodes: this.#reportedNodes, unstable });
+    const formerId = (id: string) => this.#renamed.formerId(id);
+    const conditions = conditionsOf(status, { reportedNodes: this.#reportedNodes, unstable, formerId });
     // The forecast is absent while it is computed, which says nothing about redundancy.
     const isUnknown = status.forecast === undefined;
     const redundancy = isUnknown ? this.#held.get('NO_REDUNDANCY')?.condition : undefined;

@@ -32,6 +32,13 @@ export class RepeatedFailures {
       if (nowMs - (times.at(-1) ?? 0) > WINDOW_MS) this.#times.delete(id);
   }
 
+  /** Counts the failures under a resource's old name for its new name. */
+  rename(from: string, to: string): void {
+    const times = this.#times.get(from);
+    this.#times.delete(from);
+    if (times) this.#times.set(to, times);
+  }
+
   /** A resource is stable again when it has run for as long as its last three failures took. */
   unstable(nowMs: number): Set<string> {
     const found = [...this.#times].filter(([, times]) => {

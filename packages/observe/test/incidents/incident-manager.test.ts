@@ -128,6 +128,41 @@ describe('a resource that is down', () => {
     expect(world.messages).toEqual(['opened RESOURCE_DOWN', 'resolved RESOURCE_DOWN']);
   });
 
+  test('is not resolved by maintenance mode, which hides the failures of a crash loop', async () => {
+    for (let count = 1; count <= 4; count++) {
+      world.show({ resources: [resource('app', [{}])], failures: [failure('app', 'monitor', count)] });
+      await world.pass(5);
+    }
+    world.show({ resources: [resource('app', [{}], { maintenance: true, managed: false })] });
+    await world.pass(600);
+    expect(world.messages).toEqual(['opened RESOURCE_DOWN']);
+    world.show({ resources: [resource('app', [{}])] });
+    await world.pass(20);
+    expect(world.messages).toEqual(['opened RESOURCE_DOWN', 'resolved RESOURCE_DOWN']);
+  });
+
+  test('keeps its incident through renames, a change of leader and an undo', async () => {
+    for (const [step, id] of ['app', 'web', 'shop', 'app', 'web'].entries()) {
+      if (step === 2) world.elect('n2');
+      world.show({ resources: [down(id)] });
+      await world.pass(30);
+      expect(world.messages).toEqual(['opened RESOURCE_DOWN']);
+      expect(world.openOn('n3')[0]?.resources).toContain(id);
+    }
+    world.show({ resources: [resource('web', [{}])] });
+    await world.pass(20);
+    expect(world.messages).toEqual(['opened RESOURCE_DOWN', 'resolved RESOURCE_DOWN']);
+  });
+
+  test('does not pass its incident on to a resource of another agent that replaces it', async () => {
+    for (const each of [down('app'), down('mail', { agent: 'systemd:postfix' })]) {
+      world.show({ resources: [each] });
+      await world.pass(30);
+    }
+    expect(world.openOn('n1').map((each) => each.resources)).toEqual([['mail']]);
+    expect(world.messages).toHaveLength(3);
+  });
+
   test('opens at most twenty incidents when hundreds fail one after another', async () => {
     const resources: ResourceReport[] = [];
     for (let count = 0; count < 30; count++) {
