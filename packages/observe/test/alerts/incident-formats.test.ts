@@ -53,7 +53,7 @@ test('a webhook keeps the fields of events and adds the incident', async () => {
     incident: { ...common, status: 'open', nodes: ['n1'] },
   });
   expect((await post(RESOLVED)).body).toMatchObject({
-    text: '[shop] RESOLVED after 3 min: app is not running',
+    text: '[shop] RESOLVED after 3 min 20 s: app is not running',
     incident: { ...common, status: 'resolved', nodes: ['n1', 'n2'], resolved: UNTIL, durationSeconds: 200 },
   });
 });
@@ -78,9 +78,9 @@ test("Slack receives an agent's text only as plain text or within code", async (
   const markup = '<!channel> `\n```\n@all [a](http://x)';
   const { body, raw } = await post({ ...RESOLVED, summary: markup, cause: markup });
   expect(raw).not.toMatch(/[<>]/);
-  expect(body.text).toMatch(/^`\[shop\] RESOLVED after 3 min: [^`\n]+`\n```\nCause: [^`]+\n```$/);
+  expect(body.text).toMatch(/^`\[shop\] RESOLVED after 3 min 20 s: [^`\n]+`\n```\nCause: [^`]+\n```$/);
   expect(body.blocks.map((block) => block.text.type)).toEqual(['plain_text', 'plain_text', 'plain_text']);
-  expect(body.blocks[0]?.text.text).toBe('[shop] RESOLVED after 3 min');
+  expect(body.blocks[0]?.text.text).toBe('[shop] RESOLVED after 3 min 20 s');
 });
 
 test("a huge incident stays within Slack's limits and keeps the command for its details", async () => {

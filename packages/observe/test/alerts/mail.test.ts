@@ -117,10 +117,10 @@ test('an incident gives one mail, and a reply to it from another node when it is
   await sendMail(incidentMessage({ ...RESOLVED, resources }, { ...to, member: 'n2' }), () => undefined);
   expect(content.join('\n').replaceAll('=\n', '').split('\n')).toEqual(
     expect.arrayContaining([
-      'Subject: [shop] RESOLVED after 3 min: app is not running',
+      'Subject: [shop] RESOLVED after 3 min 20 s: app is not running',
       'Message-ID: <i4k7m2p-resolved@u-1.holdfast>',
       'In-Reply-To: <i4k7m2p-opened@u-1.holdfast>',
-      'Duration: 3 min',
+      'Duration: 3 min 20 s',
       'Nodes: n1, n2',
       expect.stringMatching(/^Resources: r, .* and 481 more$/),
     ]),
