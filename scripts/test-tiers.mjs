@@ -59,6 +59,13 @@ const SLOWEST_DATABASES = [
   'test/cluster/examples-databases.test.ts',
 ];
 
+/** Clusters with podman, libvirt or booth, which take up to a quarter of an hour each. They run only in `test:soak`. */
+const GUESTS_AND_SITES = [
+  'test/cluster/containers.test.ts',
+  'test/cluster/two-sites.test.ts',
+  'test/cluster/virtual-machines.test.ts',
+];
+
 /** The real clusters of `npm test`: a failover with fencing, a clean shutdown and a daemon restart. They need no root. */
 const FIRST_CLUSTERS = [
   'test/cluster/tour.test.ts',
@@ -89,6 +96,7 @@ const LONG_CLUSTERS = [
   'test/cluster/ansible-modules.test.ts',
   'test/cluster/ansible-role.test.ts',
   'test/cluster/database-commands.test.ts',
+  'test/cluster/drain-reboots.test.ts',
   'test/cluster/examples.test.ts',
   'test/cluster/mariadb-acknowledged.test.ts',
   'test/cluster/mariadb-backup.test.ts',
@@ -164,7 +172,13 @@ export function testTiers(seed) {
       {
         name: 'clusters in parallel',
         paths: ['test/browser/', 'test/cluster/'],
-        exclude: [...FIRST_CLUSTERS, ...EXCLUSIVE, ...RANDOM_CLUSTERS, ...SLOWEST_DATABASES],
+        exclude: [
+          ...FIRST_CLUSTERS,
+          ...EXCLUSIVE,
+          ...RANDOM_CLUSTERS,
+          ...SLOWEST_DATABASES,
+          ...GUESTS_AND_SITES,
+        ],
         workers: 3,
       },
       { name: 'clusters one at a time', paths: EXCLUSIVE, workers: 1 },
@@ -201,6 +215,7 @@ export function testTiers(seed) {
         },
       },
       { name: 'long clusters', paths: LONG_CLUSTERS, workers: 3, env: { HOLDFAST_EVENTS: 'all' } },
+      { name: 'containers, virtual machines and sites', paths: GUESTS_AND_SITES, workers: 2 },
     ],
     kernel: [{ name: 'QEMU guests', paths: ['test/kernel/'], workers: 1 }],
   };

@@ -19,15 +19,15 @@ import { addressOf } from './namespaces/switch.ts';
 const reason = namespacesSkipReason() ?? podmanSkipReason();
 if (reason) console.warn(`containers: skipped, ${reason}`);
 
-const FRONT = addressOf('public', 101);
+const PORTAL = addressOf('public', 101);
 const STORE = addressOf('public', 102);
 const WAIT_MS = 120_000;
 
 /** Returns the example with two replicas, so that one node is spare. */
 async function exampleFor(machines: readonly string[], device: string): Promise<string> {
   const example = loadExample('containers');
-  const images = { web_image: `${REGISTRY}/front:1`, store_image: `${REGISTRY}/store:1` };
-  const values = { address1: FRONT, address2: STORE, replicas: '2', device, power: 'none', ...images };
+  const images = { web_image: `${REGISTRY}/portal:1`, store_image: `${REGISTRY}/store:1` };
+  const values = { address1: PORTAL, address2: STORE, replicas: '2', device, power: 'none', ...images };
   const given = new Map(Object.entries(values));
   const text = fillExample(
     example,
@@ -35,7 +35,7 @@ async function exampleFor(machines: readonly string[], device: string): Promise<
     await collectValues(example, { machines, given, log: () => {} }),
   );
   // The hosts have no default route from which a pool member could take its address.
-  return text.replace('pool=front-balancer', `$& network=${addressOf('public', 0)}/24`);
+  return text.replace('pool=portal-balancer', `$& network=${addressOf('public', 0)}/24`);
 }
 
 describe.skipIf(reason)('the containers example with podman', { timeout: 300_000 }, () => {
@@ -63,7 +63,7 @@ describe.skipIf(reason)('the containers example with podman', { timeout: 300_000
     const m1 = room.machine('m1');
     await startRegistry(m1);
     await until('the registry', 30_000, async () => (await page(`${REGISTRY}/v2`)) !== '');
-    await publishImage(m1, 'front:1', 80);
+    await publishImage(m1, 'portal:1', 80);
     for (const name of ['store:1', 'store:2']) await publishImage(m1, name, 8080);
     const disk = join(room.directory, 'disk.img');
     await run('mkfs.ext4', ['-q', disk, '16M']);
@@ -84,13 +84,13 @@ describe.skipIf(reason)('the containers example with podman', { timeout: 300_000
   });
 
   test('both services respond, and the commands know the bundle by its name', async () => {
-    await serves(FRONT, 'front:1');
+    await serves(PORTAL, 'portal:1');
     await serves(`${STORE}:8080`, 'store:1');
-    expect(await holdfast('resource why front')).toContain('front is running on');
-    await holdfast('resource stop front --yes');
-    expect(await containers('front-podman')).toEqual([]);
-    await holdfast('resource start front');
-    expect(await containers('front-podman')).toHaveLength(2);
+    expect(await holdfast('resource why portal')).toContain('portal is running on');
+    await holdfast('resource stop portal --yes');
+    expect(await containers('portal-podman')).toEqual([]);
+    await holdfast('resource start portal');
+    expect(await containers('portal-podman')).toHaveLength(2);
   });
 
   test('an image that cannot be pulled leaves the container running', async () => {
@@ -110,22 +110,22 @@ describe.skipIf(reason)('the containers example with podman', { timeout: 300_000
   });
 
   test('a bundle that can run nowhere is critical', async () => {
-    await holdfast('configure location only-ssd front rule -inf: not_defined ssd --yes');
-    await holdfast('status --wait front=stopped || true');
-    await expect(holdfast('status --simple')).rejects.toThrow(/CRITICAL.*front/s);
-    expect(await holdfast('metrics')).toContain('holdfast_resource_up{resource="front"} 0');
+    await holdfast('configure location only-ssd portal rule -inf: not_defined ssd --yes');
+    await holdfast('status --wait portal=stopped || true');
+    await expect(holdfast('status --simple')).rejects.toThrow(/CRITICAL.*portal/s);
+    expect(await holdfast('metrics')).toContain('holdfast_resource_up{resource="portal"} 0');
     await holdfast('configure delete only-ssd --yes');
-    await serves(FRONT, 'front:1');
+    await serves(PORTAL, 'portal:1');
   });
 
   test('the replica of a lost node starts on the spare node', async () => {
     await room.settled(WAIT_MS);
     // The first host runs the registry and the commands, so it stays.
-    const { machine } = (await containers('front-podman')).find((each) => each.machine.name !== 'm1')!;
+    const { machine } = (await containers('portal-podman')).find((each) => each.machine.name !== 'm1')!;
     room.power.keepsOff.add(machine.name);
     await room.powerOff(machine);
-    await until('two replicas', WAIT_MS, async () => (await containers('front-podman')).length === 2);
-    await serves(FRONT, 'front:1');
+    await until('two replicas', WAIT_MS, async () => (await containers('portal-podman')).length === 2);
+    await serves(PORTAL, 'portal:1');
     await serves(`${STORE}:8080`, 'store:2');
   });
 });

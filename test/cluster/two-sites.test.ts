@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from './namespaces/run-command.ts';
 import { BOOTH_ADDRESSES, BOOTH_TIMES, type Site, TwoSites, twoSitesSkipReason } from './sites/two-sites.ts';
 
-const STANDBY = 'OK: This site is on standby for ticket main: site-address, site-server are stopped here.';
+const STANDBY = 'OK: This site is on standby for ticket main: client-address, site-server are stopped here.';
 /** The time after which booth gives an expired ticket to the other site. Milliseconds. */
 const TAKEOVER_MS = (BOOTH_TIMES.expire + BOOTH_TIMES['acquire-after']) * 1000;
 
@@ -50,7 +50,7 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
     expect(await sites.type('west', 'holdfast resource why site-server')).toContain('waits for ticket main');
     await expectStarts(['east'], () => sites.follow('Grant the ticket'));
     await expectStarts(['west'], async () => {
-      expect(await sites.follow('Switch over by hand')).toContain('stopped: site-address, site-server');
+      expect(await sites.follow('Switch over by hand')).toContain('stopped: client-address, site-server');
     });
     expect(await sites.type('east', 'holdfast audit')).toMatch(
       /ticket main granted: .*ticket main revoked: /s,
@@ -62,7 +62,7 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
     await expectStarts(['east'], async () => {
       await sites.follow('Take over from a lost site');
       await sites.boot(sites.nodes('west'));
-      await awaitSummary('west', 'CRITICAL: site-address, site-server are not running');
+      await awaitSummary('west', 'CRITICAL: client-address, site-server are not running');
       expect(await sites.follow('Bring the lost site back')).toContain(STANDBY);
     });
   });

@@ -20,7 +20,7 @@ export function withBundlesJoined(
   return [...others, ...bundles.map((each) => bundleReport(each, parts.get(each.id) ?? []))];
 }
 
-/** Returns the reports with each bundle replaced by its containers and addresses, which have operations of their own. */
+/** Returns the reports with each bundle replaced by its containers and addresses, which run the operations. */
 export function withBundlesSplit(reports: readonly ResourceReport[]): ResourceReport[] {
   return reports.flatMap((each) => each.parts ?? [each]);
 }

@@ -3,8 +3,8 @@ import type { ForeignFile, ImportReport, Outcome } from '../import-result.ts';
 const KEPT: Outcome = ['kept', 'booth goes on reading this file: leave it in place'];
 const MANUAL: Outcome = [
   'dropped',
-  'booth grants a manual ticket with an expiry time in the past, which Holdfast refuses: remove the ticket from ' +
-    'this file, and use holdfast ticket grant NAME --force (docs/sites.md)',
+  'booth grants a manual ticket with an expiry time in the past, which Holdfast refuses: remove the ticket ' +
+    'from this file, and use holdfast ticket grant NAME --force (docs/sites.md)',
 ];
 
 /** Reports each `key = value` line of a `booth.conf`. booth itself keeps running, so nothing is converted. */
