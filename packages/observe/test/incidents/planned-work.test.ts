@@ -11,7 +11,7 @@ function opening(...warnings: readonly StatusWarning[]): string[] {
     { ...node('n3'), maintenance: true },
   ];
   const status = { ...statusOf({ nodes, resources: [] }), ...warningFields(warnings) };
-  return conditionsOf(status, { reportedNodes: new Set(), unstable: new Set() })
+  return conditionsOf(status, { reportedNodes: new Set(), unstable: new Set(), formerId: (id) => id })
     .filter(({ wait }) => wait !== 'never')
     .map(({ key }) => key);
 }
