@@ -109,6 +109,23 @@ describe.skipIf(reason)('the containers example with podman', { timeout: 300_000
     await serves(`${STORE}:8080`, 'store:2');
   });
 
+  test('a drain is refused while the node that would take over cannot get the image', async () => {
+    const { machine } = (await containers('store-container'))[0]!;
+    const others = room.machines.filter((each) => each !== machine);
+    for (const each of others) await each.exec('podman', 'rmi', `${REGISTRY}/store:2`);
+    await holdfast('resource param store-container set allow_pull false --yes --force');
+    await room.settled(WAIT_MS);
+    const before = await containers('store-container');
+    await expect(before[0]!.machine.holdfast('node drain -- true')).rejects.toThrow(
+      'store:2 is not available',
+    );
+    expect(await containers('store-container')).toEqual(before);
+    await holdfast('resource param store-container set allow_pull true --yes');
+    await room.settled(WAIT_MS);
+    await machine.holdfast('node drain -- true', WAIT_MS);
+    await serves(`${STORE}:8080`, 'store:2');
+  });
+
   test('a bundle that can run nowhere is critical', async () => {
     await holdfast('configure location only-ssd portal rule -inf: not_defined ssd --yes');
     await holdfast('status --wait portal=stopped || true');

@@ -66,3 +66,12 @@ test('a drain waits during maintenance and can be interrupted, and the maintenan
   await until('the countdown', 5000, async () => /of the cluster ends in \d s/.test(await warnings()));
   await until('the end', 15_000, async () => !/maintenance mode/i.test(await warnings()));
 }, 60_000);
+
+test('a backup from a timed maintenance that has ended does not end a later one', async () => {
+  const expired = ['maintenance-mode=true', 'maintenance-until=2020-01-01T00:00:00Z'];
+  expect(await holdfast(0, 'maintenance', 'on')).toMatchObject({ code: 0 });
+  expect((await holdfast(0, 'configure', 'property', ...expired)).stdout).toContain('lies in the past');
+  const { stdout } = await holdfast(0, 'configure', 'show');
+  expect(stdout).toContain('maintenance-mode=true');
+  expect(stdout).not.toContain('maintenance-until');
+}, 30_000);

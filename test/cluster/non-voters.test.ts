@@ -108,4 +108,16 @@ describe('a cluster with many non-voters', () => {
     await new Promise((resolve) => setTimeout(resolve, 3000));
     expect(posted.filter((each) => each.includes('NO_QUORUM'))).toHaveLength(1);
   }, 90_000);
+
+  test('a non-voter refuses a forced recovery while other non-voters run', async () => {
+    killMember(cluster.record, member(-3).name);
+    await until('the loss of the last voter', 30_000, async () =>
+      (await clientOf(member(0)).status()).nodes.every(({ links }) => links.every(({ up }) => !up)),
+    );
+    expect(await holdfast(0, 'status', '--all')).toContain('stop the daemon on all nodes but one');
+    const flags = ['--survivor', member(0).name, '--reason', 'test', '--yes', '--force'];
+    await expect(holdfast(0, 'cluster', 'recover', ...flags)).rejects.toThrow(
+      'of the other non-voting nodes',
+    );
+  }, 60_000);
 });

@@ -127,9 +127,10 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
     const booth = await sites.boothNode('east');
     await expectStarts([], async () => {
       // This is the state after an import: no ticket, and a daemon whose PATH leads to Pacemaker's crm_ticket.
-      await booth.type(`set -e; holdfast maintenance on; holdfast tool crm_resource -r booth-daemon --force-stop
-        holdfast tool crm_ticket -t main --cleanup --force
-        systemd-run --wait -p KillMode=none boothd daemon -c /etc/booth/booth.conf`);
+      await booth.type('holdfast maintenance on');
+      await booth.type('holdfast tool crm_resource -r booth-daemon --force-stop');
+      await booth.type('holdfast tool crm_ticket -t main --cleanup --force');
+      await booth.type('systemd-run --wait -p KillMode=none boothd daemon -c /etc/booth/booth.conf');
       await until('the warnings', 20_000, async () => {
         const codes = ((await sites.status('east')).warningDetails ?? []).map(({ code }) => code);
         return codes.includes('BOOTH_SILENT') && codes.includes('TICKET_NOT_RELEASED');

@@ -127,9 +127,19 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
     expect(await holdfast(leader, `resource move vm ${target.name}`)).toMatch(stays);
     expect(await holdfast(leader, `node standby ${source.name}`)).toMatch(stays);
     expect(await holdfast(leader, 'status')).toContain(`keeps running on ${source.name}`);
-    for (const each of others) await each.exec('umount', disk);
     await holdfast(leader, `node online ${source.name}`);
     expect(await settle()).toBe(source.name);
+    await holdfast(leader, `resource move vm ${target.name} --wait 0`);
+    await until('the refusal', 60_000, async () =>
+      (await room.status()).resources.some(
+        ({ liveMigration }) => liveMigration?.failedTarget === target.name,
+      ),
+    );
+    for (const each of others) await each.exec('umount', disk);
+    // The constraint exists already, and the command must still try again.
+    expect(await holdfast(leader, `resource move vm ${target.name}`)).toContain('status 0');
+    expect(await hostsWithGuest()).toEqual([target.name]);
+    expect(await holdfast(leader, `resource move vm ${source.name}`)).toContain('status 0');
     expect(await holdfast(leader, `node standby ${source.name}`)).toMatch(
       /vm: migrated to m. \(1 of 1\)\nstatus 0/,
     );

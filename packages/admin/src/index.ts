@@ -10,6 +10,7 @@ export {
   type EditResult,
   editConfiguration,
   fetchConfiguration,
+  pullImagesFor,
 } from './configuration/edit-configuration.ts';
 export { type EditedText, editText } from './configuration/edit-text.ts';
 export { isUnconfigured, writeInitialDefaults } from './configuration/initial-defaults.ts';
@@ -101,7 +102,7 @@ export { formatPool, type PoolView, readPools } from './status/format-pool.ts';
 export { formatResources } from './status/format-resources.ts';
 export { formatNodes } from './status/format-status.ts';
 export { liveScores } from './status/live-scores.ts';
-export { MigrationWatch } from './status/migration-watch.ts';
+export { heldGuestOf, MigrationWatch } from './status/migration-watch.ts';
 export { CHECK_EXIT, checkExit } from './status/one-line-status.ts';
 export {
   explainState,

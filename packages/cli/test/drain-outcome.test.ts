@@ -13,11 +13,17 @@ test.each([
   [null, 'SIGTERM', false, false, 'unknown'],
   [null, 'SIGINT', true, false, 'failed'],
 ] as const)(
-  'code %s, signal %s, reboot expected %s, client terminated %s: %s',
-  (code, signal, expectsReboot, isTerminated, step) => {
-    expect(outcomeOf({ code, signal }, { expectsReboot, isTerminated }).step).toBe(step);
+  'code %s, signal %s, shutdown pending %s, client terminated %s: %s',
+  (code, signal, isShuttingDown, isTerminated, step) => {
+    expect(outcomeOf({ code, signal }, { isShuttingDown, reboots: false, isTerminated }).step).toBe(step);
   },
 );
+
+test('--reboots does not turn a killed command into a reboot', () => {
+  const circumstances = { isShuttingDown: false, reboots: true, isTerminated: false };
+  const steps = [0, 137].map((code) => outcomeOf({ code, signal: null }, circumstances).step);
+  expect(steps).toEqual(['rebooting', 'unknown']);
+});
 
 test('a duration is read exactly or refused', () => {
   expect(['30m', '1.5h', '90'].map((text) => durationFlagMs('for', text))).toEqual([1.8e6, 5.4e6, 90_000]);

@@ -9,11 +9,14 @@ import { describe, expect, test } from 'vitest';
 import {
   ConfigurationDraft,
   declaredConfiguration,
+  parseStatement,
   printConfiguration,
   readStatements,
   setClusterMaintenance,
+  setNodeAttribute,
   setNodeSwitch,
   setResourceMaintenance,
+  setResourceValue,
 } from '../src/index.ts';
 
 const FILE = 'node n1\nprimitive web ocf:heartbeat:Dummy\ngroup site web';
@@ -47,6 +50,14 @@ describe.each<[string, Switch]>([
 
   test.each([true, false])('loses its timer to a later command (on: %s)', (on) => {
     expect(maintenanceTimers(switched(timed(), on))).toEqual([]);
+  });
+
+  test('loses its timer to a plain write of the setting', () => {
+    const draft = new ConfigurationDraft(timed());
+    if (kind === 'resource') setResourceValue(draft, 'web', 'meta', 'maintenance', 'true');
+    else if (kind === 'node') setNodeAttribute(draft, 'n1', 'maintenance', 'true');
+    else draft.put(parseStatement('property maintenance-mode=true'));
+    expect(maintenanceTimers(draft.configuration())).toEqual([]);
   });
 
   test('is not drift', () => {

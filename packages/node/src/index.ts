@@ -8,6 +8,7 @@ export { hasBootedSince } from './incarnations/boot-record.ts';
 export type { RememberedPeer } from './incarnations/peer-memory.ts';
 export { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 export * from './io.ts';
+export { SPARSE_MESH_LEVEL } from './mesh.ts';
 export { decodePeerEnvelope } from './peer-envelope.ts';
 export { emptyPolicyAnswer, failedPolicyAnswer, policyAnswer } from './policy-answer.ts';
 export type { Holder, Holding, ReleaseEvidence, ReplicatedCommand } from './replicated/command.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
+import { forecastLoss } from './forecast-loss.ts';
 
 const guest = (id: string, meta = '') =>
   `${service(id, `meta allow-migrate=true resource-stickiness=50 ${meta} op monitor interval=1s`)}
@@ -90,6 +91,34 @@ describe('a guest that runs only on its source after a failed migration', () => 
     cluster.failWith(['n3']);
     cluster.load(STANDBY, 5000);
     expect(cluster.calls).toEqual(['migrate_to@n3']);
+  });
+
+  test('gives the probe on the source the timeout of its monitor', () => {
+    const cluster = new Guests(guest('vm').replace('interval=1s', 'interval=1s timeout=90s'));
+    const timeouts: number[] = [];
+    cluster.onRun = (host, { resource, operation, intervalMs, timeoutMs }) => {
+      if (`${host} ${operation} ${resource} ${intervalMs}` === 'n3 monitor vm 0') timeouts.push(timeoutMs);
+    };
+    cluster.failWith(['n3']);
+    cluster.load(MOVE, 5000);
+    expect(timeouts).toEqual([90_000]);
+  });
+
+  test('fails the drain of its node at once, so that its dependents run again', () => {
+    const cluster = new Guests(`${guest('vm')}\n${service('app')}\ncolocation with inf: app vm`);
+    cluster.forecaster = forecastLoss;
+    cluster.failWith(['n3']);
+    let answer: unknown;
+    for (let poll = 0; poll < 20; poll++) {
+      const step = { step: 'acquire', id: 'one', timeoutMs: 600_000 } as const;
+      const request = cluster.request('n3', { kind: 'drain', ...step, origin: 'test' });
+      cluster.run(500);
+      answer = cluster.answers.get(request);
+    }
+    expect(answer).toMatchObject({
+      value: { state: 'failed', reason: expect.stringContaining('could not migrate') },
+    });
+    expect([cluster.where('vm'), cluster.where('app')]).toEqual([['n3'], ['n3']]);
   });
 
   test('is still monitored and recovered', () => {

@@ -142,13 +142,19 @@ test('a renewal causes neither a transition nor an audit record, unlike a change
   expect([world.where('db').length, counts()[1]]).toEqual([0, records + 1]);
 });
 
-test('a node without quorum keeps its resources only until the ticket expires', () => {
-  const world = site([primitive('db')], [NEEDS]);
-  renew(world, true);
-  const holders = world.where('db');
-  for (const name of NODES) if (name !== holders[0]) world.kill(name, true);
-  world.run(15_000);
-  expect(world.where('db')).toEqual(holders);
-  world.run(5000);
-  expect(world.where('db')).toEqual([]);
-});
+test.each(['0', '10min'])(
+  'without quorum, resources stop when the ticket expires (no-quorum-delay=%s)',
+  (delay) => {
+    const world = site([primitive('db')], [NEEDS]);
+    const pairs = [{ name: 'no-quorum-delay', value: delay }];
+    world.configure('n1', { options: [{ id: 'delay', rules: [], pairs }] });
+    world.run(500);
+    renew(world, true);
+    const holders = world.where('db');
+    for (const name of NODES) if (name !== holders[0]) world.kill(name, true);
+    world.run(15_000);
+    expect(world.where('db')).toEqual(holders);
+    world.run(5000);
+    expect(world.where('db')).toEqual([]);
+  },
+);

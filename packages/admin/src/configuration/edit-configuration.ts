@@ -4,13 +4,17 @@ import {
   type Configuration,
   type ConfigurationChange,
   changeToJson,
+  diffConfigurations,
   entityId,
   type Finding,
   findingsError,
   HoldfastError,
+  MAINTENANCE_UNTIL,
+  maintenanceTimers,
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
   validateConfiguration,
+  withoutTimers,
   withRecordsRenamed,
 } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/simulate';
@@ -117,8 +121,9 @@ async function commitChecked(
     },
     (before) => {
       const draft = draftOf(before);
-      const after = withRecordsRenamed(before, draft.result(before));
-      notes = draft.notes;
+      const edited = withRecordsRenamed(before, draft.result(before));
+      const after = withoutExpiredTimers(before, edited);
+      notes = after === edited ? draft.notes : [...draft.notes, TIMER_DROPPED];
       return after;
     },
   );
@@ -129,6 +134,20 @@ async function commitChecked(
   );
   const changed = operations.length > 0;
   return { operations, notes, changed, applied: changed && !options.dryRun, ...findings };
+}
+
+const TIMER_DROPPED = `${MAINTENANCE_UNTIL} lies in the past and was left out, so that maintenance mode stays on`;
+
+/** Drops timers that return with a backup or an old version. They would end a maintenance that the preview keeps. */
+function withoutExpiredTimers(before: Configuration, after: Configuration): Configuration {
+  const known = maintenanceTimers(before);
+  return withoutTimers(
+    after,
+    ({ kind, id, untilMs, isOn }) =>
+      isOn &&
+      untilMs <= Date.now() &&
+      !known.some((each) => each.kind === kind && each.id === id && each.untilMs === untilMs),
+  );
 }
 
 async function checkAndSend(
@@ -158,6 +177,28 @@ async function checkAndSend(
   // A dry run sets `force` because the agent metadata was already checked above.
   await client.change({ change: json, ...(dryRun ? { dryRun, force: true } : {}) });
   return { warnings, ...(dryRun && plan ? { plan } : {}) };
+}
+
+/**
+ * Pulls the images of the containers that an edit would move, without applying it. Returns warnings.
+ * @throws HoldfastError AGENT_REFUSES if a running container could not start where it would move to
+ */
+export async function pullImagesFor(
+  client: ControlClient,
+  edit: (draft: ConfigurationDraft) => void,
+  progress: (line: string) => void,
+): Promise<readonly string[]> {
+  const { configuration } = await fetchConfiguration(client);
+  if (configuredImages(configuration).size === 0) return [];
+  const draft = new ConfigurationDraft(configuration);
+  edit(draft);
+  const preview = await previewChange(
+    client,
+    changeToJson(diffConfigurations(configuration, draft.configuration())),
+  );
+  const { errors, warnings } = await pullImages(client, preview ? await neededImages(preview) : [], progress);
+  if (errors.length > 0) throw agentError(errors);
+  return warnings;
 }
 
 const NOT_PULLED = 'the new container image was not pulled in advance, because no preview is available';

@@ -1,4 +1,4 @@
-import { describeFailed, type FailureReport, type StatusReport } from '@holdfast/client';
+import { describeFailed, type FailureReport, type ResourceReport, type StatusReport } from '@holdfast/client';
 import { instancesOf, reportsOf } from './resource-state.ts';
 
 /** Watches the status during a move, and detects a live migration that fails or is replaced by a stop and start. */
@@ -52,16 +52,21 @@ export class MigrationWatch {
 
   /** Returns why the resource stays on its node, if the cluster does not repeat its migration (to `target`). */
   whyHeld(status: StatusReport, target?: string): string | undefined {
-    const held = reportsOf(status, this.#id).find(({ liveMigration }) => {
-      const failedTarget = liveMigration?.failedTarget;
-      return failedTarget !== undefined && failedTarget === (target ?? failedTarget);
-    });
+    const held = heldGuestOf(status, this.#id, target);
     const failure = status.failures.find(
       ({ resource, node, operation }) =>
         resource === held?.id && held.nodes.includes(node) && operation === 'migrate_to',
     );
     return failure && describeFailed(failure);
   }
+}
+
+/** Returns the guest within a resource whose failed migration (to `target`) the cluster does not repeat. */
+export function heldGuestOf(status: StatusReport, id: string, target?: string): ResourceReport | undefined {
+  return reportsOf(status, id).find(({ liveMigration }) => {
+    const failedTarget = liveMigration?.failedTarget;
+    return failedTarget !== undefined && failedTarget === (target ?? failedTarget);
+  });
 }
 
 function keyOf({ resource, node, operation, atMs }: FailureReport): string {

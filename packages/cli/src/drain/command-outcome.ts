@@ -10,8 +10,10 @@ export interface CommandEnd {
 
 /** What the client knows besides the end of the command. */
 export interface Circumstances {
-  /** Whether the host is going to reboot, according to systemd or to the operator. */
-  readonly expectsReboot: boolean;
+  /** Whether systemd has scheduled or begun a shutdown. */
+  readonly isShuttingDown: boolean;
+  /** Whether the operator has said that the command reboots the host if it succeeds. */
+  readonly reboots: boolean;
   /** Whether the client itself has received SIGTERM or SIGHUP. */
   readonly isTerminated: boolean;
 }
@@ -27,7 +29,7 @@ const SHUTDOWN_SIGNALS = ['SIGTERM', 'SIGHUP', 'SIGKILL'] as const;
 /** Decides what the end of the command means for the drain. */
 export function outcomeOf(
   { code, signal, startError }: CommandEnd,
-  { expectsReboot, isTerminated }: Circumstances,
+  { isShuttingDown, reboots, isTerminated }: Circumstances,
 ): CommandOutcome {
   if (startError !== undefined)
     return { step: 'failed', problem: `the command could not be started (${startError})` };
@@ -35,8 +37,8 @@ export function outcomeOf(
   const wasKilled = SHUTDOWN_SIGNALS.some(
     (each) => signal === each || code === 128 + constants.signals[each],
   );
-  if (wasKilled || isTerminated) return { step: expectsReboot ? 'rebooting' : 'unknown' };
-  if (code === 0) return { step: expectsReboot ? 'rebooting' : 'exited' };
+  if (wasKilled || isTerminated) return { step: isShuttingDown ? 'rebooting' : 'unknown' };
+  if (code === 0) return { step: isShuttingDown || reboots ? 'rebooting' : 'exited' };
   const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
   return { step: 'failed', problem: `the command ${how}` };
 }

@@ -73,9 +73,9 @@ async function acquireAndRun(session: DrainSession, plan: DrainPlan): Promise<Co
     child = spawn(plan.program, plan.args, { stdio: 'inherit' });
     void session.keepAlive(ended.signal);
     const end = await endOf(child);
-    const expectsReboot = plan.reboots || (await isShutdownPending());
+    const isShuttingDown = await isShutdownPending();
     const isTerminated = received.some((signal) => signal !== 'SIGINT');
-    const outcome = outcomeOf(end, { expectsReboot, isTerminated });
+    const outcome = outcomeOf(end, { isShuttingDown, reboots: plan.reboots, isTerminated });
     // The shutdown may still send its SIGTERM while the client reports, which takes a bounded time.
     if (outcome.step === 'rebooting') process.on('SIGTERM', () => undefined);
     return outcome;

@@ -1,4 +1,4 @@
-import { type AttributeBlock, isSecretName, type NameValue } from '@holdfast/model';
+import { type AttributeBlock, isSecretName, type NameValue, withTimerSuperseded } from '@holdfast/model';
 import { usageError } from './pcs-arguments.ts';
 
 /** A name and its value. A null value means that the name is to be removed. */
@@ -50,7 +50,8 @@ export function assignPairs(blocks: readonly AttributeBlock[], pairs: readonly P
   const [first, ...others] = blocks;
   if (first === undefined) return given.length === 0 ? [] : [{ rules: [], pairs: given }];
   const removed = new Set(pairs.flatMap(([name, value]) => (value === null ? [name] : [])));
-  const kept = first.pairs.flatMap((each): NameValue[] => {
+  const names = pairs.map(([name]) => name);
+  const kept = withTimerSuperseded(first, names).pairs.flatMap((each): NameValue[] => {
     if (removed.has(each.name ?? '')) return [];
     const value = given.find(({ name }) => name === each.name)?.value;
     return [value === undefined ? each : { ...each, value }];

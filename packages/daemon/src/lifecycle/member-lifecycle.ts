@@ -152,6 +152,11 @@ export class MemberLifecycle {
     const decision = { operator, reason: fields.text('reason'), atMs: Date.now() };
     const { name } = this.#options.configuration;
     refuseNeedlessRecovery(name, fields.text('survivor'), await member.request({ kind: 'status' }));
+    const unlinked = await member.countUnlinkedNodes();
+    if (unlinked > 0)
+      throw new HoldfastError('RECOVERY_REFUSED', {
+        problem: `${name} can still reach ${unlinked} of the other non-voting nodes`,
+      });
     if (this.#changing || this.#options.isStopping())
       throw new HoldfastError('RECOVERY_REFUSED', { problem: 'the daemon is busy or shutting down' });
     this.#changing = true;

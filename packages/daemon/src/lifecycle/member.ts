@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import { type FirstRecord, hasBootedSince, secretReferenceError } from '@holdfast/node';
+import { type FirstRecord, hasBootedSince, SPARSE_MESH_LEVEL, secretReferenceError } from '@holdfast/node';
 import {
   AlertDispatcher,
   DrillCoordinator,
@@ -260,7 +260,11 @@ export class Member implements MeasuredMember {
       socket: configuration.socket,
       logger,
     });
-    this.#leaderless = new LeaderlessWatch({ seen: this.seen, raise: (facts) => this.alerts.raise(facts) });
+    this.#leaderless = new LeaderlessWatch({
+      seen: this.seen,
+      raise: (facts) => this.alerts.raise(facts),
+      hasOlderNodes: () => this.#core.inspect().featureLevel < SPARSE_MESH_LEVEL,
+    });
     this.#incidents = new IncidentManager({
       seen: this.seen,
       delivery: this.alerts,
@@ -454,6 +458,13 @@ export class Member implements MeasuredMember {
     this.drills.start();
     this.early.start();
     this.#incidents.start();
+  }
+
+  /** Counts the running nodes with which this node keeps no links, because neither has a vote. */
+  async countUnlinkedNodes(): Promise<number> {
+    const unlinked = this.#otherMembers().filter(({ contact }) => contact !== undefined);
+    if (unlinked.length === 0) return 0;
+    return (await this.#options.adapters.queryIdentity(this.#options.identity, unlinked)).length;
   }
 
   #otherMembers(): TransportPeer[] {

@@ -1,4 +1,4 @@
-import type { AttributeBlock, NameValue } from '@holdfast/model';
+import { type AttributeBlock, type NameValue, withTimerSuperseded } from '@holdfast/model';
 
 /** Optional ids that select one block and one pair among several with the same name. */
 export interface PairIds {
@@ -29,7 +29,9 @@ export function setInBlocks(
   const target = found?.block ?? blocks.find((each) => isSelectedBlock(each, ids));
   const set = ids.set === undefined ? {} : { id: ids.set };
   if (!target) return [...blocks, assigned({ ...set, rules: [], pairs: [] }, name, value, ids)];
-  return blocks.map((each) => (each === target ? assigned(each, name, value, ids) : each));
+  return blocks.map((each) =>
+    each === target ? assigned(withTimerSuperseded(each, [name]), name, value, ids) : each,
+  );
 }
 
 /** Finds the first pair with this name in the unconditional blocks, or in the block selected by `ids`. */
@@ -65,7 +67,8 @@ export function mergeBlocks(
   const current = new Set([...given].map(currentName));
   const isReplaced = (name: string | undefined): boolean =>
     name !== undefined && !given.has(name) && current.has(currentName(name));
-  let merged: AttributeBlock = { ...into, pairs: into.pairs.filter(({ name }) => !isReplaced(name)) };
+  const pairs = into.pairs.filter(({ name }) => !isReplaced(name));
+  let merged = withTimerSuperseded({ ...into, pairs }, [...given]);
   for (const pair of from.pairs)
     merged =
       pair.name !== undefined && pair.value !== undefined

@@ -68,6 +68,28 @@ export function withMaintenanceEnded(configuration: Configuration, wallMs: numbe
   });
 }
 
+/** Returns the configuration without the selected timers. Their maintenance stays as it is. */
+export function withoutTimers(
+  configuration: Configuration,
+  isSelected: (timer: MaintenanceTimer) => boolean,
+): Configuration {
+  if (!maintenanceTimers(configuration).some(isSelected)) return configuration;
+  return mapTimed(configuration, (blocks, timer) => (isSelected(timer) ? blocks.map(withoutTimer) : blocks));
+}
+
+/** Prepares a block for a write of these names. Whoever sets maintenance without a timer expects it to last. */
+export function withTimerSuperseded(
+  block: AttributeBlock,
+  names: readonly (string | undefined)[],
+): AttributeBlock {
+  const setsSwitch = names.includes(switchOf('cluster')) || names.includes(switchOf('node'));
+  return setsSwitch && !names.includes(MAINTENANCE_UNTIL) ? withoutTimer(block) : block;
+}
+
+function withoutTimer(block: AttributeBlock): AttributeBlock {
+  return { ...block, pairs: block.pairs.filter(({ name }) => name !== MAINTENANCE_UNTIL) };
+}
+
 function switchOf(kind: MaintenanceTimer['kind']): string {
   return kind === 'cluster' ? 'maintenance-mode' : 'maintenance';
 }

@@ -10,6 +10,7 @@ import { statusReport } from '../status/status-report.ts';
 import { type Drain, type DrainEvent, dueEvent, nextDrain } from './drain-machine.ts';
 import {
   type DrainView,
+  heldGuest,
   obstacleToBegin,
   obstacleToComplete,
   obstacleToStart,
@@ -89,6 +90,7 @@ export class DrainCoordinator {
       hasRebooted: (report?.bootSince ?? 0) > drain.incarnation,
       silentMs: nowMs - this.#heardMs,
       obstacle: this.#obstacleOf(drain),
+      heldGuest: drain.phase === 'moving' ? heldGuest(node, this.#view(node)) : undefined,
     });
     if (event === undefined) return;
     this.#isProposing = true;

@@ -43,6 +43,8 @@ export interface DrainFacts {
   readonly silentMs: number;
   /** What keeps the drain in the phase `moving` or `returning`; undefined if nothing does. */
   readonly obstacle: string | undefined;
+  /** Describes a guest that will not leave the node. What must run with it is down until the standby ends. */
+  readonly heldGuest?: string | undefined;
 }
 
 /** Long enough for a shutdown that has killed the client to reach the daemon as well. Milliseconds. */
@@ -94,6 +96,7 @@ export function dueEvent(drain: Drain, facts: DrainFacts): DrainEvent | undefine
   const { phase } = drain;
   if (phase === 'failed') return undefined;
   if (!facts.isMember) return { type: 'fail', problem: 'the node was removed from the cluster' };
+  if (facts.heldGuest !== undefined) return { type: 'fail', problem: facts.heldGuest };
   if (VALID_IN.rebooted.includes(phase) && facts.hasRebooted) return { type: 'rebooted' };
   if (phase === 'returning' && facts.obstacle === undefined) return { type: 'complete' };
   if ((phase === 'moving' || phase === 'running') && facts.silentMs >= SILENCE_LIMIT_MS)

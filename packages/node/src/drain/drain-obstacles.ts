@@ -41,6 +41,7 @@ export function obstacleToBegin(
   const obstacle =
     absenceObstacle(node, view) ??
     pinnedResource(node, view) ??
+    heldGuest(node, view) ??
     serviceObstacle(view) ??
     replicationObstacle(node, view) ??
     transitionObstacle(view);
@@ -89,6 +90,17 @@ export function servicesOn(node: string, { status }: DrainView): Drain['resource
   return status.resources
     .filter((each) => isService(each) && each.nodes.includes(node))
     .map(({ id, nodes }) => [id, nodes.length] as const);
+}
+
+/** Describes a guest that stays on the node until a cleanup, because its live migration has failed. */
+export function heldGuest(node: string, { status }: DrainView): string | undefined {
+  const held = status.resources.find(
+    ({ nodes, liveMigration }) => nodes.includes(node) && liveMigration?.failedTarget !== undefined,
+  );
+  return (
+    held &&
+    `${held.id} could not migrate to ${held.liveMigration?.failedTarget}, and keeps running on ${node}`
+  );
 }
 
 function absenceObstacle(node: string, { status, leaving, keepsQuorum }: DrainView): string | undefined {

@@ -42,12 +42,14 @@ export function drainView(
 function laggingReplicas(
   { replica, wallMs }: StatusView,
   leader: LeaderView,
-  { id, nodes, maintenance }: ResourceReport,
+  { id, nodes, maintenance, promotionAwaitsTicket }: ResourceReport,
 ): string[] {
   const text = replica.facts.option(replicationRecordName(id));
   const record = text === undefined ? undefined : replicationRecordFromText(text);
   // Nothing is monitored in maintenance. Such a database holds up only the nodes on which it runs.
   if (!record || maintenance) return [];
+  // A standby site has no primary that its replicas could follow.
+  if (promotionAwaitsTicket !== undefined) return [];
   const reports = copyReportsOf(replica.state, leader.reports, id);
   return nodes
     .filter((node) => node !== record.primary)

@@ -48,9 +48,11 @@ export function checkJob({ job, attributes }: Running): Job {
 /** Returns the agent run of that probe. */
 export function checkRun(slot: ResourceSlot, running: Running): AgentRun {
   const { id: resource, class: standard, provider, type } = slot.history.resource;
-  const { operation, intervalMs, timeoutMs, action } = checkJob(running);
+  const { operation, intervalMs, action } = checkJob(running);
+  // The guest is restarted if this probe times out, so it gets at least the time that its monitor has.
+  const timeoutMs = Math.max(PROBE_TIMEOUT_MS, slot.monitorTimeoutMs);
   const agent = { class: standard, ...(provider ? { provider } : {}), type };
-  const { attributes } = action;
+  const attributes = { ...action.attributes, CRM_meta_timeout: String(timeoutMs) };
   return { runId: running.runId, ...agent, resource, operation, intervalMs, timeoutMs, attributes };
 }
 

@@ -274,6 +274,7 @@ export class OperationExecutor {
     const attributes = slot.attributesFor(job);
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
     const startedAfterExit = slot.hasUnexplainedExit;
+    if (job.operation === 'monitor') slot.monitorTimeoutMs = job.timeoutMs;
     slot.running = {
       runId,
       job,

@@ -109,10 +109,12 @@ export class QuorumLoss {
   /**
    * Returns when resources are stopped. If other nodes need fencing to recover, the stop is not needed for safety. It
    * then waits out brief outages, and any time in which a majority is in contact and can elect a leader. With
-   * `unsafe-recovery` the stop must not wait.
+   * `unsafe-recovery` the stop must not wait, nor after a ticket has expired, because the other site does not fence.
    */
   #stopAtMs(): number {
-    const { replica, timing } = this.#context;
+    const { replica, timing, wallMs } = this.#context;
+    if (overdueTicket(replica.state, wallMs) !== undefined)
+      return Math.max(this.#lease.untilMs, this.#firstLeaseMs);
     const unsafe = replica.facts.value('unsafe-recovery');
     const delayMs = replica.facts.value('no-quorum-delay') ?? (unsafe ? 0 : timing.detectionMs);
     const contactUntilMs = unsafe

@@ -96,6 +96,8 @@ export class ResourceSlot {
   deviceRegistered = false;
   /** Whether a process of the resource has exited and no operation has shown the effect yet. */
   hasUnexplainedExit = false;
+  /** Timeout of the most recent monitor or probe, in milliseconds. */
+  monitorTimeoutMs = 0;
   /** Due times of the most recent early monitors. */
   #broughtForward: readonly number[] = [];
 

@@ -101,6 +101,9 @@ function recoveryAdvice({ options, replica, membership }: StatusView, flags: str
   const running = [...replica.state.members.keys()].filter(
     (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
   );
+  // A non-voter does not see the other non-voters.
+  if ([...replica.state.members.keys()].some((name) => name !== options.name && !membership.peer(name)))
+    return ', stop the daemon on all nodes but one, then: holdfast cluster recover --help';
   const names = running.length > MAX_NAMED ? `the ${running.length} running nodes` : running.join(' and ');
   return running.length < 2
     ? `: holdfast cluster recover ${flags}`

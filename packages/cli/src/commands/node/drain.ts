@@ -1,4 +1,6 @@
+import { pullImagesFor } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
+import { setNodeSwitch } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { durationFlagMs } from '../../command/duration-flag.ts';
@@ -52,6 +54,7 @@ export class NodeDrain extends HoldfastCommand {
     const log = (line: string): void => this.logToStderr(line);
     // Progress may have nowhere to go once a shutdown has closed the terminal.
     process.stderr.on('error', () => undefined);
+    await pullImagesElsewhere(client, log);
     const session = new DrainSession(client, timeoutMs, log);
     return { state: await runDrain(session, { program, args, reboots: flags.reboots, log }) };
   }
@@ -64,5 +67,20 @@ export class NodeDrain extends HoldfastCommand {
       });
     this.printLines('no drain holds the lock: nodes can be drained');
     return { state: 'cleared' };
+  }
+}
+
+/** Makes sure that the containers of the local node can start elsewhere. @throws HoldfastError DRAIN_REFUSED */
+async function pullImagesElsewhere(client: ControlClient, log: (line: string) => void): Promise<void> {
+  const { answeredBy: node } = await client.status();
+  try {
+    const warnings = await pullImagesFor(client, (draft) => setNodeSwitch(draft, node, 'standby', true), log);
+    for (const warning of warnings) log(`warning: ${warning}`);
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error;
+    if (error.code === 'AGENT_REFUSES')
+      throw new HoldfastError('DRAIN_REFUSED', { node, problem: String(error.details.problem) });
+    // The drain itself waits for a cluster that has no leader.
+    log(`warning: container images were not checked: ${error.message}`);
   }
 }

@@ -4,6 +4,7 @@ import {
   expiryOf,
   explainState,
   fetchConfiguration,
+  heldGuestOf,
   isRunning,
   knownNodeName,
   LIFETIME_FLAGS,
@@ -74,8 +75,14 @@ export class ResourceMove extends ResourceCommand {
     };
     if (!flags.force && !this.fileOf(flags)) await refuseImpossibleMove(client, place, target);
     const edit = await this.change(flags, place, `${id}: move requested`);
-    if (!edit.applied || this.waitOf(flags) === 0)
-      return { moved: id, nodes: from, constraintKept: edit.applied };
+    // An earlier command may have left the same constraint although the resource has not moved.
+    const isThere = node !== undefined && from.length === 1 && source === node && isRunning(status, id);
+    if (flags['dry-run'] || (!edit.applied && isThere))
+      return { moved: id, nodes: from, constraintKept: false };
+    // The cluster repeats a failed live migration only after a cleanup.
+    const held = heldGuestOf(status, id, node);
+    if (held) await client.cleanup({ resource: held.id });
+    if (this.waitOf(flags) === 0) return { moved: id, nodes: from, constraintKept: edit.applied };
     const nodes = await this.#waitForMove(flags, target, {
       before,
       migration: new MigrationWatch(id, status),
@@ -106,7 +113,9 @@ export class ResourceMove extends ResourceCommand {
       node === undefined
         ? nodes.some((each) => each !== source) && !nodes.includes(source ?? '')
         : nodes.includes(node);
-    const isAbandoned = (status: StatusReport): boolean => migration.whyHeld(status, node) !== undefined;
+    // A status that predates the cleanup still shows the previous attempt.
+    const isAbandoned = (status: StatusReport): boolean =>
+      migration.problem !== undefined && migration.whyHeld(status, node) !== undefined;
     // After a failed live migration, wait for the resource to recover on any node.
     const condition = (status: StatusReport): boolean => {
       migration.observe(status);

@@ -75,7 +75,7 @@ export class NodeLossPolicy {
       return this.#listensSinceMs + timing.startGraceMs;
     // A leader that has only just got its vote may still be connecting to the non-voters.
     const connectedMs = this.#context.mesh.addedAtMs(name) + timing.startGraceMs;
-    if (isUnseen && nowMs < connectedMs) return connectedMs;
+    if (this.#inherited.has(name) && nowMs < connectedMs) return connectedMs;
     const silence = this.#silences.get(name) ?? this.#silenceOf(record);
     this.#silences.set(name, silence);
     if (this.#inherited.has(name) && this.#isBack(name, silence)) {
