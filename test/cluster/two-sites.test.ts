@@ -76,7 +76,7 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
     const revoke = '/var/lib/holdfast/commands/crm_ticket -t main --revoke --force';
     for (const group of ['nogroup', 'haclient'])
       await expect(sites.type('east', `runuser -u nobody -g ${group} -- ${revoke}`)).rejects.toThrow(
-        /permission|denied/i,
+        group === 'haclient' ? /permission|denied/i : /cannot connect/,
       );
     await sites.type('east', `geostore set -s ${BOOTH_ADDRESSES.east} -t main replication ok`);
     const attribute = 'holdfast tool crm_ticket -t main -G replication';

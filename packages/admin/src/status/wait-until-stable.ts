@@ -56,6 +56,8 @@ async function describePendingAction(client: ControlClient, resource: string): P
     return action && `the cluster has yet to ${action}`;
   } catch (error) {
     if (error instanceof HoldfastError && error.code === 'NO_LEADER') return 'there is no leader';
+    // A request times out when the leader changes. The wait has a timeout of its own.
+    if (error instanceof HoldfastError && error.code === 'TIMEOUT') return 'the leader has not responded';
     throw error;
   }
 }
