@@ -18,6 +18,8 @@ const PROGRAMS = [
 const EQUIP = `set -e
 mount -t tmpfs tmpfs /etc/containers
 mount -t tmpfs tmpfs /dev/shm
+# crun refuses a mixture of both versions of cgroups, even if it uses none.
+mount -t cgroup2 cgroup2 /sys/fs/cgroup
 cd /etc/containers
 printf '[storage]\\ndriver="vfs"\\ngraphroot="/srv/containers"\\nrunroot="/run/containers"\\n' > storage.conf
 printf '[containers]\\ncgroups="disabled"\\ndefault_ulimits=[]\\nlog_driver="k8s-file"\\n' > containers.conf
