@@ -57,6 +57,9 @@ export class StopCauseChecker implements AgentObserver {
         'S1-ticket',
         `${host} starts ${resource} although the ticket may be granted to another site`,
       );
+    // A failover can be over between two observations.
+    if (operation === 'start' && site.hostsRunning(service).length === 0)
+      site.causes.interrupted.add(service);
     if (operation !== 'stop' && operation !== 'demote') return;
     if (!site.servicesOn(host).includes(operation === 'stop' ? service : PROMOTED_DATABASE)) return;
     site.observe();
