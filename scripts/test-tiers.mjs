@@ -103,6 +103,7 @@ const LONG_CLUSTERS = [
   'test/cluster/mariadb-failures.test.ts',
   'test/cluster/mariadb-recovery.test.ts',
   'test/cluster/mongodb.test.ts',
+  'test/cluster/non-voters.test.ts',
   'test/cluster/pool.test.ts',
   'test/cluster/postgres-connections.test.ts',
   'test/cluster/postgres-failures.test.ts',

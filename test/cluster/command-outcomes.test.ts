@@ -102,6 +102,7 @@ test('standby fails while a migration is refused, and a move that restarts a gue
 
 test('ticket revoke returns after the stop, and fails while the resource still runs', async () => {
   await succeed('holdfast ticket grant main --force; holdfast status --wait db=running');
+  expect((await shell('holdfast ticket revoke mian --force')).out).toContain('ticket mian not found');
   const held = await shell('holdfast resource unmanage db; holdfast ticket revoke main --force --wait 1');
   expect(held).toEqual({ code: 124, out: expect.stringContaining('db is running on') });
   await succeed('holdfast ticket grant main --force; holdfast resource manage db');

@@ -52,6 +52,7 @@ test('a failed command stops later drains until it is cleared', async () => {
   expect(later.stderr).toContain('the drain of n2 failed: the command exited with code 3');
   expect(existsSync(ran)).toBe(false);
   await until('the warning', 10_000, async () => (await status()).warnings.join().includes('drain --clear'));
+  expect((await holdfast(0, 'node', 'online', 'n2')).stderr).toContain('n2 is in a drain');
   expect(await holdfast(0, 'node', 'drain', '--clear')).toMatchObject({ code: 0 });
   await until('no standby', 10_000, async () => (await status()).nodes.every(({ standby }) => !standby));
 }, 60_000);

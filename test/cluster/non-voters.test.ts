@@ -11,8 +11,8 @@ import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
 const VOTERS = 3;
-/** More non-voters than the twelve to which gossipsub forwards a message. */
-const NODES = Number(process.env.HOLDFAST_NODES ?? 17);
+/** The soak test has more non-voters than the twelve to which gossipsub forwards a message. */
+const NODES = process.env.HOLDFAST_EVENTS === 'all' ? 17 : 5;
 
 describe('a cluster with many non-voters', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;

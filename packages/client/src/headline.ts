@@ -84,6 +84,8 @@ function stateSentence(status: StatusReport): string {
     return `${answeredBy} has just become the leader and is waiting for all nodes to report.`;
   if (isUnheard(status)) return `${answeredBy} has not received a status from the leader yet.`;
   const standby = standbySentence(servicesOf(status));
+  const isReleased = !status.warningDetails?.some(({ code }) => code === 'TICKET_NOT_RELEASED');
+  if (!isReleased) return 'Resources are still active at this site without their ticket.';
   if (standby === undefined) return servicesSentence(status);
   const { wanted, well, unwatched } = countServices(status);
   // A problem comes first. Otherwise "all resources" must not be read as including those that wait.

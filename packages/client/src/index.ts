@@ -34,6 +34,14 @@ export { isAbout, type Story, type Subject, storiesOf } from './history/stories.
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';
 export type { Problem, ProblemLevel } from './problem.ts';
-export { levelOf, mergeProblems, nodeProblems, problemsOf, sentenceOf, warningProblem } from './problems.ts';
+export {
+  isDrained,
+  levelOf,
+  mergeProblems,
+  nodeProblems,
+  problemsOf,
+  sentenceOf,
+  warningProblem,
+} from './problems.ts';
 export { resourceProblems } from './resource-problems.ts';
 export { ticketStateText } from './ticket-text.ts';

@@ -134,7 +134,7 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
 }
 
 /** Returns whether a drain is reported for the node. `node online` would not end the standby that a drain causes. */
-function isDrained(name: string, { warningDetails = [] }: StatusReport): boolean {
+export function isDrained(name: string, { warningDetails = [] }: StatusReport): boolean {
   return warningDetails.some(
     ({ code, nodes }) => (code === 'NODE_DRAINING' || code === 'DRAIN_FAILED') && nodes.includes(name),
   );

@@ -37,9 +37,9 @@ test.each<DrainEvent>([BEGIN, START, FAIL, { type: 'cancel' }])('another drain c
   expect(nextDrain(held, { id: 'b', node: 'n1', event, atMs: 5 })).toBe(held);
 });
 
-test('nothing but the reboot continues a drain that waits for one', () => {
+test('no late report continues a drain that waits for one', () => {
   const events = [BEGIN, START, REBOOTING];
-  for (const type of ['exited', 'complete', 'cancel', 'clear'] as const)
+  for (const type of ['exited', 'complete', 'cancel'] as const)
     expect(after(...events, { type })?.phase).toBe('rebooting');
   expect(due(events, { silentMs: SILENCE_LIMIT_MS })).toBeUndefined();
   expect(due(events, { hasRebooted: true })).toBe('rebooted');

@@ -83,6 +83,23 @@ describe('a drain', () => {
     expect(world.where('web')).toEqual([host]);
   });
 
+  test('that has timed out cannot be cleared while its command runs', () => {
+    const { world, host, other } = running();
+    repeat(world, host, 'acquire', 'running');
+    while (send(world, host, 'poll')?.state === 'running') world.run(2000);
+    expect(send(world, other, 'clear')).toMatchObject({ state: 'refused', node: host });
+    expect(send(world, host, 'exited')?.state).toBe('failed');
+    expect(send(world, other, 'clear')?.state).toBe('none');
+  });
+
+  test('that waits for a reboot can be cleared only on its own node', () => {
+    const { world, host, other } = running();
+    repeat(world, host, 'acquire', 'running');
+    send(world, host, 'rebooting');
+    expect(send(world, other, 'clear')?.state).toBe('rebooting');
+    expect(send(world, host, 'clear', 'clear')?.state).toBe('none');
+  });
+
   test('whose client vanishes stops all others until it is cleared', () => {
     const { world, host, other } = running();
     repeat(world, host, 'acquire', 'running');

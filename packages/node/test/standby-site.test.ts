@@ -119,6 +119,7 @@ test('a ticket is in use until its dependents have stopped, and an unmanaged one
   expect(world.where('app')).toHaveLength(1);
   expect(statusOf(world).tickets).toMatchObject([{ usedBy: ['vip'] }]);
   expect([levelIn(world), codesOf(world)]).toEqual(['critical', ['TICKET_NOT_RELEASED']]);
+  expect(headlineOf(statusOf(world))).toContain('still active at this site without their ticket');
 });
 
 test('booth is reported until it has written a ticket', () => {

@@ -7,7 +7,7 @@ export type DrainPhase = 'moving' | 'running' | 'rebooting' | 'returning' | 'fai
 /**
  * What the client of a drain asks for or reports. `acquire` is repeated until the phase is `running`, and `poll` from
  * then on. `exited`, `rebooting` and `failed` report the end of the command. `cancel` gives up a drain whose command
- * has not been started. `clear` ends a failed drain of any node.
+ * has not been started. `clear` ends a failed drain of any node, or the local node's wait for a reboot.
  */
 export const DRAIN_STEPS = ['acquire', 'poll', 'exited', 'rebooting', 'failed', 'cancel', 'clear'] as const;
 

@@ -1,4 +1,4 @@
-import { listed, replicasOf, type StatusReport, warningsOf } from '@holdfast/client';
+import { isDrained, listed, replicasOf, type StatusReport, warningsOf } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
 import {
   computeTransition,
@@ -175,7 +175,9 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
     others.length > 0
       ? `change ${listed(others)}: holdfast configure show ${others.slice(0, 3).join(' ')}`
       : '',
-    ...status.nodes.filter(({ standby }) => standby).map(({ name }) => `holdfast node online ${name}`),
+    ...status.nodes
+      .filter(({ name, standby }) => standby && !isDrained(name, status))
+      .map(({ name }) => `holdfast node online ${name}`),
     ...lost.map(
       ({ name }) => `make sure that ${name} is powered off, then: holdfast node confirm ${name} --help`,
     ),

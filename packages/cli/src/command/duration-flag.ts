@@ -29,5 +29,5 @@ export function maintenanceEnd(duration: string | undefined, on: boolean): strin
 
 /** Returns the words that follow "on" in the confirmation. */
 export function forText(duration: string | undefined): string {
-  return duration === undefined ? '' : ` for ${duration}`;
+  return duration === undefined ? '' : ` for ${duration.replace(/\d$/, '$& s')}`;
 }

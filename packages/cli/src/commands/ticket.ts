@@ -78,6 +78,7 @@ export class Ticket extends HoldfastCommand {
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
     const isLive = action in OUTCOMES && !this.fileOf(flags);
     const before = isLive ? await this.client(flags).status() : undefined;
+    if (before) this.#checkName(before, ticket, action);
     const { code, stdout, stderr } = await runPacemakerCommand('crm_ticket', words, flags, typedCommand());
     const value = stdout.trim();
     if (action !== 'show' && action !== 'time') {
@@ -95,6 +96,17 @@ export class Ticket extends HoldfastCommand {
     if (action === 'time') this.printLines(`ticket ${ticket} last time granted on ${timeText(value)}`);
     else this.printLines(`ticket ${ticket} is ${value === 'true' ? 'granted' : 'revoked'}`);
     return { ticket, value };
+  }
+
+  /**
+   * Catches a mistyped name. Nothing would stop, and the success would be taken as the signal to grant the ticket at
+   * the other site. @throws HoldfastError NO_SUCH_OBJECT
+   */
+  #checkName({ tickets = [] }: StatusReport, ticket: string, action: keyof typeof ACTIONS): void {
+    if (tickets.length === 0 || tickets.some(({ id }) => id === ticket)) return;
+    if (action !== 'revoke' && action !== 'standby')
+      this.logToStderr(`warning: no constraint uses ticket ${ticket}`);
+    else throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'ticket', id: ticket });
   }
 
   /** Prints the ticket's new state. After `revoke` and `standby`, waits for its resources and lists them. */

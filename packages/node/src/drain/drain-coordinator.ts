@@ -25,7 +25,7 @@ const DRAIN_LEVEL = 7;
 const CHECK_MS = 500;
 /** How long a status serves all waiting clients, as it is slow to build in a large cluster. Milliseconds. */
 const STATUS_MS = 200;
-/** A waiting client that has been silent for this long is gone. Milliseconds. */
+/** A client that has been silent for this long is gone. Milliseconds. */
 const WAITER_MS = 5000;
 
 /** The leader components that the coordinator uses. */
@@ -49,6 +49,8 @@ export class DrainCoordinator {
   #plannedStandby: string | undefined;
   /** When the holder's client was last heard, or last unable to reach this leader. */
   #heardMs: number;
+  /** When the holder's client last reported that its command runs, unless it has reported the end since. */
+  #polledMs = Number.NEGATIVE_INFINITY;
   #checkAtMs = 0;
   #isProposing = false;
 
@@ -109,7 +111,10 @@ export class DrainCoordinator {
     const answer = (value: DrainAnswer) => respond({ ok: true, value });
     const { holder } = replica.state.drain;
     this.#replanForStandby();
-    if (holder?.id === request.id) this.#heardMs = nowMs;
+    if (holder?.id === request.id) {
+      this.#heardMs = nowMs;
+      this.#polledMs = request.step === 'poll' ? nowMs : Number.NEGATIVE_INFINITY;
+    }
     const next = this.#decide(node, request);
     if (next !== undefined && 'state' in next) {
       answer(next);
@@ -136,12 +141,23 @@ export class DrainCoordinator {
         return this.#acquire(node, request);
       case 'poll':
         return undefined;
+      case 'clear':
+        return this.#clear(node);
       case 'failed':
         return { type: 'fail', problem };
       default:
         if (this.#waiters.get(node)?.id === id) this.#waiters.delete(node);
         return { type: step };
     }
+  }
+
+  #clear(node: string): DrainEvent | DrainAnswer | undefined {
+    const { replica, nowMs } = this.#context;
+    const { holder } = replica.state.drain;
+    if (holder?.phase === 'failed' && nowMs - this.#polledMs < WAITER_MS)
+      return { state: 'refused', node: holder.node, reason: 'its command is still running' };
+    // Only the node itself can tell that its reboot is no longer pending.
+    return holder?.phase === 'rebooting' && holder.node !== node ? undefined : { type: 'clear' };
   }
 
   #acquire(node: string, { id, timeoutMs = 0 }: DrainRequest): DrainEvent | DrainAnswer | undefined {

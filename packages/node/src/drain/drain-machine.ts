@@ -61,7 +61,8 @@ const VALID_IN: Readonly<Record<DrainEvent['type'], readonly DrainPhase[]>> = {
   // The client may be interrupted after `start` was committed and before it has started the command.
   cancel: ['moving', 'running'],
   fail: ['moving', 'running', 'rebooting', 'returning'],
-  clear: ['failed'],
+  // The operator may have called off the reboot.
+  clear: ['failed', 'rebooting'],
 };
 
 /** Returns the holder of the lock after an event: null if the lock is free, and `drain` itself if the event is void. */

@@ -6,7 +6,7 @@ import { clusterOf, node, statusOf } from '../metrics/cluster-fixtures.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function watchFrom(self: string) {
+function watchFrom(self: string, hasOlderNodes = false) {
   const told: string[] = [];
   let leader: string | null = 'n1';
   let nodes: readonly NodeReport[] = [];
@@ -17,7 +17,7 @@ function watchFrom(self: string) {
   };
   const raise = ({ node: name, fields }: { node: string; fields: Readonly<Record<string, string>> }) =>
     void told.push(`${name} ${fields.desc}`);
-  const watch = new LeaderlessWatch({ seen, raise });
+  const watch = new LeaderlessWatch({ seen, raise, hasOlderNodes: () => hasOlderNodes });
   const change = async (next: string | null, states: readonly NodeReport[], waitMs: number) => {
     leader = next;
     nodes = states;
@@ -51,3 +51,15 @@ test('an election causes no alert, and only the first remaining node sends alert
   await second.change(null, [node('n1'), node('n2'), node('n3', { state: 'unknown' })], 60_000);
   expect(second.told).toEqual([]);
 });
+
+test.each([
+  [false, []],
+  [true, ['n3 lost']],
+])(
+  'a non-voter that is first by name reports only while older nodes count on it (%s)',
+  async (isMixed, alerts) => {
+    const { told, change } = watchFrom('n1', isMixed);
+    await change(null, [node('n1', { voter: false }), node('n2'), node('n3', { state: 'unknown' })], 11_000);
+    expect(told).toEqual(alerts);
+  },
+);

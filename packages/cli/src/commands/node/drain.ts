@@ -6,6 +6,7 @@ import { Flags } from '@oclif/core';
 import { durationFlagMs } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { DrainSession } from '../../drain/drain-session.ts';
+import { isShutdownPending } from '../../drain/pending-shutdown.ts';
 import { runDrain } from '../../drain/run-drain.ts';
 
 /** `holdfast node drain -- COMMAND`. */
@@ -34,7 +35,7 @@ export class NodeDrain extends HoldfastCommand {
       default: false,
     }),
     clear: Flags.boolean({
-      description: 'End a failed drain, on any node, so that nodes can be drained again',
+      description: "End a failed drain of any node, or the local node's wait for a reboot",
       default: false,
     }),
   };
@@ -60,12 +61,21 @@ export class NodeDrain extends HoldfastCommand {
   }
 
   async #clear(client: ControlClient): Promise<{ readonly state: string }> {
-    const { state, node } = await client.drain({ step: 'clear', id: 'clear' });
-    if (state !== 'none')
+    if (await isShutdownPending())
       throw new HoldfastError('USAGE', {
-        problem: `the drain of ${node} is in progress, and only a failed drain can be cleared`,
+        problem: 'this host is about to shut down: cancel that first (shutdown -c)',
       });
-    this.printLines('no drain holds the lock: nodes can be drained');
+    const { state, node, reason } = await client.drain({ step: 'clear', id: 'clear' });
+    if (state !== 'none') {
+      const obstacle =
+        state === 'rebooting'
+          ? `it waits for a reboot; to call that off, run this command on ${node}`
+          : state === 'refused'
+            ? reason
+            : 'it is in progress';
+      throw new HoldfastError('USAGE', { problem: `the drain of ${node} cannot be cleared: ${obstacle}` });
+    }
+    this.printLines('the lock is free: nodes can be drained');
     return { state: 'cleared' };
   }
 }

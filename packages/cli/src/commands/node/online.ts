@@ -1,5 +1,7 @@
 import { type EditResult, previewChange } from '@holdfast/admin';
+import { isDrained } from '@holdfast/client';
 import { type ConfigurationDraft, findInBlocks, setNodeSwitch } from '@holdfast/formats';
+import { HoldfastError } from '@holdfast/model';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
@@ -14,6 +16,7 @@ export class NodeOnline extends NodeEditCommand {
   override async run(): Promise<EditResult> {
     const { argv, flags } = await this.parse(NodeOnline);
     const nodes = await this.nodesNamed(flags, argv);
+    if (!this.fileOf(flags)) await this.#refuseDrained(flags, nodes);
     for (const node of nodes)
       if (await this.#clearTransientStandby(flags, node))
         this.printLines(`${node}: cleared the standby set with --until-reboot`);
@@ -21,6 +24,17 @@ export class NodeOnline extends NodeEditCommand {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', false);
     };
     return this.change(flags, edit, `${nodes.join(' ')}: online`);
+  }
+
+  /** The standby of a drain is not a setting that this command could remove. @throws HoldfastError USAGE */
+  async #refuseDrained(flags: ChangeFlags, nodes: readonly string[]): Promise<void> {
+    const status = await this.client(flags).status();
+    const drained = status.nodes.find(
+      ({ name, standby }) => standby && nodes.includes(name) && isDrained(name, status),
+    );
+    if (!drained) return;
+    const problem = `${drained.name} is in a drain: wait for its end, or run holdfast node drain --clear if it has failed`;
+    throw new HoldfastError('USAGE', { problem });
   }
 
   /** Clears a standby with lifetime `reboot`, which is a transient attribute. Returns true if one was set. */
