@@ -1,5 +1,5 @@
 """Many nodes without resources, beside Corosync alone. Returns {figure: [values]}; times are in milliseconds."""
-import collections, re, time
+import collections, http.client, re, time
 
 from cost import cpu_ms
 from holdfast_cluster import HoldfastCluster, bench, property_text
@@ -10,7 +10,7 @@ POLL_S = 0.25
 
 
 def wait_for(c, what, find):
-    """Returns the first true result of `find`. The figures come from log times, so slow polling does not add to them."""
+    """Returns the first true result of `find`."""
     end = time.time() + c.patience
     while time.time() < end:
         found = find()
@@ -34,15 +34,23 @@ class LargeHoldfast(HoldfastCluster):
         self.settle(self.names, self.patience)
         self.configure(property_text(fencing_enabled='false'))
         wait_for(self, 'the promotion of the voters', lambda: self.status()['votes']['total'] == min(VOTERS, self.n))
+        self.incarnations = self.online()
 
     def events(self, event, since):
         return [r for name in self.names[:VOTERS] for r in self.records(name, since) if r.get('event') == event]
 
-    def formed_at(self, since, names):
-        """When the last of these nodes was admitted."""
-        admitted = {}
-        for r in self.events('member-admitted', since): admitted[r['node']] = max(r['time'] / 1e3, admitted.get(r['node'], 0))
-        return set(names) <= set(admitted) and max(admitted[name] for name in names)
+    def online(self):
+        """The incarnation of each node that is online, or nothing while there is no leader."""
+        try: status = self.status(self.names[0])
+        except (OSError, RuntimeError, http.client.HTTPException): return {}
+        return {n['name']: n['incarnation'] for n in status['nodes'] if n['state'] == 'online' and status['leader']}
+
+    def formed_at(self, _since, names):
+        """Polls the status, because an admission that is committed across a change of leader has no log record."""
+        online = self.online()
+        if not all(online.get(name, 0) > self.incarnations[name] for name in names): return None
+        self.incarnations.update(online)
+        return time.time()
 
     def lost_at(self, since, victim):
         return min((r['time'] / 1e3 for r in self.events('member-lost', since) if r['node'] == victim), default=None)
