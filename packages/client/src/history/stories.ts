@@ -87,11 +87,13 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
   const triggers = linesOf(triggersOf(events, quorum), quorum);
   const causes = triggers.length > 0 ? triggers : otherCauses(events, transition, quorum);
   const causeKeys = new Set(causes.map(({ key }) => key));
-  const clusterEffects = events
-    .flatMap((event) => effectOf(event, quorum))
-    .filter(({ key }) => !causeKeys.has(key));
+  const effectsOf = (list: readonly HistoryEvent[]) =>
+    list.flatMap((event) => effectOf(event, quorum)).filter(({ key }) => !causeKeys.has(key));
+  const clusterEffects = effectsOf(events.filter(({ event }) => event !== 'member-admitted'));
   const moves = movesOf(events);
-  const effects = foldRepeats([...clusterEffects, ...moves]);
+  // A fenced node usually returns after the failover, so its return is listed last.
+  const returns = effectsOf(events.filter(({ event }) => event === 'member-admitted'));
+  const effects = foldRepeats([...clusterEffects, ...moves, ...returns]);
   const more = effects.length - MAX_EFFECTS;
   const hasFault = events.some((event) => isFault(event) || event.event === 'fencing-failed');
   const story: Story = {
@@ -108,7 +110,7 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
   };
   // A retry may visit the nodes in another order, so only the moves that follow a change of the cluster are compared.
   const work = events.some(({ event }) => event === 'member-lost' || CLUSTER_EVENTS.has(event))
-    ? [...clusterEffects, ...moves].map(({ key }) => key)
+    ? [...clusterEffects, ...moves, ...returns].map(({ key }) => key)
     : events.flatMap(({ fields }) =>
         typeof fields.resource === 'string' ? [resourceOf(fields.resource)] : [],
       );

@@ -48,6 +48,7 @@ export interface MemberAdapters {
   queryIdentity(
     identity: DaemonIdentity,
     members: readonly TransportPeer[],
+    timeoutMs?: number,
   ): Promise<readonly IdentityStanding[]>;
   createRunners(options: { configuration: LocalConfiguration; paths: StatePaths; logger: Logger }): {
     readonly agents: AgentRunner;

@@ -79,6 +79,8 @@ export interface MemberOptions {
 /** Timeout of the policy engine. Longer indicates a fault, as Pacemaker's slowest test cases take one second. */
 const POLICY_TIMEOUT_MS = 60_000;
 const POLICY_MEMORY_MB = 512;
+/** A busy node must not count as stopped before a forced recovery. The client waits at least twice as long. */
+const UNLINKED_TIMEOUT_MS = 5000;
 
 /** A running cluster node: the node core and its adapters, started and stopped in order. */
 export class Member implements MeasuredMember {
@@ -464,7 +466,8 @@ export class Member implements MeasuredMember {
   async countUnlinkedNodes(): Promise<number> {
     const unlinked = this.#otherMembers().filter(({ contact }) => contact !== undefined);
     if (unlinked.length === 0) return 0;
-    return (await this.#options.adapters.queryIdentity(this.#options.identity, unlinked)).length;
+    return (await this.#options.adapters.queryIdentity(this.#options.identity, unlinked, UNLINKED_TIMEOUT_MS))
+      .length;
   }
 
   #otherMembers(): TransportPeer[] {

@@ -72,13 +72,13 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
         logger,
         timing: timing ? linkTiming(timing) : {},
       }),
-    queryIdentity: async (identity, peers) => {
+    queryIdentity: async (identity, peers, timeoutMs = IDENTITY_QUERY_TIMEOUT_MS) => {
       const responses = await requestOutOfBand({
         identity: (identity as Libp2pIdentity).identity,
         peers,
         protocol: STANDING_PROTOCOL,
         bytes: new Uint8Array([0x30]),
-        timeoutMs: IDENTITY_QUERY_TIMEOUT_MS,
+        timeoutMs,
       });
       return responses.flatMap(readIdentityStatus);
     },

@@ -47,7 +47,11 @@ function example(id: string, agent: string, { parameters, actions }: AgentMetada
 describe.skipIf(!isInstalled)('valid configurations of all installed agents are accepted', () => {
   beforeAll(async () => {
     await executor.agentRunner.start(() => undefined);
-    const names = executor.locator.listOcf().map((name) => `ocf:${name}`);
+    // booth's sample agent geostore has no name in its metadata.
+    const names = executor.locator
+      .listOcf()
+      .filter((name) => name !== 'booth:geostore')
+      .map((name) => `ocf:${name}`);
     known = knownAgents(await executor.descriptions.describe(names));
   });
   afterAll(() => executor.agentRunner.stop());
