@@ -190,7 +190,8 @@ export class Libp2pTransport implements Transport {
         // `accept` does not make it a link. Otherwise refuse the connection and dial the peer.
         if (!this.#directory.dials(peer) || this.#table.isReachable(peer.name)) return false;
         this.#table.handleKnock(peer.name);
-        return true;
+        // A peer with which no link is kept is never reachable, so its connection may be for a request as well.
+        return peer.contact === undefined;
       },
       denyOutboundEncryptedConnection: (peerId: PeerId) => !this.#directory.byId(peerId.toString()),
     };

@@ -464,7 +464,10 @@ export class Member implements MeasuredMember {
 
   /** Counts the running nodes with which this node keeps no links, because neither has a vote. */
   async countUnlinkedNodes(): Promise<number> {
-    const unlinked = this.#otherMembers().filter(({ contact }) => contact !== undefined);
+    // A non-voter without a leader may be in the middle of connecting to the others, so the votes decide.
+    const { voters } = this;
+    if (voters.includes(this.#options.first.name)) return 0;
+    const unlinked = this.#otherMembers().filter(({ name }) => !voters.includes(name));
     if (unlinked.length === 0) return 0;
     return (await this.#options.adapters.queryIdentity(this.#options.identity, unlinked, UNLINKED_TIMEOUT_MS))
       .length;
