@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { requestOutOfBand } from '../src/out-of-band-request.ts';
 import {
   dialOrder,
   isConnected,
@@ -31,6 +32,17 @@ test.each([0, 1])('a passive peer is linked only while one side wants it (side %
   await until(() => !wanting.transport.send('b', BYTES), 1000);
   expect([...wanting.transport.links(), ...other.transport.links()]).toEqual([]);
   expect([...wanting.log, ...other.log]).toEqual([]);
+});
+
+test.each([0, 1])('a passive peer answers a request on a temporary connection (side %i)', async (side) => {
+  const identities = await dialOrder();
+  const identity = identities[side]!;
+  const asking = await startMember('a', { identity, listen });
+  const other = await startMember('b', { identity: identities[1 - side]!, listen });
+  asking.transport.setPeers([passive(other)]);
+  other.transport.setPeers([passive(asking)]);
+  const request = { identity, peers: [other.peer], protocol: '/test/1', bytes: BYTES, timeoutMs: 4000 };
+  expect(await requestOutOfBand(request)).toHaveLength(1);
 });
 
 test('gossip from one leaf reaches more leaves than fit into the mesh of their only hub', async () => {
