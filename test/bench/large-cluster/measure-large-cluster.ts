@@ -40,7 +40,7 @@ function measure(scenario: Scenario, phase: string, disturb: () => string): void
   if (finding) throw new Error(`${finding.checker}: ${finding.message}`);
 }
 
-/** Powers a node off for good, and waits until a leader has fenced it. */
+/** Powers a node off permanently, and waits until a leader has fenced it. */
 function lose(scenario: Scenario, role: Role): string {
   const { world, nowMs: startMs } = scenario;
   const victim = nodesWith(scenario, role).at(-1) as string;

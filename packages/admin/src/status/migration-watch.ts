@@ -38,7 +38,7 @@ export class MigrationWatch {
     this.problem ??= failure ? describeFailed(failure) : lost && `${lost.name} was lost`;
   }
 
-  /** Returns true if a resource that may be live-migrated was started anew, or undefined if there is none. */
+  /** Returns true if a resource that may be live-migrated was restarted, or undefined if there is none. */
   wasRestarted(status: StatusReport): boolean | undefined {
     const guests = reportsOf(status, this.#id).flatMap(({ id, nodes, liveMigration }) => {
       const earlier = this.#before.resources.find((each) => each.id === id);
