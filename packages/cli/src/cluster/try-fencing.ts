@@ -1,9 +1,11 @@
 import { waitForStatus } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
+import { HoldfastError } from '@holdfast/model';
 import { followFencing } from './follow-fencing.ts';
 
 /** Timeout for a fenced node to rejoin. Booting can take minutes. */
 const REJOIN_TIMEOUT_MS = 900_000;
+const LINKS_TIMEOUT_MS = 15_000;
 
 /** The result of a fencing test. */
 export interface FencingTestResult {
@@ -45,5 +47,22 @@ export async function testFencing(
         'the node has not booted, or its daemon is not enabled at boot: systemctl enable holdfastd',
     },
   );
-  return { node, device, fencedAfterMs, backAfterMs: elapsedMs() };
+  const backAfterMs = elapsedMs();
+  await waitForLinks(client, node);
+  return { node, device, fencedAfterMs, backAfterMs };
+}
+
+/** A node is online before its links count as healthy. A link that stays down is left to the link check. */
+async function waitForLinks(client: ControlClient, node: string): Promise<void> {
+  await waitForStatus(
+    client,
+    ({ nodes }) => nodes.some(({ name, links }) => name === node && links.every(({ up }) => up)),
+    {
+      timeoutMs: LINKS_TIMEOUT_MS,
+      operation: `waiting for the links of ${node}`,
+      problem: () => 'a link is down',
+    },
+  ).catch((error: unknown) => {
+    if (!(error instanceof HoldfastError) || error.code !== 'TIMEOUT') throw error;
+  });
 }
