@@ -10,6 +10,7 @@ interface StatusOptions {
   readonly isBusy?: boolean;
   readonly state?: string;
   readonly life?: number;
+  readonly up?: boolean;
 }
 
 /** Builds the status of a cluster in which node `b` may be fenced. */
@@ -19,12 +20,13 @@ function status({
   isBusy,
   state = 'online',
   life = 3,
+  up = false,
 }: StatusOptions = {}): StatusReport {
   const about = { target: 'b', targetIncarnation: 3, device: 'power', atMs: 1 };
   return {
     leader,
     quorate: leader !== null,
-    nodes: [{ name: 'b', state, incarnation: life }],
+    nodes: [{ name: 'b', state, incarnation: life, links: [{ link: 0, up }] }],
     fencing: {
       pending: isBusy ? [{ ...about, state: 'pending' }] : [],
       history: ended ? [{ ...about, state: ended, error: 'no route to host' }] : [],
@@ -50,20 +52,26 @@ const lost = (): Promise<never> =>
     new HoldfastError('TIMEOUT', { operation: 'x', timeoutMs: 1, problem: 'the leader changed' }),
   );
 
-test('a fenced node counts as back only when its next incarnation is online', async () => {
+test('a fenced node counts as back only when its next incarnation is online, and then its links are awaited', async () => {
   const ended = 'done';
-  const next = [status({ state: 'pending', life: 4, ended }), status({ life: 4, ended })];
+  const next = [
+    status({ state: 'pending', life: 4, ended }),
+    status({ life: 4, ended }),
+    status({ life: 4, ended, up: true }),
+  ];
   const seen = [status(), status(), status({ ended }), status({ state: 'fenced', ended }), ...next];
-  let isBack = false;
+  /** The status at which each wait has ended. */
+  const reached: StatusReport[] = [];
   const client = fakeClient(seen, async () => null);
   client.watch = async function* () {
+    const wait = reached.length;
     for (const each of seen) {
-      isBack = each === seen.at(-1);
+      reached[wait] = each;
       yield { kind: 'status', status: each };
     }
   };
   await testFencing(client, 'b', () => undefined);
-  expect(isBack).toBe(true);
+  expect(reached).toEqual(seen.slice(-2));
 });
 
 test('follows fencing to the next leader if the response is lost with the previous leader', async () => {
