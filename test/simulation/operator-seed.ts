@@ -1,3 +1,4 @@
+import { isUnheard } from '@holdfast/client';
 import { type OperatorSeedOptions, runOperatorSeed, type SeedResult } from '@holdfast/simulator';
 import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
 import { computePolicy } from './compute-policy.ts';
@@ -11,6 +12,16 @@ export function operatorSeed(
     seed,
     ...options,
     computePolicy,
+    verdicts: {
+      isTicketReleased: (status, ticket) =>
+        status.quorate &&
+        !isUnheard(status) &&
+        status.nodes.every(({ state }) => state !== 'pending') &&
+        (status.tickets ?? []).some(
+          ({ id, granted, usedBy }) => id === ticket && !granted && usedBy.length === 0,
+        ),
+      hasClusterStopped: (statuses) => statuses.slice(-33).some(({ leader }) => leader !== null),
+    },
     guardRecovery: (host, value) => refuseNeedlessRecovery(host, host, { ok: true, value }),
   });
 }

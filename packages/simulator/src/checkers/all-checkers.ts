@@ -23,9 +23,6 @@ import { ZeroAuthorityChecker } from './s9-zero-authority.ts';
 import { ProofChecker } from './s10-proof.ts';
 import { DlmChecker } from './s26-dlm.ts';
 
-/** How long after losing quorum a node may still execute a start: the lease, with 5 % clock error. */
-const LEASE_GRACE_MS = 1100;
-
 /** Operations whose success means that the resource is active. */
 const FINDS_ACTIVE: ReadonlySet<string> = new Set(['monitor', 'start', 'migrate_from']);
 
@@ -52,7 +49,8 @@ export class Checkers {
   readonly #livingIncarnation: (host: string) => number | undefined;
   readonly #now: () => number;
   readonly #design: ClusterDesign;
-  readonly #exclusiveResources: ReadonlySet<string>;
+  /** The number of nodes on which the design allows each limited service or promoted role. */
+  readonly #limits: ReadonlyMap<string, number>;
 
   constructor(options: {
     design: ClusterDesign;
@@ -60,10 +58,13 @@ export class Checkers {
     livingIncarnation: (host: string) => number | undefined;
     /** Returns the peer id of the machine that currently has this node name. */
     identityOf: (host: string) => string | undefined;
+    /** Returns the number of a host's current boot, or undefined while it is off. */
+    bootOf: (host: string) => number | undefined;
   }) {
     this.#now = options.now;
     this.#design = options.design;
-    this.#exclusiveResources = new Set([...options.design.exclusive, PROMOTED_DATABASE]);
+    const once = [...options.design.exclusive, PROMOTED_DATABASE].map((each) => [each, 1] as const);
+    this.#limits = new Map([...once, ...(options.design.limits ?? [])]);
     this.#livingIncarnation = options.livingIncarnation;
     this.#knowledge = new LeaderKnowledge({ leaveAlone: !options.design.fencing });
     const report: Report = (checker, message) => {
@@ -84,15 +85,15 @@ export class Checkers {
       mayBelieve: (leader, resource) => this.#knowledge.mayBelieve(leader, resource),
       report,
     });
-    this.quorum = new QuorumChecker({ graceMs: LEASE_GRACE_MS, report });
+    this.quorum = new QuorumChecker(report);
     this.authority = new ZeroAuthorityChecker(report);
     this.losing = new LosingSideChecker(report);
     this.obedience = new StaleCommandChecker(report);
     this.proofs = new ProofChecker({
       livingIncarnation: options.livingIncarnation,
       identityOf: options.identityOf,
-      runsAnything: (host) =>
-        [...this.#exclusiveResources].some((each) => this.exclusive.hostsOf(each).includes(host)),
+      bootOf: options.bootOf,
+      servicesOn: (host) => this.exclusive.servicesOn(host),
       report,
     });
   }
@@ -108,8 +109,8 @@ export class Checkers {
 
   started(host: string, resource: string): void {
     // Dynamically configured resources are named `TYPE@LOCATION` and are exclusive too.
-    if (this.#exclusiveResources.has(resource) || resource.includes('@'))
-      this.exclusive.started(host, resource, this.#now());
+    const limit = resource.includes('@') ? 1 : (this.#limits.get(resource) ?? Number.POSITIVE_INFINITY);
+    this.exclusive.started(host, resource, this.#now(), limit);
   }
 
   stopped(host: string, resource: string): void {
@@ -146,13 +147,14 @@ export class Checkers {
     const arrives = run.operation === 'migrate_from';
     const promotes = run.operation === 'promote';
     const subject = promotes ? PROMOTED_DATABASE : run.resource;
-    if ((run.operation !== 'start' && !arrives && !promotes) || !this.#exclusiveResources.has(subject))
-      return;
+    const limit = this.#limits.get(subject);
+    if ((run.operation !== 'start' && !arrives && !promotes) || limit === undefined) return;
     // Check the commits of the current step first: its outputs, such as this agent run, precede the `stepped` call.
     this.stepped(host);
     const now = this.#now();
     // Unsafe recovery needs no fencing confirmation, so S2 is not checked for it. S1 still is.
-    if (this.#design.shape !== 'unsafe') this.recovery.startCommanded(host.name, host.generation, subject);
+    if (this.#design.shape !== 'unsafe')
+      this.recovery.startCommanded(host.name, host.generation, subject, limit);
     // During a live migration the service and its dependencies stay active, so there is no order to check.
     if (!arrives && !promotes) this.#checkOrder(host, run);
     this.quorum.acts(host.name, `${run.operation} of ${run.resource}`, now);

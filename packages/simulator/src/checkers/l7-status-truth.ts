@@ -2,8 +2,8 @@ import { headlineOf } from '@holdfast/client';
 import type { Site } from '../operator/site.ts';
 import { MONITOR_MS } from '../operator/site-design.ts';
 
-/** Time until a failure shows in every status: a monitor interval, failure detection and gossip. Milliseconds. */
-const DETECTION_MS = MONITOR_MS + 7000;
+/** Time until a failure shows in every status: a monitor interval and gossip, plus two detection timeouts. */
+const DETECTION_MS = MONITOR_MS + 5000;
 /** Matches the status headline that claims all services run, with no caveat about unmonitored ones. */
 const ALL_RUNNING = /^(All \d+ resources are running|The only resource is running)\./;
 
@@ -29,7 +29,7 @@ export class StatusTruthChecker {
       for (const service of missing) {
         const sinceMs = before.get(`${host} ${service}`) ?? site.nowMs;
         this.#wrongSinceMs.set(`${host} ${service}`, sinceMs);
-        if (site.nowMs - sinceMs <= DETECTION_MS) continue;
+        if (site.nowMs - sinceMs <= DETECTION_MS + 2 * site.slowestDetectionMs) continue;
         const seconds = Math.round((site.nowMs - sinceMs) / 1000);
         const text = `${host} has reported for ${seconds} s that all services run, and ${service} runs nowhere`;
         site.world.checkers.report('L7-status-truth', text);

@@ -3,7 +3,7 @@ import type { Report } from './finding.ts';
 /** Grace period after the cluster discovers an instance, in which actions already in flight may complete. */
 const DISCOVERY_GRACE_MS = 30_000;
 
-/** S1: an exclusive resource never has two active instances, judged by the services' actual state. */
+/** S1: a resource never has more active instances than its design allows, judged by the services' actual state. */
 export class ExclusiveChecker {
   readonly #activeOn = new Map<string, Set<string>>();
   /** When each instance that was falsely reported as stopped was found again, by resource and host. */
@@ -14,13 +14,13 @@ export class ExclusiveChecker {
     this.#report = report;
   }
 
-  started(host: string, resource: string, nowMs: number): void {
+  started(host: string, resource: string, nowMs: number, limit: number): void {
     this.#hostSet(resource).add(host);
     const known = this.hostsOf(resource).filter((other) => {
       const foundMs = this.#foundMs.get(`${resource}@${other}`) ?? Number.NEGATIVE_INFINITY;
       return other === host || nowMs - foundMs > DISCOVERY_GRACE_MS;
     });
-    if (known.length > 1) this.#report('S1-exclusive', `${resource} is active on ${known.join(' and ')}`);
+    if (known.length > limit) this.#report('S1-exclusive', `${resource} is active on ${known.join(' and ')}`);
   }
 
   /**
@@ -39,6 +39,10 @@ export class ExclusiveChecker {
 
   hostsOf(resource: string): readonly string[] {
     return [...(this.#activeOn.get(resource) ?? [])];
+  }
+
+  servicesOn(host: string): string[] {
+    return [...this.#activeOn].flatMap(([resource, hosts]) => (hosts.has(host) ? resource : []));
   }
 
   #hostSet(resource: string): Set<string> {

@@ -1,31 +1,38 @@
 import type { Report } from './finding.ts';
 
-/** S10: when a fencing confirmation is committed, the incarnation that it names is really dead. */
+/** The real state of the hosts. */
+interface Hosts {
+  livingIncarnation(host: string): number | undefined;
+  /** Returns the peer id of the machine that currently has this node name. */
+  identityOf(host: string): string | undefined;
+  /** Returns the number of the host's current boot, or undefined while it is off. */
+  bootOf(host: string): number | undefined;
+  servicesOn(host: string): readonly string[];
+}
+
+/**
+ * S10: when a fencing confirmation is committed, the host has been reset or is off. Failing that, it runs nothing, and
+ * the incarnation that the confirmation names is dead.
+ */
 export class ProofChecker {
-  readonly #livingIncarnation: (host: string) => number | undefined;
-  readonly #identityOf: (host: string) => string | undefined;
+  readonly #hosts: Hosts;
   /** Peer id of each admitted incarnation, by `node#incarnation`. A replaced machine restarts the numbering. */
   readonly #acknowledged = new Map<string, string | undefined>();
-  readonly #runsAnything: (host: string) => boolean;
+  /** Each node's last admitted incarnation, and its boot if it lived until the admission. */
+  readonly #newest = new Map<string, { incarnation: number; boot: number | undefined }>();
   readonly #report: Report;
   proofs = 0;
 
-  constructor(options: {
-    livingIncarnation: (host: string) => number | undefined;
-    /** Returns the peer id of the machine that currently has this node name. */
-    identityOf: (host: string) => string | undefined;
-    /** Returns true if an exclusive resource is active on the host. */
-    runsAnything: (host: string) => boolean;
-    report: Report;
-  }) {
-    this.#livingIncarnation = options.livingIncarnation;
-    this.#identityOf = options.identityOf;
-    this.#runsAnything = options.runsAnything;
+  constructor(options: Hosts & { report: Report }) {
+    this.#hosts = options;
     this.#report = options.report;
   }
 
   admitted(node: string, incarnation: number): void {
-    this.#acknowledged.set(`${node}#${incarnation}`, this.#identityOf(node));
+    const hosts = this.#hosts;
+    this.#acknowledged.set(`${node}#${incarnation}`, hosts.identityOf(node));
+    const boot = hosts.livingIncarnation(node) === incarnation ? hosts.bootOf(node) : undefined;
+    this.#newest.set(node, { incarnation, boot });
   }
 
   committed(proof: {
@@ -34,17 +41,23 @@ export class ProofChecker {
     readonly method: string;
   }): void {
     this.proofs++;
-    const living = this.#livingIncarnation(proof.target);
-    if (living !== proof.targetIncarnation) return;
+    const hosts = this.#hosts;
+    const { target, targetIncarnation, method } = proof;
+    const claim = `incarnation ${targetIncarnation} of ${target} is confirmed as fenced (${method})`;
+    const newest = this.#newest.get(target);
+    const services = hosts.servicesOn(target);
+    if (
+      newest?.incarnation === targetIncarnation &&
+      newest.boot === hosts.bootOf(target) &&
+      services.length > 0
+    )
+      this.#report('S10-proof', `${claim}, but its host was not reset and runs ${services.join()}`);
+    // A node that has no lease and runs nothing may keep feeding its watchdog (rule 11). It may start nothing, and it
+    // exits once it learns of the fencing confirmation.
+    if (method === 'watchdog' || hosts.livingIncarnation(target) !== targetIncarnation) return;
     // A replacement machine can reach the same incarnation number. The proof is then about the old one and is valid.
-    const identity = this.#acknowledged.get(`${proof.target}#${living}`);
-    if (identity !== undefined && identity !== this.#identityOf(proof.target)) return;
-    // Not a violation: a node with no lease and no exclusive resource may keep petting its watchdog (rule 11). Nothing
-    // is recovered from it, it may start nothing, and it exits once it learns of the fencing confirmation.
-    if (proof.method === 'watchdog' && !this.#runsAnything(proof.target)) return;
-    this.#report(
-      'S10-proof',
-      `${proof.target} is said to be proven gone (${proof.method}) in life ${living}, which goes on`,
-    );
+    const identity = this.#acknowledged.get(`${target}#${targetIncarnation}`);
+    if (identity === undefined || identity === hosts.identityOf(target))
+      this.#report('S10-proof', `${claim}, but is alive`);
   }
 }

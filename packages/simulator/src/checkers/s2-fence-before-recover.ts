@@ -18,17 +18,15 @@ export class FenceBeforeRecoverChecker {
     this.#report = report;
   }
 
-  startCommanded(host: string, generation: number, resource: string): void {
+  startCommanded(host: string, generation: number, resource: string, limit: number): void {
     const holders = this.#owners.get(resource) ?? new Map<string, PossibleOwner>();
     this.#owners.set(resource, holders);
-    for (const owner of holders.values()) {
-      if (owner.host !== host) {
-        this.#report(
-          'S2-fence-before-recover',
-          `start of ${resource} on ${host} while ${owner.host} may still hold it`,
-        );
-      }
-    }
+    const others = [...holders.keys()].filter((each) => each !== host);
+    if (others.length >= limit)
+      this.#report(
+        'S2-fence-before-recover',
+        `start of ${resource} on ${host} while ${others.join(' and ')} may still hold it`,
+      );
     holders.set(host, { host, generation });
   }
 

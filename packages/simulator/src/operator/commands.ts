@@ -6,7 +6,7 @@ import { serviceOf } from '../world/service-name.ts';
 import { isUnmanaged, primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
-import { TICKET, TICKET_SERVICE } from './site-design.ts';
+import { GROUPS, TICKET, TICKET_SERVICE } from './site-design.ts';
 
 /** The operator's response timeout in milliseconds, slightly longer than a daemon's request timeout. */
 const RESPONSE_TIMEOUT_MS = 21_000;
@@ -78,7 +78,7 @@ export function idOf(draft: ConfigurationDraft, service: string): string | undef
 
 /** Records that a command justifies stopping a service and the rest of its group. */
 export function allowStopOf(site: Site, service: string): void {
-  const services = service === 'vip' || service === 'app' ? ['vip', 'app'] : servicesOfPrimitive(service);
+  const services = GROUPS.find((members) => members.includes(service)) ?? servicesOfPrimitive(service);
   for (const each of services) site.causes.services.add(each);
 }
 
@@ -153,8 +153,9 @@ export function* setTicket(
 ): Script<ApiResponse | undefined> {
   site.world.note(`operator: ${granted ? 'grant' : 'revoke'} the ticket`);
   site.ticket = 'unknown';
+  site.ticketExpiresAtMs = Number.POSITIVE_INFINITY;
   allowStopOf(site, TICKET_SERVICE);
-  const change = { granted: String(granted) };
+  const change = { granted: String(granted), expires: null };
   const response = yield* sendRequest(site, { kind: 'siteTicket', id: TICKET, change, origin: ORIGIN }, host);
   // Wait, because a start that was ordered before the revocation may still be in flight.
   if (response?.ok && !granted) yield 1000;

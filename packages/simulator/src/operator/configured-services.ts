@@ -9,10 +9,11 @@ function attributeOf(blocks: readonly AttributeBlock[], name: string): string | 
 }
 
 /** Returns the ids of the primitives that are services, as opposed to fence devices. */
-export function primitiveIds({ resources }: Configuration): string[] {
-  return resources
-    .flatMap(primitivesOf)
-    .flatMap(({ id, type }) => (type === 'Dummy' || type === 'Stateful' ? id : []));
+export function primitiveIds({ resources, templates }: Configuration): string[] {
+  return resources.flatMap(primitivesOf).flatMap((primitive) => {
+    const { type } = templates.find(({ id }) => id === primitive.template) ?? primitive;
+    return type === 'Dummy' || type === 'Stateful' ? primitive.id : [];
+  });
 }
 
 /** Returns the names under which the hosts run a primitive: its instances and its promoted role. */

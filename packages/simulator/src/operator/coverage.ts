@@ -26,7 +26,9 @@ export class Coverage {
 function isPossible(condition: string, event: string): boolean {
   const needs = ODDS[event]?.needs;
   if (needs === 'witness object') return !SIZES.slice(1).some((size) => size === condition);
-  return needs !== 'power fencing' || condition !== 'no fence device';
+  const withoutDevice = ['no fence device', 'watchdog only', 'on-fail=fence'];
+  if (needs === 'watchdog only') return !/^(fence device|topology|power fencing)/.test(condition);
+  return needs !== 'power fencing' || !withoutDevice.includes(condition);
 }
 
 function matrix(

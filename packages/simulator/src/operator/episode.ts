@@ -29,6 +29,7 @@ export class Episode {
   #pendingFault: FaultName | undefined;
   /** Whether the fault was chosen for the first procedure, and so is injected at the first opportunity. */
   #isAimed = false;
+  #procedures = 0;
   #fault: { readonly isDone: () => boolean } | undefined;
 
   constructor(site: Site, versions: readonly Configuration[]) {
@@ -40,6 +41,11 @@ export class Episode {
     return this.#pendingFault !== undefined || this.#fault !== undefined;
   }
 
+  /** Whether there is only one procedure, and no fault has been injected yet. */
+  get isUndisturbed(): boolean {
+    return this.#procedures === 1 && this.#fault === undefined;
+  }
+
   /** Runs the episode. `pair` names a procedure and a fault to use instead of random ones. */
   *run(pair?: EventPair): Script {
     const site = this.#site;
@@ -49,6 +55,7 @@ export class Episode {
     this.#isAimed = aimed !== undefined;
     this.#pendingFault = aimed ?? (site.random.chance(0.7) ? draw(site, FAULT_ODDS) : undefined);
     if (site.random.chance(0.2)) names.push(draw(site, PROCEDURE_ODDS));
+    this.#procedures = names.length;
     const running = [];
     for (const name of new Set(names)) {
       site.world.note(`procedure: ${name}`);
@@ -86,7 +93,8 @@ export class Episode {
       const restored = primitiveIds(version);
       for (const id of primitiveIds(present)) if (!restored.includes(id)) allowStopOf(site, serviceOf(id));
       // A member that is restored to a group may force the group to move.
-      if (restored.length !== primitiveIds(present).length) allowStopOf(site, 'vip');
+      if (restored.length !== primitiveIds(present).length)
+        for (const first of ['vip', 'mount']) allowStopOf(site, first);
       draft.resetTo({ ...version, resourceDefaults: present.resourceDefaults });
     });
   }

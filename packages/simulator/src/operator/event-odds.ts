@@ -26,17 +26,27 @@ export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
   move: { weight: 1 },
   'live migration': { weight: 4, needs: 'migratable', worstFault: 'power loss' },
   'remove and rejoin': { weight: 1 },
-  'ticket revocation': { weight: 2, needs: 'ticket' },
+  'ticket revocation': {
+    weight: 2,
+    needs: 'ticket',
+    worstFeature: 'clone with ticket',
+    worstFault: 'fencing outage',
+  },
+  'ticket expiry': { weight: 3, needs: 'ticket', worstFault: 'restart without quorum' },
   'stop --all': { weight: 2, worstFeature: '3 nodes', worstFault: 'switch restart' },
+  'stop --all, node absent': { weight: 2, worstFault: 'fencing outage' },
   'stop one by one': { weight: 2 },
   'node fence': { weight: 1, needs: 'power fencing' },
   'bad deployment': { weight: 2, needs: 'group' },
+  'fatal failure': { weight: 5, needs: 'watchdog only' },
   'remote node': { weight: 1 },
   drain: { weight: 1 },
 };
 
 export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {
   'link cut': { weight: 6 },
+  'long cut': { weight: 4, needs: 'watchdog', worstFeature: 'unequal timing' },
+  'restart without quorum': { weight: 1 },
   'switch restart': { weight: 2 },
   'power loss': { weight: 3 },
   'daemon crash': { weight: 2 },

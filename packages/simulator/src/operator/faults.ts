@@ -27,6 +27,25 @@ function* cut(site: Site, host: string, lastsMs = site.random.pick([1500, 6000, 
   setLinks(site, side, false);
 }
 
+/** Cuts a node off for long enough that watchdog fencing completes, even with slow timing. */
+function* longCut(site: Site, host: string): Script {
+  const { proofs } = site.world.checkers;
+  const before = proofs.proofs;
+  setLinks(site, [host], true);
+  yield* waitFor(() => proofs.proofs > before, 12 * site.slowestDetectionMs);
+  yield 2000;
+  setLinks(site, [host], false);
+}
+
+/** Separates all nodes, and kills one daemon, which restarts without quorum. */
+function* restartWithoutQuorum(site: Site, host: string): Script {
+  for (const each of site.hosts) setLinks(site, [each], true);
+  yield site.random.pick([0, 2500]);
+  yield* crash(site, host);
+  yield 20_000;
+  for (const each of site.hosts) setLinks(site, [each], false);
+}
+
 /** Restarts the network switch, so that all nodes lose contact for a few seconds. */
 function* switchRestart(site: Site): Script {
   for (const host of site.hosts) setLinks(site, [host], true);
@@ -73,6 +92,7 @@ function* serviceCrash(site: Site, host: string): Script {
   if (services.length === 0) return;
   const service = site.random.pick(services);
   site.causes.services.add(service);
+  if (service === 'store' && site.features.has('on-fail=fence')) site.noteFailure(host);
   site.world.services.get(host)?.crash(service);
   site.observe();
   yield 1000;
@@ -112,6 +132,8 @@ function* objectDeletion(site: Site, host: string): Script {
 
 export const FAULTS = {
   'link cut': cut,
+  'long cut': longCut,
+  'restart without quorum': restartWithoutQuorum,
   'switch restart': switchRestart,
   'power loss': powerLoss,
   'daemon crash': crash,

@@ -31,9 +31,11 @@ import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { drain } from './drain.ts';
 import type { Episode } from './episode.ts';
 import { MIGRATION_FAULTS } from './migration-faults.ts';
+import { redefine } from './redefine.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
-import { FOREIGN_MACHINE } from './site-design.ts';
+import { drawTiming, FOREIGN_MACHINE, TICKET, TICKET_SERVICE } from './site-design.ts';
+import { stopAll, stopAllWithAbsentNode } from './stop-all.ts';
 
 /** An operator task. It calls `faultPoint` on the episode wherever a fault would be most harmful. */
 type Procedure = (site: Site, episode: Episode) => Script;
@@ -70,8 +72,16 @@ function* editService(
 
 function* rename(site: Site, episode: Episode, { service, host } = drawPlacement(site)): Script {
   allowStopOf(site, service);
+  // Sometimes the owner is already lost.
+  if (site.random.chance(0.4)) {
+    yield* episode.faultPoint(host);
+    yield 2000;
+  }
   const version = site.random.integer(1, 1_000_000);
-  yield* editService(site, 'rename', service, (draft, id) => draft.rename(id, renamedId(id, version)));
+  yield* editService(site, 'rename', service, (draft, id) => {
+    draft.rename(id, renamedId(id, version));
+    if (site.random.chance(0.7)) redefine(draft, renamedId(id, version), site.plain, site.random);
+  });
   yield* episode.faultPoint(host);
 }
 
@@ -93,6 +103,7 @@ function* restartDaemons(site: Site, episode: Episode, hosts = site.random.shuff
   for (const host of hosts) {
     yield* stopDaemon(site, host);
     yield site.random.integer(100, 1000);
+    if (site.features.has('unequal timing')) site.world.timings.set(host, drawTiming(site.random));
     startNode(site, host);
     yield* episode.faultPoint(host);
     yield* startAndWait(site, host);
@@ -163,7 +174,7 @@ function* standby(site: Site, episode: Episode): Script {
 function* move(
   site: Site,
   episode: Episode,
-  { service, host } = drawPlacement(site, [DATABASE, 'worker']),
+  { service, host } = drawPlacement(site, [DATABASE, 'worker', 'mount', 'share']),
 ): Script {
   const node = site.random.pick(site.hosts.filter((each) => each !== host));
   // The guest moves by live migration, which is no reason to stop it.
@@ -212,29 +223,36 @@ function* removeAndRejoin(site: Site, episode: Episode): Script {
   }
 }
 
+function pickTicketHost(site: Site): string {
+  const hosts = site.hostsRunning(TICKET_SERVICE);
+  return site.random.pick(hosts.length > 0 ? hosts : site.hosts);
+}
+
 function* revokeTicket(site: Site, episode: Episode): Script {
-  const { host } = drawPlacement(site);
+  const host = pickTicketHost(site);
+  if (site.random.chance(0.6)) {
+    yield* episode.faultPoint(host);
+    yield 2000;
+  }
   yield* setTicket(site, false);
   yield* episode.awaitFault(host);
 }
 
-function* stopAll(site: Site, episode: Episode): Script {
-  site.world.note('operator: cluster stop --all');
-  site.causes.affectsAll = true;
-  const leader = site.leader();
-  const slowMs = site.random.pick([300, 9000, 9000]);
-  for (const host of site.hosts)
-    site.stopMs.set(host, host === leader && site.random.chance(0.7) ? 30 : slowMs);
-  const response = yield* sendRequest(site, { kind: 'stopAll', origin: ORIGIN });
-  yield site.random.integer(0, 1500);
-  yield* episode.faultPoint(leader ?? site.random.pick(site.hosts));
-  if (response?.ok) yield* waitFor(() => !site.hosts.some((host) => site.isUp(host)), 30_000);
-  site.stopMs.clear();
-  yield 1000;
-  for (const host of site.random.shuffled(site.hosts)) {
-    startNode(site, host);
-    yield site.random.integer(0, 1500);
-  }
+/** Gives the ticket an expiry time, as booth does, and does not renew it. */
+function* expireTicket(site: Site, episode: Episode): Script {
+  const validMs = 6000;
+  const host = pickTicketHost(site);
+  site.world.note('operator: let the ticket expire');
+  site.ticket = 'unknown';
+  allowStopOf(site, TICKET_SERVICE);
+  const change = { expires: String(Math.floor((site.world.host(host).wallMs() + validMs) / 1000)) };
+  const expiresAtMs = site.nowMs + validMs;
+  const response = yield* sendRequest(site, { kind: 'siteTicket', id: TICKET, change, origin: ORIGIN });
+  yield 1500;
+  const isKnownToAll = !site.causes.hasFaultyNode && site.hosts.every((each) => site.hasAuthority(each));
+  if (response?.ok && isKnownToAll && site.ticket === 'unknown') site.ticketExpiresAtMs = expiresAtMs;
+  yield* episode.faultPoint(host);
+  yield validMs;
 }
 
 /** Stops every node in turn, and starts only some of them again. */
@@ -270,6 +288,27 @@ function* badDeployment(site: Site, episode: Episode): Script {
   yield* episode.faultPoint(host);
   yield 14_000;
   site.unstartable.delete('app');
+}
+
+/** Makes a service fail so that its node must be fenced: by `on-fail=fence`, or because it cannot be stopped. */
+function* fatalFailure(site: Site, episode: Episode): Script {
+  const { world } = site;
+  const [host] = site.hostsRunning('store');
+  if (host === undefined) return;
+  world.note(`store fails on ${host}, which must be fenced`);
+  site.noteFailure(host);
+  allowStopOf(site, 'store');
+  if (site.features.has('on-fail=fence')) world.services.get(host)?.crash('store');
+  else site.hung.set(host, 'store');
+  const { boots } = world.host(host);
+  if (site.random.chance(0.5)) yield* episode.faultPoint(host);
+  const isRecovered = () => world.host(host).boots > boots && site.hostsRunning('store').length > 0;
+  if (!(yield* waitFor(isRecovered, episode.isUndisturbed ? 120_000 : 20_000)) && episode.isUndisturbed)
+    world.checkers.report(
+      'L1-settles',
+      `${host} was not reset, or store was not recovered, after a fatal failure`,
+    );
+  site.hung.delete(host);
 }
 
 /** Configures a Pacemaker Remote node. The cluster may reject it, but must not fence that machine. */
@@ -310,10 +349,13 @@ export const PROCEDURES = {
   'live migration': migrate,
   'remove and rejoin': removeAndRejoin,
   'ticket revocation': revokeTicket,
+  'ticket expiry': expireTicket,
   'stop --all': stopAll,
+  'stop --all, node absent': stopAllWithAbsentNode,
   'stop one by one': stopOneByOne,
   'node fence': fenceNode,
   'bad deployment': badDeployment,
+  'fatal failure': fatalFailure,
   'remote node': addRemoteNode,
   drain,
 } as const satisfies Record<string, Procedure>;

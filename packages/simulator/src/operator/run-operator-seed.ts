@@ -4,11 +4,12 @@ import { ResetCauseChecker } from '../checkers/l6-reset-cause.ts';
 import { StopCauseChecker } from '../checkers/l6-stop-cause.ts';
 import { StatusTruthChecker } from '../checkers/l7-status-truth.ts';
 import { AdviceChecker, type RecoveryGuard } from '../checkers/l8-advice.ts';
+import { TicketChecker } from '../checkers/s1-ticket.ts';
 import { DlmWorkload } from '../dlm/dlm-workload.ts';
 import type { SeedResult } from '../run-seed.ts';
 import { Bootstrap } from '../workload/bootstrap.ts';
 import { CounterClient } from '../workload/counter-client.ts';
-import { NO_EXTRAS, withDlm } from '../workload/extras.ts';
+import { NO_EXTRAS } from '../workload/extras.ts';
 import { FinalReads } from '../workload/final-reads.ts';
 import { ObjectStore } from '../world/object-store.ts';
 import { SeededRandom } from '../world/random.ts';
@@ -18,9 +19,9 @@ import { Episode } from './episode.ts';
 import { assignedPair } from './event-odds.ts';
 import { recover, tidyUp } from './recovery.ts';
 import { type Script, spawn, waitFor } from './script.ts';
-import { Site } from './site.ts';
+import { type CommandVerdicts, Site } from './site.ts';
 import { SiteAgents } from './site-agents.ts';
-import { drawSiteDesign, FOREIGN_MACHINE, TICKET_SERVICE, WATCHDOG_MS } from './site-design.ts';
+import { drawSiteDesign, drawTiming, FOREIGN_MACHINE, TICKET_SERVICE, WATCHDOG_MS } from './site-design.ts';
 import { changeVotes } from './vote-change.ts';
 
 /** Options for one operator run. */
@@ -28,6 +29,7 @@ export interface OperatorSeedOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
   readonly guardRecovery: RecoveryGuard;
+  readonly verdicts: CommandVerdicts;
   /** Whether the hosts run the DLM controller, mount cluster filesystems and take POSIX locks. Default false. */
   readonly dlm?: boolean;
   /** Number of trace lines to keep. Default 0. */
@@ -41,13 +43,20 @@ const MAX_RUN_MS = 3_600_000;
 /** Longer than a daemon waits for the response to a request that was lost. */
 const DLM_SETTLING_MS = 30_000;
 
-function createSite({ seed, computePolicy, dlm = false, traceLines = 0 }: OperatorSeedOptions): Site {
+function createSite({
+  seed,
+  computePolicy,
+  verdicts,
+  dlm = false,
+  traceLines = 0,
+}: OperatorSeedOptions): Site {
   const random = new SeededRandom(seed ^ STREAM);
-  const { features, cluster } = drawSiteDesign(random.fork(), assignedPair(seed).needs);
+  const design = drawSiteDesign(random.fork(), assignedPair(seed).needs, dlm);
+  const { features, cluster } = design;
   const watchdogMs = features.has('watchdog') ? WATCHDOG_MS : 0;
   const world = new World({
     random: random.fork(),
-    design: dlm ? withDlm(cluster) : cluster,
+    design: cluster,
     computePolicy,
     codec: random.chance(0.1),
     traceLines,
@@ -59,7 +68,9 @@ function createSite({ seed, computePolicy, dlm = false, traceLines = 0 }: Operat
   // Most non-atomic object stores pass the health check, and show their race only when they stall.
   world.objects.isAtomic = !(features.has('non-atomic store') && random.chance(0.3));
   world.note(`features: ${[...features].join(', ')}`);
-  return new Site(world, features, random.fork());
+  if (features.has('unequal timing'))
+    for (const host of cluster.hostNames) world.timings.set(host, drawTiming(random));
+  return new Site(world, design, random.fork(), verdicts);
 }
 
 /** Updates the expected ticket state. A grant must last while any admitted daemon runs, and is lost in a blackout. */
@@ -74,6 +85,7 @@ function observeTicket(site: Site, resets: ResetCauseChecker): void {
 function* observe(site: Site, stops: StopCauseChecker): Script {
   const resets = new ResetCauseChecker(site);
   const status = new StatusTruthChecker(site);
+  const ticket = new TicketChecker(site);
   site.world.resetObserver = resets;
   const incoming = new Set<string>();
   for (const [host, services] of site.world.services) {
@@ -81,7 +93,7 @@ function* observe(site: Site, stops: StopCauseChecker): Script {
     services.uninstalled.add(FOREIGN_MACHINE);
   }
   for (let round = 0; ; round++) {
-    for (const each of [site, resets, stops]) each.observe();
+    for (const each of [site, resets, stops, ticket]) each.observe();
     observeTicket(site, resets);
     if (round % 4 === 0) status.observe();
     yield OBSERVATION_MS;

@@ -51,6 +51,7 @@ export class SiteAgents implements AgentBehavior {
       this.#observer.startFailed(this.#host, resource);
       return 1;
     }
+    if (site.hung.get(this.#host) === resource) return 1;
     if (resource !== 'vm') return undefined;
     if (operation === 'migrate_to') return this.#migrateTo(attributes.CRM_meta_migrate_target ?? '');
     if (operation === 'migrate_from' && site.migrationFault === 'unconfirmed') return 1;
@@ -78,6 +79,7 @@ export class SiteAgents implements AgentBehavior {
   }
 
   powerLost(): void {
+    this.#site.hung.delete(this.#host);
     this.#incoming.delete(this.#host);
   }
 }

@@ -1,15 +1,24 @@
 import type { Configuration } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
+import { DEFAULT_TIMING } from '../workload/cluster-design.ts';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import { Causes } from './causes.ts';
-import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
+import { isUnmanaged, primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { Coverage } from './coverage.ts';
 import type { MigrationFault } from './migration-faults.ts';
-import { type Feature, TICKET_SERVICE } from './site-design.ts';
+import { type Feature, type SiteDesign, SLOW_DETECTION_MS, TICKET_SERVICE } from './site-design.ts';
 
 /** The ticket's state as the operator knows it; `unknown` while the outcome of a change is uncertain. */
 export type TicketKnowledge = 'granted' | 'revoked' | 'unknown';
+
+/** The conclusions that waiting commands draw from the status. */
+export interface CommandVerdicts {
+  /** Returns true if `ticket revoke` succeeds on seeing this status. */
+  isTicketReleased(status: StatusReport, ticket: string): boolean;
+  /** Returns true if `cluster stop --all` succeeds when its daemon exits after these statuses. */
+  hasClusterStopped(statuses: readonly StatusReport[]): boolean;
+}
 
 /** The world of an operator run, with the state shared by the operator, the faults and the checkers. */
 export class Site {
@@ -18,10 +27,17 @@ export class Site {
   readonly world: World;
   readonly random: SeededRandom;
   readonly features: ReadonlySet<Feature>;
+  /** The intended configuration, in its plain spelling. */
+  readonly plain: Configuration;
+  readonly verdicts: CommandVerdicts;
   readonly hosts: readonly string[];
   readonly causes = new Causes();
   readonly coverage: Coverage;
   ticket: TicketKnowledge = 'revoked';
+  /** When the ticket expires, if every node has received that time. */
+  ticketExpiresAtMs = Number.POSITIVE_INFINITY;
+  /** For each host, a service whose monitors and stops fail until the host is reset. */
+  readonly hung = new Map<string, string>();
   /** Services whose start fails on every node. */
   readonly unstartable = new Set<string>();
   migrationFault: MigrationFault = 'none';
@@ -36,7 +52,14 @@ export class Site {
   readonly joining = new Set<string>();
   readonly #committedVoters = new Map<string, readonly string[]>();
 
-  constructor(world: World, features: ReadonlySet<Feature>, random: SeededRandom) {
+  constructor(
+    world: World,
+    { features, plain }: SiteDesign,
+    random: SeededRandom,
+    verdicts: CommandVerdicts,
+  ) {
+    this.plain = plain;
+    this.verdicts = verdicts;
     this.world = world;
     this.features = features;
     this.random = random;
@@ -46,6 +69,12 @@ export class Site {
 
   get nowMs(): number {
     return this.world.queue.nowMs;
+  }
+
+  /** The longest detection timeout that a node of this cluster can have. */
+  get slowestDetectionMs(): number {
+    const isSlow = this.features.has('slow timing') || this.features.has('unequal timing');
+    return isSlow ? SLOW_DETECTION_MS : DEFAULT_TIMING.detectionTimeoutMs;
   }
 
   isUp(host: string): boolean {
@@ -86,6 +115,15 @@ export class Site {
 
   servicesOn(host: string): readonly string[] {
     return this.world.services.get(host)?.activeResources() ?? [];
+  }
+
+  /** Returns the configured services that run on a host and that the cluster may stop. */
+  managedServicesOn(host: string, configuration = this.configurationOf(host)): string[] {
+    if (!configuration) return [];
+    return primitiveIds(configuration)
+      .filter((id) => !isUnmanaged(configuration, id, host))
+      .flatMap(servicesOfPrimitive)
+      .filter((service) => this.servicesOn(host).includes(service));
   }
 
   /** Returns the configured services that are not running anywhere. */

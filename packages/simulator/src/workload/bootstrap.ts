@@ -60,6 +60,7 @@ export class Bootstrap {
     };
     this.#world.request(this.#founder, request, (response) => {
       if (!response.ok) {
+        this.#world.note(`the configuration is refused: ${response.error.message}`);
         retry();
         return;
       }

@@ -6,6 +6,7 @@ import type {
   OperationDefinition,
   Primitive,
   Resource,
+  Template,
 } from '@holdfast/model';
 import type { NodeOptions } from '@holdfast/node';
 import type { SeededRandom } from '../world/random.ts';
@@ -23,10 +24,13 @@ export interface ClusterDesign {
   readonly roles: ReadonlyMap<string, HostRole>;
   readonly hostNames: readonly string[];
   readonly linkCount: number;
-  /** Never drawn. Default: `DEFAULT_TIMING`. */
+  /** Default: `DEFAULT_TIMING`. */
   readonly timing?: ClusterTiming;
   readonly fencing: boolean;
   readonly options: AttributeBlock;
+  /** Further property sets. Default: none. */
+  readonly moreOptions?: readonly AttributeBlock[];
+  readonly templates?: readonly Template[];
   readonly resources: readonly Resource[];
   readonly constraints: readonly Constraint[];
   /** Node entries of the configuration. Default: none. */
@@ -35,6 +39,8 @@ export interface ClusterDesign {
   readonly fencingTopology?: readonly FencingLevel[];
   /** The primitives that may be active on at most one node. */
   readonly exclusive: readonly string[];
+  /** The number of nodes on which other services and promoted roles may be active. */
+  readonly limits?: ReadonlyMap<string, number>;
   /** The resources that must be active before each dependent starts. */
   readonly dependencies: ReadonlyMap<string, readonly string[]>;
 }
@@ -186,6 +192,8 @@ export function designChange(design: ClusterDesign): unknown {
   return {
     operations: [
       { kind: 'put', entity: { kind: 'options', value: design.options } },
+      ...(design.moreOptions ?? []).map((value) => ({ kind: 'put', entity: { kind: 'options', value } })),
+      ...(design.templates ?? []).map((value) => ({ kind: 'put', entity: { kind: 'template', value } })),
       ...(design.nodes ?? []).map((value) => ({ kind: 'put', entity: { kind: 'node', value } })),
       ...design.resources.map((value) => ({ kind: 'put', entity: { kind: 'resource', value } })),
       ...design.constraints.map((value) => ({ kind: 'put', entity: { kind: 'constraint', value } })),

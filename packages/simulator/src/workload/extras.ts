@@ -50,7 +50,7 @@ export function withExtras(design: ClusterDesign, extras: Extras): ClusterDesign
 }
 
 /** Returns the design with a clone of the DLM controller. */
-export function withDlm(design: ClusterDesign): ClusterDesign {
+export function withDlm<Design extends Pick<ClusterDesign, 'resources'>>(design: Design): Design {
   // The timeouts exceed the 20 s for which a daemon waits for the response to a request that was lost.
   const operations = 'op monitor interval=10s op start timeout=30s op stop timeout=30s';
   const { resources } = readConfiguration(

@@ -81,13 +81,15 @@ function observerOf(world: World): ServiceObserver {
 }
 
 function nodeOptionsOf(world: World, host: SimulatedHost, clusterUuid: string): NodeOptions {
+  const timing = world.timings.get(host.name) ?? world.design.timing ?? DEFAULT_TIMING;
+  world.checkers.quorum.detectionMs.set(host.name, timing.detectionTimeoutMs);
   return {
     name: host.name,
     clusterUuid,
     clusterName: 'simulated',
     peerId: host.peerId,
     addresses: world.contact(host.name).addresses,
-    ...(world.design.timing ?? DEFAULT_TIMING),
+    ...timing,
     randomSeed: world.random.uint32(),
     maxParallelActions: 0,
     cores: 2,

@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import { FIRST_RECORD_KEY, OUTDATED_KEY, type PolicyAnswer } from '@holdfast/node';
 import type { ApiRequest, ApiResponse, MemberContact } from '@holdfast/protocol';
 import { Checkers } from '../checkers/all-checkers.ts';
-import type { ClusterDesign } from '../workload/cluster-design.ts';
+import type { ClusterDesign, ClusterTiming } from '../workload/cluster-design.ts';
 import { type Extras, NO_EXTRAS } from '../workload/extras.ts';
 import { addHost, type SharedParts } from './add-host.ts';
 import { hostsWithMajority, QuorumTracker } from './connectivity.ts';
@@ -63,6 +63,8 @@ export class World implements PowerSwitch {
     this.queue.after(1, () => this.request(host, request, () => undefined)),
   );
   readonly watchdogs = new Map<string, SimulatedWatchdog>();
+  /** The timing with which a host's next daemon starts, where it differs from the design's. */
+  readonly timings = new Map<string, ClusterTiming>();
   /** Computes which services could not run if a node were lost; undefined disables forecasts. */
   foresee: ForecastLoss | undefined;
   /** Hooks for injecting targeted faults; undefined if there are none. */
@@ -104,6 +106,7 @@ export class World implements PowerSwitch {
       now: () => this.queue.nowMs,
       livingIncarnation: (name) => this.hosts.get(name)?.node?.inspect().incarnation,
       identityOf: (name) => this.hosts.get(name)?.peerId,
+      bootOf: (name) => (this.hosts.get(name)?.powered ? this.host(name).boots : undefined),
     });
     const shared: SharedParts = {
       clusterUuid: CLUSTER_UUID,
@@ -209,7 +212,10 @@ export class World implements PowerSwitch {
     if (this.stopped.has(name)) return;
     // A daemon without a valid store waits for the operator to join it to the cluster.
     if (host.node || !host.powered || !host.disk.has(FIRST_RECORD_KEY) || this.isOutdated(name)) return;
-    this.note(`${name} starts its daemon`);
+    const timing = this.timings.get(name);
+    this.note(
+      `${name} starts its daemon${timing ? ` (detection timeout ${timing.detectionTimeoutMs} ms)` : ''}`,
+    );
     host.startDaemon();
     this.observeQuorum();
   }
