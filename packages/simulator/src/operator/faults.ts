@@ -27,8 +27,13 @@ function* cut(site: Site, host: string, lastsMs = site.random.pick([1500, 6000, 
   setLinks(site, side, false);
 }
 
-/** Cuts a node off for long enough that watchdog fencing completes, even with slow timing. */
-function* longCut(site: Site, host: string): Script {
+/** Cuts a node off until it has been fenced. With unequal timing, takes a node with the longest lease. */
+function* longCut(site: Site, exposed: string): Script {
+  const detectionMs = (host: string) => site.world.timings.get(host)?.detectionTimeoutMs ?? 0;
+  const host = site.hosts.reduce(
+    (one, other) => (detectionMs(other) > detectionMs(one) ? other : one),
+    exposed,
+  );
   const { proofs } = site.world.checkers;
   const before = proofs.proofs;
   setLinks(site, [host], true);

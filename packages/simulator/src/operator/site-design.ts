@@ -26,6 +26,7 @@ export const FEATURES = [
   'power fencing',
   'watchdog',
   'watchdog only',
+  'no fencing',
   'slow timing',
   'unequal timing',
   'spelled',
@@ -129,7 +130,8 @@ function drawFeatures(random: SeededRandom): Set<Feature> {
   const features = new Set<Feature>([size, fencing, `no-quorum-policy ${policy}`]);
   if (random.chance(fencing === 'no fence device' ? 0.7 : 0.25)) features.add('watchdog');
   if (fencing !== 'no fence device') features.add('power fencing');
-  else if (features.has('watchdog') && random.chance(0.8)) features.add('watchdog only');
+  else if (!features.has('watchdog')) features.add('no fencing');
+  else if (random.chance(0.8)) features.add('watchdog only');
   if (hasObject) features.add('witness object');
   if (hasObject && random.chance(0.4)) features.add('non-atomic store');
   for (const feature of OPTIONAL) if (random.chance(0.45)) features.add(feature);
@@ -172,6 +174,14 @@ function configurationOf(features: ReadonlySet<Feature>, hosts: readonly string[
   return readConfiguration(statements.join('\n'));
 }
 
+/** Returns the parts of a cluster design that hold a configuration. */
+export function configuredWith(configuration: Configuration) {
+  const { options, nodes, templates, resources, constraints, resourceDefaults, fencingTopology } =
+    configuration;
+  const sets = { options: options[0]!, moreOptions: options.slice(1) };
+  return { ...sets, nodes, templates, resources, constraints, resourceDefaults, fencingTopology };
+}
+
 /** Draws a random cluster (size, fencing, options, resources) that has at least the required features. */
 export function drawSiteDesign(random: SeededRandom, required: readonly Feature[], dlm = false): SiteDesign {
   let features = drawFeatures(random);
@@ -191,14 +201,7 @@ export function drawSiteDesign(random: SeededRandom, required: readonly Feature[
     linkCount: 1,
     ...(features.has('slow timing') ? { timing: timingFor(SLOW_DETECTION_MS) } : {}),
     fencing: !features.has('no fence device'),
-    options: configuration.options[0]!,
-    moreOptions: configuration.options.slice(1),
-    templates: configuration.templates,
-    nodes: configuration.nodes,
-    resources: configuration.resources,
-    constraints: configuration.constraints,
-    resourceDefaults: configuration.resourceDefaults,
-    fencingTopology: configuration.fencingTopology,
+    ...configuredWith(configuration),
     exclusive: features.has('clone with ticket') ? exclusive : [...exclusive, TICKET_SERVICE],
     limits: new Map([
       ['twin', 2],

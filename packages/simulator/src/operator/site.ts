@@ -1,4 +1,5 @@
 import type { Configuration } from '@holdfast/model';
+import type { LogRecord } from '@holdfast/ports';
 import type { StatusReport } from '@holdfast/protocol';
 import { DEFAULT_TIMING } from '../workload/cluster-design.ts';
 import type { SeededRandom } from '../world/random.ts';
@@ -12,12 +13,12 @@ import { type Feature, type SiteDesign, SLOW_DETECTION_MS, TICKET_SERVICE } from
 /** The ticket's state as the operator knows it; `unknown` while the outcome of a change is uncertain. */
 export type TicketKnowledge = 'granted' | 'revoked' | 'unknown';
 
-/** The conclusions that waiting commands draw from the status. */
+/** The conclusions that waiting commands draw from their daemon's reports. */
 export interface CommandVerdicts {
   /** Returns true if `ticket revoke` succeeds on seeing this status. */
   isTicketReleased(status: StatusReport, ticket: string): boolean;
-  /** Returns true if `cluster stop --all` succeeds when its daemon exits after these statuses. */
-  hasClusterStopped(statuses: readonly StatusReport[]): boolean;
+  /** Returns true if `cluster stop --all` succeeds on seeing this event. */
+  hasClusterStopped(record: LogRecord): boolean;
 }
 
 /** The world of an operator run, with the state shared by the operator, the faults and the checkers. */

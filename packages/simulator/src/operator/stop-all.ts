@@ -1,4 +1,5 @@
-import type { StatusReport } from '@holdfast/protocol';
+import type { Configuration } from '@holdfast/model';
+import type { LogRecord } from '@holdfast/ports';
 import { ORIGIN, pickOperatorNode, sendRequest, startNode, stopDaemon } from './commands.ts';
 import type { Episode } from './episode.ts';
 import { type Script, spawn, waitFor } from './script.ts';
@@ -9,21 +10,24 @@ const TIMEOUT_MS = 45_000;
 /** How long the cluster is watched after its stop was reported. */
 const WATCH_MS = 5000;
 
-/** Waits as `cluster stop --all` does. After a reported success, nothing may run until a daemon is started. */
-function* awaitShutdown(site: Site, host: string): Script {
+/** Runs `cluster stop --all` on a host, and checks the cluster if the command succeeds. */
+function* runCommand(site: Site, host: string): Script {
   const { world } = site;
   const { generation } = world.host(host);
-  const statuses: StatusReport[] = [];
-  let configuration = site.configuration();
-  for (let waitedMs = 0; world.host(host).generation === generation; waitedMs += POLL_MS) {
-    if (waitedMs > TIMEOUT_MS) return;
-    const status = site.statusOf(host);
-    if (status) statuses.push(status);
-    configuration = site.configuration();
-    yield POLL_MS;
-  }
-  // The command dies with its host.
-  if (!world.isOn(host) || site.isUp(host) || !site.verdicts.hasClusterStopped(statuses)) return;
+  let stoppedWith: Configuration | undefined;
+  const listener = (from: string, record: LogRecord) => {
+    if (from === host && site.verdicts.hasClusterStopped(record)) stoppedWith = site.configuration();
+  };
+  world.logListeners.add(listener);
+  const response = yield* sendRequest(site, { kind: 'stopAll', origin: ORIGIN }, host);
+  if (response?.ok) yield* waitFor(() => world.host(host).generation !== generation, TIMEOUT_MS);
+  world.logListeners.delete(listener);
+  if (stoppedWith) yield* checkStopped(site, host, stoppedWith);
+}
+
+/** L7: once the cluster is reported as stopped, no managed service runs until a daemon is started. */
+function* checkStopped(site: Site, host: string, configuration: Configuration): Script {
+  const { world } = site;
   world.note(`operator on ${host}: the cluster has stopped`);
   const daemons = () => site.hosts.flatMap((each) => world.host(each).node ?? []);
   const remaining = daemons();
@@ -46,14 +50,11 @@ export function* stopAll(site: Site, episode: Episode, latecomer?: string): Scri
   const slowMs = site.random.pick([300, 9000, 9000]);
   for (const host of site.hosts)
     site.stopMs.set(host, host === leader && site.random.chance(0.7) ? 30 : slowMs);
-  const via = pickOperatorNode(site);
-  const response = yield* sendRequest(site, { kind: 'stopAll', origin: ORIGIN }, via);
-  const command =
-    response?.ok && via !== undefined ? spawn(site.world.queue, awaitShutdown(site, via)) : undefined;
+  const command = spawn(site.world.queue, runCommand(site, pickOperatorNode(site) ?? site.hosts[0]!));
   yield site.random.integer(0, 1500);
   if (latecomer !== undefined) startNode(site, latecomer);
   yield* episode.faultPoint(leader ?? site.random.pick(site.hosts));
-  if (command) yield* waitFor(command.isDone, 2 * TIMEOUT_MS);
+  yield* waitFor(command.isDone, 2 * TIMEOUT_MS);
   site.stopMs.clear();
   yield 1000;
   for (const host of site.random.shuffled(site.hosts)) {

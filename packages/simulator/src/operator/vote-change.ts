@@ -6,7 +6,8 @@ import { recover } from './recovery.ts';
 import { type Script, spawn, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
-const ATTEMPTS = 60;
+/** The attempts span 24 detection timeouts, because a link that has failed counts as healthy only after about 12. */
+const ATTEMPTS = 120;
 const FAULT_MS = 900_000;
 
 /** Runs `holdfast node vote`, and checks that its success is true. Returns whether it succeeded. */
@@ -21,7 +22,7 @@ function* setVote(site: Site, node: string, voter: boolean): Script<boolean> {
       site.world.checkers.expect(answer.voters.includes(node) === voter, 'S3-votes', text);
       return true;
     }
-    yield 200;
+    yield site.slowestDetectionMs / 5;
   }
   return false;
 }

@@ -74,6 +74,7 @@ export class NodeEffects {
         return;
       case 'log':
         this.#world.note(`${host.name}: [${output.record.level}] ${output.record.message}`);
+        for (const listener of this.#world.logListeners) listener(host.name, output.record);
         return;
       default:
         return;

@@ -1,5 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { FIRST_RECORD_KEY, OUTDATED_KEY, type PolicyAnswer } from '@holdfast/node';
+import type { LogRecord } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse, MemberContact } from '@holdfast/protocol';
 import { Checkers } from '../checkers/all-checkers.ts';
 import type { ClusterDesign, ClusterTiming } from '../workload/cluster-design.ts';
@@ -75,6 +76,8 @@ export class World implements PowerSwitch {
   readonly broken = new Set<string>();
   /** Hosts whose daemon an operator has stopped. It starts again with the next boot. */
   readonly stopped = new Set<string>();
+  /** Receive every log record of every daemon. */
+  readonly logListeners = new Set<(host: string, record: LogRecord) => void>();
   resetObserver: ResetObserver | undefined;
   readonly #keepsCleanExits: boolean;
   readonly #effects: NodeEffects;
