@@ -20,7 +20,8 @@ export function operatorSeed(
         (status.tickets ?? []).some(
           ({ id, granted, usedBy }) => id === ticket && !granted && usedBy.length === 0,
         ),
-      hasClusterStopped: (statuses) => statuses.slice(-33).some(({ leader }) => leader !== null),
+      hasClusterStopped: ({ event, fields }) =>
+        event === 'cluster-stopped' && String(fields.unconfirmed) === '',
     },
     guardRecovery: (host, value) => refuseNeedlessRecovery(host, host, { ok: true, value }),
   });

@@ -39,6 +39,7 @@ export class ProofChecker {
     readonly target: string;
     readonly targetIncarnation: number;
     readonly method: string;
+    readonly wasReset?: boolean;
   }): void {
     this.proofs++;
     const hosts = this.#hosts;
@@ -46,12 +47,15 @@ export class ProofChecker {
     const claim = `incarnation ${targetIncarnation} of ${target} is confirmed as fenced (${method})`;
     const newest = this.#newest.get(target);
     const services = hosts.servicesOn(target);
-    if (
+    const isSameBoot =
       newest?.incarnation === targetIncarnation &&
-      newest.boot === hosts.bootOf(target) &&
-      services.length > 0
-    )
-      this.#report('S10-proof', `${claim}, but its host was not reset and runs ${services.join()}`);
+      newest.boot !== undefined &&
+      newest.boot === hosts.bootOf(target);
+    if (isSameBoot && (services.length > 0 || proof.wasReset))
+      this.#report(
+        'S10-proof',
+        `${claim}, but its host was not reset and runs ${services.join() || 'nothing'}`,
+      );
     // A node that has no lease and runs nothing may keep feeding its watchdog (rule 11). It may start nothing, and it
     // exits once it learns of the fencing confirmation.
     if (method === 'watchdog' || hosts.livingIncarnation(target) !== targetIncarnation) return;

@@ -303,7 +303,9 @@ function* fatalFailure(site: Site, episode: Episode): Script {
   const { boots } = world.host(host);
   if (site.random.chance(0.5)) yield* episode.faultPoint(host);
   const isRecovered = () => world.host(host).boots > boots && site.hostsRunning('store').length > 0;
-  if (!(yield* waitFor(isRecovered, episode.isUndisturbed ? 120_000 : 20_000)) && episode.isUndisturbed)
+  // One of two nodes without a tiebreaker is not reset, because the other would lose quorum.
+  const mustRecover = () => episode.isUndisturbed && world.design.shape !== 'pair';
+  if (!(yield* waitFor(isRecovered, mustRecover() ? 120_000 : 20_000)) && mustRecover())
     world.checkers.report(
       'L1-settles',
       `${host} was not reset, or store was not recovered, after a fatal failure`,
