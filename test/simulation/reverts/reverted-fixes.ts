@@ -12,11 +12,10 @@ export interface RevertedFix {
 const RUNS_TWICE = /^(S1-exclusive|S2-fence-before-recover|S5-log|S6-one-leader|S10-proof)/;
 const WITNESS = 'node/src/authority/witness-protocol.ts';
 const AUTONOMY = 'node/src/authority/autonomy.ts';
-const NO_SINGLE_INSTANCES = expression(
-  'model/src/configuration/configuration-facts.ts',
-  'Number(value) === 1',
-  'false',
-);
+const FACTS = 'model/src/configuration/configuration-facts.ts';
+const QUORUM_LOSS = 'node/src/member/quorum-loss.ts';
+const WATCHDOG_FENCING = 'node/src/leader/fencing/watchdog-fencing.ts';
+const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
 const NO_RETIRED_IN_SNAPSHOT = expression('node/src/replicated/replicated-state.ts', 'data.retired', '[]');
 
 export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
@@ -38,8 +37,12 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'maintenance-clone': {
     patches: [
-      NO_SINGLE_INSTANCES,
-      expression('node/src/leader/ownership/instances-left-running.ts', 'keeps.add(history.id)', 'undefined'),
+      NO_CLONE_LIMITS,
+      {
+        file: 'node/src/leader/ownership/instances-left-running.ts',
+        original: 'return [...keeps];',
+        replacement: 'return [...keeps].filter((each) => !REVERTED || replica.facts.isExclusive(each));',
+      },
     ],
     finding: /^S[12]-.* single /,
     seed: 15,
@@ -58,7 +61,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 38,
   },
   'maintenance-quorum-loss': {
-    patches: [expression('node/src/member/quorum-loss.ts', 'autonomy.mayStop(id)', 'true')],
+    patches: [expression(QUORUM_LOSS, 'autonomy.mayStop(id)', 'true')],
     finding: /^L6-stop-cause: .* which is unmanaged/,
     seed: 5,
   },
@@ -201,5 +204,107 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
     seed: 60,
+  },
+  'implied-unique': {
+    patches: [
+      expression(
+        FACTS,
+        'resolveClone(top, undefined, context)',
+        `{ ...resolveClone(top, undefined, context), ...(top.id === 'workers' && !JSON.stringify(top.meta).includes('globally-unique') && { unique: false, max: Infinity }) }`,
+      ),
+    ],
+    finding: /^S[12]-.* worker:/,
+    seed: 1,
+  },
+  'clone-limit': { patches: [NO_CLONE_LIMITS], finding: /^S[12]-.* twin /, seed: 1 },
+  'promoted-limit': {
+    patches: [expression(FACTS, 'placed?.promotedMax', 'placed && placed.promotedMax > 1 ? Infinity : 1')],
+    finding: /^S[12]-.* db#promoted /,
+    seed: 1,
+  },
+  'watchdog-all-instances': {
+    patches: [
+      { file: QUORUM_LOSS, original: 'stopsAll ||', replacement: '(REVERTED ? hasLostTicket : stopsAll) ||' },
+      expression(
+        'node/src/member/local-member.ts',
+        'this.operations.slots.possiblyActive()',
+        'this.operations.slots.possiblyActive().filter((id) => this.#context.replica.facts.isExclusive(id))',
+      ),
+    ],
+    finding: /^S10-proof: .*watchdog.* was not reset and runs (?!nothing)/,
+    seed: 1,
+  },
+  'watchdog-reset-claim': {
+    patches: [expression(WATCHDOG_FENCING, 'wait.acknowledgedMs === undefined', 'false')],
+    finding: /^S10-proof: .* was not reset and runs nothing/,
+    seed: 1,
+  },
+  'watchdog-is-fencing': {
+    patches: [expression(WATCHDOG_FENCING, "facts.value('fencing-watchdog-timeout') > 0", 'false')],
+    finding: /^L1-settles: .* after a fatal failure/,
+    seed: 1,
+  },
+  'watchdog-election': {
+    patches: [expression('node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0')],
+    finding: /^L6-reset-cause: the watchdog .* healthy/,
+    seed: 1,
+  },
+  'recorded-timing': {
+    patches: [
+      expression(WATCHDOG_FENCING, 'leaseOf(replica.state, name, timing)', 'timing.leaseMs'),
+      // The lengthened watchdog timeout also covers a longer lease.
+      expression('node/src/member/watchdog-controller.ts', 'detectionTimeouts(replica.state, timing)', '[0]'),
+    ],
+    finding: /^S10-proof: .*watchdog/,
+    seed: 1,
+  },
+  'rename-template': {
+    patches: [
+      expression(
+        'node/src/replicated/service-identity.ts',
+        'readKeys(ResolvedResources.of(configuration), id)',
+        'readKeys(ResolvedResources.of({ ...configuration, templates: [] }), id)',
+      ),
+    ],
+    finding: /^S[12]-/,
+    seed: 1,
+  },
+  'inherited-instances': {
+    patches: [expression('node/src/member/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
+    finding: /^S1-ticket: .* expired/,
+    seed: 1,
+  },
+  'revoke-lost-node': {
+    patches: [
+      expression(
+        'node/src/tickets/ticket-reports.ts',
+        'possiblyActiveOn(state, facts, name)',
+        'possiblyActiveOn(state, facts, name).filter((each) => facts.isExclusive(each))',
+      ),
+    ],
+    finding: /^S1-ticket: .* released/,
+    seed: 1,
+  },
+  'stop-all-lost-node': {
+    patches: [expression('node/src/shutdown-controller.ts', 'reported ?? this.#unconfirmed()', '[]')],
+    finding: /^L7-cluster-stop/,
+    seed: 1,
+  },
+  'stop-all-late-daemon': {
+    patches: [
+      {
+        file: 'node/src/leader/members/admissions.ts',
+        original: 'if (this.#isStoppingAll)',
+        replacement: 'if (!REVERTED && this.#isStoppingAll)',
+      },
+      // Every clean exit counts as the stop of the cluster.
+      expression(
+        'node/src/shutdown-controller.ts',
+        'clean && replica.state.stopAll',
+        "clean && lifecycle.state === 'stoppingAll'",
+      ),
+    ],
+    finding: /^L7-cluster-stop/,
+    seed: 1,
   },
 };
