@@ -115,6 +115,7 @@ export {
   nodesOf,
   reportsOf,
   requireKnownNode,
+  unconfirmedNodesOf,
 } from './status/resource-state.ts';
 export { type StatusView, showStatus } from './status/show-status.ts';
 export { paint, wantsColour } from './status/terminal-colours.ts';

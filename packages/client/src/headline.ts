@@ -72,6 +72,9 @@ function stateSentence(status: StatusReport): string {
       resources: resources.filter((each) => each.nodes.includes(answeredBy)),
     });
     const running = here.wanted + here.disabled;
+    const unprobed = resources.filter(({ mayRunOn }) => mayRunOn?.includes(answeredBy)).length;
+    if (unprobed > 0)
+      return `NO QUORUM: ${answeredBy} cannot start resources; ${count(running + unprobed, 'resource')} may still be running on it.`;
     const left =
       running === 0
         ? 'no resources are'

@@ -95,7 +95,15 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
       ...(last ? { cause: last.reason } : {}),
     });
   else if (state === 'offline')
-    found.push({ level: 'warning', ...about, text: 'is offline', manyText: 'are offline' });
+    found.push({
+      level: 'warning',
+      ...about,
+      text: 'is offline',
+      manyText: 'are offline',
+      ...(node.watchdogExpired && {
+        cause: 'it was lost, and has stopped its resources or been reset by its watchdog',
+      }),
+    });
   else if (state === 'pending')
     found.push({ level: 'warning', ...about, text: 'is not ready yet', manyText: 'are not ready yet' });
   if (standbyOnFail)

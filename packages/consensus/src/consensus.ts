@@ -78,6 +78,11 @@ export class Consensus extends ConsensusView {
     if (core.nowMs >= core.nextHeartbeatMs) sendHeartbeats(core);
   }
 
+  /** Requests a write of the commit index, which is otherwise stored only together with another change. */
+  persistCommitIndex(): void {
+    this.core.persist.markCommit();
+  }
+
   /** Returns the time at which `tick` is next due, or Infinity if no timer is pending. */
   nextDeadlineMs(): number {
     const { core } = this;

@@ -36,14 +36,14 @@ export {
   holdingSubject,
   plainValue,
   promotedHolding,
-  SINGLE_INSTANCE_OWNERS_LEVEL,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
 export * from './configuration/maintenance-timers.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
+export * from './configuration/resolution.ts';
+export { metaValues, ResolvedResources, resourceValues } from './configuration/resolved-resources.ts';
 export * from './configuration/resource.ts';
-export { metaValues, resourceValues } from './configuration/resource-values.ts';
 export * from './configuration/rule.ts';
 export * from './configuration/runtime-records.ts';
 export { inWrittenOrder, writtenOrder } from './configuration/section-order.ts';
@@ -89,6 +89,16 @@ export {
   replicaProblem,
   safeToLose,
 } from './replication/safe-to-lose.ts';
+export { expandSubmatches } from './rules/attribute-expression.ts';
+export { calendarFromEpoch, formatDateText, formatUtc } from './rules/calendar.ts';
+export { addDuration, type CalendarDuration, parseCalendarDuration } from './rules/calendar-duration.ts';
+export { compareVersions } from './rules/compare-values.ts';
+export { type DatePosition, datePosition } from './rules/date-expression.ts';
+export { type EvaluateBlocksOptions, evaluateBlocks } from './rules/evaluate-blocks.ts';
+export { evaluateRule } from './rules/evaluate-rule.ts';
+export { parseTime, writtenOffset } from './rules/parse-time.ts';
+export { ReferenceIndex } from './rules/reference-index.ts';
+export type { EvaluationContext, RuleContext, RuleTime } from './rules/rule-context.ts';
 export * from './status/change-ticket.ts';
 export * from './status/cluster-information.ts';
 export * from './status/cluster-status.ts';

@@ -176,7 +176,7 @@ export class MessageRouter {
         this.#to.members.handleRoster(part);
         return;
       case 'released':
-        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.released();
+        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.released(part.unconfirmed);
         return;
       default:
         return;

@@ -311,6 +311,12 @@ export class RunningNode {
     // A node with an outdated store does nothing but announce that fact.
     if (this.#rollback.isOutdated) return;
     if (nowMs >= this.#dueMs) dirtyFlags.dirty = true;
+    const nowSeconds = Math.floor(wallMs / 1000);
+    if (
+      nowSeconds !== replica.ruleTime?.nowSeconds &&
+      replica.setRuleTime({ nowSeconds, utcOffsetSeconds: utcOffsetOf(context) })
+    )
+      dirtyFlags.dirty = true;
     for (let round = 0; round < MAX_ROUNDS; round++) {
       this.#membershipDriver.flush();
       if (replica.flush(nowMs)) dirtyFlags.dirty = true;

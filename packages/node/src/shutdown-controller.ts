@@ -3,6 +3,8 @@ import { NEVER } from '@holdfast/ports';
 import type { LocalMember } from './member/local-member.ts';
 import { stopOrDemoteTimeoutMs } from './member/stop-timeout.ts';
 import type { NodeContext } from './node-context.ts';
+import type { MemberRecord } from './replicated/member-record.ts';
+import { unconfirmedNodes } from './replicated/possibly-active.ts';
 
 /** Minimum time that a node is given to leave when the whole cluster stops, in milliseconds. */
 const STOP_ALL_MS = 60_000;
@@ -57,9 +59,9 @@ export class ShutdownController {
   }
 
   /** Exits because the log records that this incarnation has left. No leader relies on its watchdog after that. */
-  released(): void {
+  released(unconfirmed?: readonly string[]): void {
     if (!this.#context.outbox.last) this.#member.releaseWatchdog();
-    this.exit(true, 'left the cluster');
+    this.exit(true, 'left the cluster', unconfirmed);
   }
 
   /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
@@ -113,12 +115,37 @@ export class ShutdownController {
     const { consensus, state } = replica;
     if (!lifecycle.isShuttingDown || !state.stopAll || consensus.leader !== undefined) return false;
     const remains = (name: string) => name === consensus.self || membership.stateOf(name) !== 'left';
-    return this.#member.totalStopTimeoutMs === 0 && !isMajority(consensus.members.members.voters, remains);
+    return (
+      this.#member.totalStopTimeoutMs === 0 &&
+      this.#member.operations.slots.inherited().length === 0 &&
+      !isMajority(consensus.members.members.voters, remains)
+    );
   }
 
-  exit(clean: boolean, reason: string): void {
-    const { membership, nowMs, outbox, lifecycle } = this.#context;
+  /** Returns the other nodes that may run resources. One that has announced a clean exit has stopped its own. */
+  #unconfirmed(): string[] {
+    const { replica, membership, options } = this.#context;
+    const hasLeft = ({ name, status, incarnation }: MemberRecord) =>
+      status === 'admitted' &&
+      membership.stateOf(name) === 'left' &&
+      membership.peer(name)?.incarnation === incarnation;
+    return unconfirmedNodes(replica.state, replica.facts)
+      .filter((each) => each.name !== options.name && !hasLeft(each))
+      .map(({ name }) => name);
+  }
+
+  /** @param reported the nodes that may run resources according to the leader, whose log may be ahead */
+  exit(clean: boolean, reason: string, reported?: readonly string[]): void {
+    const { membership, nowMs, outbox, lifecycle, replica } = this.#context;
     if (outbox.last) return;
+    if (clean && replica.state.stopAll && this.#member.record?.incarnation === this.#context.incarnation) {
+      const unconfirmed = reported ?? this.#unconfirmed();
+      const doubt =
+        unconfirmed.length > 0 ? `, but resources may still be running on ${unconfirmed.join(', ')}` : '';
+      outbox.log(doubt ? 'error' : 'info', 'cluster-stopped', `the cluster has stopped${doubt}`, {
+        unconfirmed,
+      });
+    }
     lifecycle.send('ended');
     if (clean) {
       membership.leave(nowMs);

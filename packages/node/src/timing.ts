@@ -1,4 +1,9 @@
+import { DETECTION_TIMEOUT_MS } from '@holdfast/model';
 import type { NodeOptions } from './io.ts';
+import type { ReplicatedState } from './replicated/replicated-state.ts';
+
+/** Lowest feature level at which the log records the detection timeout of each node. */
+export const RECORDED_TIMING_LEVEL = 8;
 
 /**
  * Timeouts and grace periods, all in milliseconds. T is the detection timeout. A wait for the protocol is a multiple of
@@ -73,7 +78,7 @@ export function deriveTiming(options: NodeOptions): Timing {
   return {
     heartbeatMs,
     detectionMs,
-    leaseMs: Math.floor(detectionMs * 0.8),
+    leaseMs: leaseFor(detectionMs),
     repeatMs: Math.min(500, heartbeatMs * 2),
     requestMs: Math.max(20_000, 4 * detectionMs),
     startGraceMs: Math.max(20_000, 4 * detectionMs),
@@ -86,4 +91,29 @@ export function deriveTiming(options: NodeOptions): Timing {
     returningGraceMs: 10 * detectionMs,
     flappingStableMs: 45_000,
   };
+}
+
+function leaseFor(detectionMs: number): number {
+  return Math.floor(detectionMs * 0.8);
+}
+
+/**
+ * Returns the length of another node's lease. If the node was lost before it could record that, the longest possible
+ * lease is assumed. Older versions record nothing, and require the same timing on all nodes.
+ */
+export function leaseOf(
+  { members, featureLevel }: Pick<ReplicatedState, 'members' | 'featureLevel'>,
+  node: string,
+  own: Timing,
+): number {
+  const assumedMs = featureLevel < RECORDED_TIMING_LEVEL ? own.detectionMs : DETECTION_TIMEOUT_MS.max;
+  return leaseFor(members.get(node)?.detectionMs ?? assumedMs);
+}
+
+/** Returns the detection timeouts of this node and of the others that may be running. */
+export function detectionTimeouts({ members }: Pick<ReplicatedState, 'members'>, own: Timing): number[] {
+  const found = [own.detectionMs];
+  for (const { status, detectionMs } of members.values())
+    if (detectionMs !== undefined && (status === 'admitted' || status === 'lost')) found.push(detectionMs);
+  return found;
 }

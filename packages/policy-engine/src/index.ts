@@ -14,7 +14,6 @@ export { manualActionAttributes } from './forced-action-parameters.ts';
 export { FencingWaits } from './graph/fencing-waits.ts';
 export { type ClusterReading, readCluster } from './read-cluster.ts';
 export * from './result.ts';
-export * from './rules/index.ts';
 export * from './state/index.ts';
 export { actionDigest } from './steps/digests.ts';
 export { failCount } from './steps/fail-counts.ts';

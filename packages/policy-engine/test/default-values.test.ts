@@ -1,5 +1,5 @@
+import { evaluateBlocks } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { evaluateBlocks } from '../src/index.ts';
 
 const targetRole = (...values: readonly string[]): string | undefined =>
   evaluateBlocks(

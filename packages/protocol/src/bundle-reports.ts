@@ -55,6 +55,7 @@ function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[
   const explained =
     parts.find(({ blocked, reason }) => blocked && reason !== null) ??
     (active.length > 0 ? active : containers).find(({ reason }) => reason !== null);
+  const unconfirmed = parts.flatMap(({ mayRunOn = [] }) => mayRunOn);
   const awaitsTicket = active.length === 0 ? containers[0]?.awaitsTicket : undefined;
   return {
     id,
@@ -68,6 +69,7 @@ function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[
     blocked: parts.some(({ blocked }) => blocked),
     maintenance: parts.some(({ maintenance }) => maintenance),
     copies,
+    ...(unconfirmed.length > 0 ? { mayRunOn: [...new Set(unconfirmed)] } : {}),
     reason: explained?.reason ?? null,
     ...(explained?.reasonParts ? { reasonParts: explained.reasonParts } : {}),
     ...(awaitsTicket === undefined ? {} : { awaitsTicket }),

@@ -117,6 +117,10 @@ export interface EventFields {
     readonly device: string | null;
     readonly action: string;
   };
+  /** Leader: a lost node has had the time to stop all its resources, or else its watchdog has reset it. */
+  'watchdog-expired': { readonly target: string; readonly targetIncarnation: number };
+  /** Local node: the daemon exits in a stop of the whole cluster. The `unconfirmed` nodes may still run resources. */
+  'cluster-stopped': { readonly unconfirmed: readonly string[] };
   /** Leader: a fence request failed. */
   'fencing-failed': {
     readonly target: string;
@@ -202,6 +206,8 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'fence-run-ended': true,
   fencing: true,
   fenced: true,
+  'watchdog-expired': true,
+  'cluster-stopped': true,
   'fencing-failed': true,
   'member-lost': true,
   'member-admitted': true,

@@ -146,6 +146,8 @@ export interface NodeReport {
    * and cannot reach this node.
    */
   readonly state: 'online' | 'pending' | 'unclean' | 'fenced' | 'offline' | 'unknown';
+  /** Set if the node is `offline` because it was lost, and has either stopped everything or been reset since. */
+  readonly watchdogExpired?: true;
   readonly standby: boolean;
   /** Whether the node is in standby because an operation with `on-fail=standby` failed on it. */
   readonly standbyOnFail?: boolean;
@@ -176,6 +178,8 @@ export interface ResourceReport {
   readonly maintenance?: boolean;
   /** The individual instances; absent in reports from older versions. */
   readonly copies?: readonly CopyReport[];
+  /** Nodes other than `nodes` on which the resource is not confirmed stopped; absent if there are none. */
+  readonly mayRunOn?: readonly string[];
   /** Without quorum: the instances that the last leader reported on other nodes, where they may still be running. */
   readonly lastSeen?: readonly CopyReport[];
   /** Why the resource is stopped or blocked, or what its move is waiting for; otherwise null. */

@@ -22,6 +22,7 @@ export const WARNING_LEVELS = {
   DISK_STALLED: 'warning',
   STORE_OUTDATED: 'warning',
   ONE_WAY_LINK: 'warning',
+  TIMING_DIFFERS: 'warning',
   REPEATED_RESETS: 'warning',
   NODE_NEVER_JOINED: 'warning',
   POLICY_ENGINE_FAILED: 'warning',

@@ -1,5 +1,4 @@
-import type { ClusterInformation } from '@holdfast/model';
-import { parseTime } from '@holdfast/policy-engine';
+import { type ClusterInformation, parseTime } from '@holdfast/model';
 import type { SimulateOptions } from './simulation.ts';
 
 /** Returns the simulated time in epoch seconds: `now`, else the input's execution date, else the fallback. */

@@ -22,6 +22,11 @@ export function nodesOf(status: StatusReport, id: string): string[] {
   return [...new Set(reportsOf(status, id).flatMap((each) => each.nodes))];
 }
 
+/** Returns the nodes that may run a resource and do not report its state. */
+export function unconfirmedNodesOf(status: StatusReport, id: string): string[] {
+  return [...new Set(reportsOf(status, id).flatMap(({ mayRunOn = [] }) => mayRunOn))];
+}
+
 /** Returns true if every part of the resource is running. */
 export function isRunning(status: StatusReport, id: string): boolean {
   const reports = reportsOf(status, id);
@@ -36,8 +41,9 @@ export function isStopped(status: StatusReport, id: string): boolean {
 }
 
 /** Returns true if a resource shown nowhere may still run on a node that was lost or left in maintenance. */
-export function mayStillRun({ nodes, blocked, failed }: ResourceReport): boolean {
-  return nodes.length === 0 && blocked && !failed;
+export function mayStillRun({ nodes, blocked, failed, mayRunOn }: ResourceReport): boolean {
+  // An older leader only marks such a resource as blocked.
+  return nodes.length === 0 && (mayRunOn !== undefined || (blocked && !failed));
 }
 
 /** Returns true if an instance of the resource is promoted. */
@@ -54,6 +60,12 @@ function isUp(report: ResourceReport): boolean {
 
 /** Describes a resource's state and, if it is not running properly, the reason. */
 export function explainState(status: StatusReport | undefined, id: string): string {
+  const unconfirmed = status ? unconfirmedNodesOf(status, id) : [];
+  const doubt = unconfirmed.length > 0 ? ` (not confirmed stopped on ${unconfirmed.join(', ')})` : '';
+  return `${explainReported(status, id)}${doubt}`;
+}
+
+function explainReported(status: StatusReport | undefined, id: string): string {
   const report =
     status && reportsOf(status, id).find((each) => each.reason !== null || !isUp(each) || each.lacksPromoted);
   if (!report)

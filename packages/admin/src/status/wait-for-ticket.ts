@@ -65,6 +65,10 @@ function whyNotReleased(status: StatusReport | undefined, ticket: string): strin
 }
 
 function describeUser(status: StatusReport, id: string): string {
+  if (reportsOf(status, id).length === 0) {
+    const absent = status.nodes.filter(({ state }) => state !== 'online').map(({ name }) => name);
+    return `${id} was deleted, and is not confirmed stopped on ${absent.join(' or ')}`;
+  }
   const isUnmanaged = reportsOf(status, id).some(({ managed }) => !managed);
   const note = isUnmanaged
     ? ' (it is in maintenance mode, unmanaged or frozen, so the cluster does not stop it)'

@@ -33,6 +33,7 @@ export const CLUSTER_EVENTS: ReadonlySet<string> = new Set([
   'fence-run-ended',
   'fencing-failed',
   'fenced',
+  'watchdog-expired',
   'fenced-alive',
 ]);
 

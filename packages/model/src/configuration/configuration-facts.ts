@@ -1,9 +1,12 @@
-import { parseBoolean } from '../values/boolean.ts';
+import type { RuleTime } from '../rules/rule-context.ts';
 import type { AttributeBlock } from './attributes.ts';
-import { type OptionName, type OptionValue, optionValue, RENAMED_OPTIONS } from './cluster-options.ts';
+import { type OptionName, type OptionValue, optionValue } from './cluster-options.ts';
 import type { Configuration } from './configuration.ts';
-import type { Bundle, Clone, Primitive, Resource } from './resource.ts';
-import { type BlockById, resourceBlocks, unconditionalBlocks } from './unconditional-blocks.ts';
+import { primitivesOf } from './primitives-of.ts';
+import { mergeTemplate, type ResolutionContext, resolveClone, resolveOptions } from './resolution.ts';
+import { ResolvedResources } from './resolved-resources.ts';
+import type { Bundle, Primitive, Resource } from './resource.ts';
+import { unconditionalBlocks } from './unconditional-blocks.ts';
 
 /** A resource that a node can own: a primitive, or a bundle with its containers and virtual IPs. */
 export type Definition = Primitive | Bundle;
@@ -19,20 +22,20 @@ export function bundleOfPart(resource: string): string | undefined {
 
 /** A primitive with its enclosing groups, clones and bundles, outermost first. */
 export interface PlacedPrimitive {
+  /** The primitive with its template merged in. */
   readonly primitive: Primitive;
   readonly parents: readonly string[];
+  /** Whether it is neither cloned nor a fence device. */
   readonly exclusive: boolean;
   readonly unique: boolean;
-  /** Whether it belongs to a promotable clone that allows only one promoted instance. */
-  readonly singlePromoted: boolean;
-  /** Whether it belongs to a clone that sets `clone-max`. */
-  readonly limited: boolean;
-  /** Whether it belongs to an anonymous clone with `clone-max=1`, and so may run on only one node at a time. */
-  readonly single: boolean;
+  /** On how many nodes it may be active at once; for a unique clone, each of its instances. May be Infinity. */
+  readonly max: number;
+  /** How many instances may be promoted; 0 if it is not promotable. */
+  readonly promotedMax: number;
 }
 
-/** Lowest feature level at which every leader records ownership of the instance of a clone with `clone-max=1`. */
-export const SINGLE_INSTANCE_OWNERS_LEVEL = 7;
+/** Options that replace fencing. All nodes must agree on them whatever their clocks show, so no date rule sets them. */
+const TIMELESS_OPTIONS: ReadonlySet<string> = new Set(['unsafe-recovery', 'no-quorum-delay']);
 
 const PROMOTED_SUFFIX = '#promoted';
 
@@ -52,23 +55,34 @@ export function holdingSubject(holding: string): {
 }
 
 /**
- * The facts that a node derives from a configuration without the policy engine. An instance is created for every
+ * The facts that a node derives from a configuration without computing a transition. An instance is created for every
  * change, so the facts are computed lazily: frequent changes to unrelated entities must stay cheap.
  */
 export class ConfigurationFacts {
+  readonly resolved: ResolvedResources;
   readonly #configuration: Configuration;
   #placed: ReadonlyMap<string, PlacedPrimitive> | undefined;
+  /** Whether `#placed` depends on no rule and no reference. */
+  #isPlacedLiteral = false;
   #bundleById: ReadonlyMap<string, Bundle> | undefined;
   #named: ReadonlyMap<string, string> | undefined;
   /** Cache of parsed options, because some of them are read very often. */
   #values = new Map<OptionName, unknown>();
 
-  /** @param before the facts of the previous configuration, whose caches are reused for unchanged parts */
-  constructor(configuration: Configuration, before?: ConfigurationFacts) {
+  /**
+   * @param before earlier facts, whose caches are reused for unchanged parts
+   * @param time the time for date rules; without it, none applies
+   */
+  constructor(configuration: Configuration, before?: ConfigurationFacts, time?: RuleTime) {
     this.#configuration = configuration;
+    this.resolved = time ? new ResolvedResources(configuration, time) : ResolvedResources.of(configuration);
     if (before === undefined) return;
-    if (before.#configuration.resources === configuration.resources) this.#placed = before.#placed;
-    if (before.#configuration.options !== configuration.options) return;
+    const isSame = (part: keyof Configuration) => before.#configuration[part] === configuration[part];
+    if (before.#isPlacedLiteral && isSame('resources') && isSame('templates') && isSame('resourceDefaults')) {
+      this.#placed = before.#placed;
+      this.#isPlacedLiteral = true;
+    }
+    if (!isSame('options') || !configuration.options.every(isLiteral)) return;
     this.#named = before.#named;
     this.#values = before.#values;
   }
@@ -76,11 +90,13 @@ export class ConfigurationFacts {
   /** All primitives by id, including those in groups, clones and bundles. */
   get primitives(): ReadonlyMap<string, PlacedPrimitive> {
     if (this.#placed === undefined) {
+      const { resources, resourceDefaults } = this.#configuration;
       const placed = new Map<string, PlacedPrimitive>();
-      const blockById = resourceBlocks(this.#configuration);
-      for (const resource of this.#configuration.resources)
-        place(placed, { resource, parents: [], kind: PLAIN, blockById });
+      for (const resource of resources) place(placed, resource, this.resolved.context);
       this.#placed = placed;
+      this.#isPlacedLiteral = resources.every(
+        ({ kind, meta }) => kind !== 'clone' || [...meta, ...resourceDefaults].every(isLiteral),
+      );
     }
     return this.#placed;
   }
@@ -105,13 +121,15 @@ export class ConfigurationFacts {
 
   /** True if an instance on one node never prevents an instance on another node. */
   runsEverywhere(resource: string): boolean {
-    const placed = this.primitives.get(resource);
-    return placed !== undefined && !placed.exclusive && !placed.unique && !placed.limited;
+    return this.limitOf(resource) === Number.POSITIVE_INFINITY;
   }
 
   /** Returns a cluster option by its current name. */
   option(name: string): string | undefined {
-    this.#named ??= optionsByName(this.#configuration.options);
+    const { options } = this.#configuration;
+    if (TIMELESS_OPTIONS.has(name))
+      return resolveOptions(options, ResolvedResources.of(this.#configuration).context).get(name);
+    this.#named ??= resolveOptions(options, this.resolved.context);
     return this.#named.get(name);
   }
 
@@ -130,102 +148,54 @@ export class ConfigurationFacts {
     return this.#values.get(name) as OptionValue<N>;
   }
 
-  /** Returns true if this instance may be active on at most one node (S1). */
-  isExclusive(instance: string): boolean {
-    const known = this.primitives.get(instance) ?? this.primitives.get(instance.replace(/:\d+$/, ''));
-    if (!known) return !instance.includes(':');
-    return known.exclusive || known.single || (known.unique && instance.includes(':'));
-  }
-
   /**
-   * Returns the ownership name of an instance's promoted role if only one may be promoted, otherwise undefined. A
-   * database primary is as exclusive as a primitive, although its clone runs on every node.
+   * Returns on how many nodes an instance or a promoted role may be active at once (S1). The limit is 1 for a name that
+   * is not configured, such as the container of a bundle or a deleted resource.
    */
+  limitOf(holding: string): number {
+    const { resource, promotedRole } = holdingSubject(holding);
+    const placed = this.primitives.get(holding) ?? this.primitives.get(resource);
+    return Math.max(1, (promotedRole ? placed?.promotedMax : placed?.max) ?? 1);
+  }
+
+  /** Returns true if this instance or promoted role may be active on at most one node. */
+  isExclusive(holding: string): boolean {
+    return this.limitOf(holding) === 1;
+  }
+
+  /** Returns the ownership name of an instance's promoted role, or undefined if it is not promotable. */
   promotedRole(instance: string): string | undefined {
-    const base = instance.replace(/:\d+$/, '');
-    return this.primitives.get(base)?.singlePromoted ? promotedHolding(base) : undefined;
+    const { resource } = holdingSubject(instance);
+    return this.primitives.get(resource)?.promotedMax ? promotedHolding(resource) : undefined;
   }
 }
 
-function optionsByName(blocks: Configuration['options']): ReadonlyMap<string, string> {
-  const options = new Map<string, string>();
-  for (const { pairs } of unconditionalBlocks(blocks, { firstId: 'cib-bootstrap-options' })) {
-    for (const { name, value } of pairs) {
-      if (name === undefined || value === undefined) continue;
-      if (!options.has(name)) options.set(name, value);
-    }
-  }
-  // As in the policy engine, an old name counts only if the current name is not set.
-  for (const [old, current] of RENAMED_OPTIONS) {
-    const value = options.get(old);
-    if (value !== undefined && !options.has(current)) options.set(current, value);
-  }
-  return options;
+function isLiteral({ idRef, rules, pairs }: AttributeBlock): boolean {
+  return idRef === undefined && rules.length === 0 && pairs.every((pair) => pair.idRef === undefined);
 }
 
-type InstanceKind = Pick<PlacedPrimitive, 'exclusive' | 'unique' | 'singlePromoted' | 'limited' | 'single'>;
+type Limits = Omit<PlacedPrimitive, 'primitive' | 'parents'>;
 
-const PLAIN: InstanceKind = {
-  exclusive: true,
-  unique: false,
-  singlePromoted: false,
-  limited: false,
-  single: false,
-};
+const PLAIN: Limits = { exclusive: true, unique: false, max: 1, promotedMax: 0 };
+const UNLIMITED: Limits = { exclusive: false, unique: false, max: Number.POSITIVE_INFINITY, promotedMax: 0 };
 
-interface Place {
-  readonly resource: Resource;
-  readonly parents: readonly string[];
-  readonly kind: InstanceKind;
-  readonly blockById: BlockById;
-}
-
-function place(placed: Map<string, PlacedPrimitive>, at: Place): void {
-  const { resource, kind } = at;
-  const parents = resource.kind === 'primitive' ? at.parents : [...at.parents, resource.id];
-  switch (resource.kind) {
-    case 'primitive': {
-      const exclusive = kind.exclusive && resource.class !== 'stonith';
-      const single = kind.single && resource.class !== 'stonith';
-      placed.set(resource.id, { primitive: resource, parents, ...kind, exclusive, single });
-      return;
-    }
-    case 'group':
-      for (const member of resource.members) place(placed, { ...at, resource: member, parents });
-      return;
-    case 'clone':
-      place(placed, { ...at, resource: resource.child, parents, kind: cloneKind(resource, at.blockById) });
-      return;
-    case 'bundle':
-      if (resource.child)
-        place(placed, { ...at, resource: resource.child, parents, kind: bundleKind(resource) });
+function place(placed: Map<string, PlacedPrimitive>, top: Resource, context: ResolutionContext): void {
+  const limits = limitsOf(top, context);
+  const parents = top.kind === 'primitive' ? [] : [top.id];
+  if (top.kind === 'clone' && top.child.kind === 'group') parents.push(top.child.id);
+  for (const written of primitivesOf(top)) {
+    const primitive = mergeTemplate(written, context);
+    const own = primitive.class === 'stonith' ? { ...UNLIMITED, unique: limits.unique } : limits;
+    placed.set(primitive.id, { primitive, parents, ...own });
   }
 }
 
-function bundleKind({ container: { attributes } }: Bundle): InstanceKind {
-  const singlePromoted = Number(attributes['promoted-max'] ?? attributes['masters']) === 1;
-  return { exclusive: false, unique: false, singlePromoted, limited: false, single: false };
-}
-
-/** Classifies a clone regardless of its rules: one that may be exclusive at some time counts as exclusive. */
-function cloneKind(clone: Clone, blockById: BlockById): InstanceKind {
-  const blocks = clone.meta.map((block) => (block.idRef === undefined ? block : blockById(block.idRef)));
-  const pairs = blocks.flatMap((block) => block?.pairs ?? []);
-  const values = (...names: string[]) =>
-    pairs.filter(({ name }) => name !== undefined && names.includes(name)).map(({ value = '' }) => value);
-  const flag = (name: string) => values(name).some((value) => parseBoolean(value) ?? false);
-  const promotable = clone.legacyMaster === true || flag('promotable');
-  const promotedLimits = values('promoted-max', 'master-max').map(Number);
-  const single = promotedLimits.length === 0 || promotedLimits.some((value) => !(value > 1));
-  const limits = values('clone-max');
-  const unique = flag('globally-unique');
-  return {
-    exclusive: false,
-    unique,
-    singlePromoted: promotable && single,
-    limited: limits.length > 0,
-    single: !unique && limits.length > 0 && limits.every((value) => Number(value) === 1),
-  };
+function limitsOf(top: Resource, context: ResolutionContext): Limits {
+  // A primitive inside a bundle is never started (rule 24).
+  if (top.kind === 'bundle') return UNLIMITED;
+  if (top.kind !== 'clone') return PLAIN;
+  const { unique, max = UNLIMITED.max, promotedMax } = resolveClone(top, undefined, context);
+  return { exclusive: false, unique, max: unique ? 1 : max, promotedMax };
 }
 
 /** Returns an attribute's unconditional value, ignoring the blocks that have rules. */

@@ -1,7 +1,7 @@
 import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
+import { resourceValues } from '../configuration/resolved-resources.ts';
 import type { Primitive, Template } from '../configuration/resource.ts';
-import { resourceValues } from '../configuration/resource-values.ts';
 
 const CACHE = new WeakMap<Configuration, ReadonlyMap<string, string>>();
 

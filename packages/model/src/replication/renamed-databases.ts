@@ -1,7 +1,7 @@
 import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
+import { resourceValues } from '../configuration/resolved-resources.ts';
 import type { Primitive } from '../configuration/resource.ts';
-import { resourceValues } from '../configuration/resource-values.ts';
 import { replicationRecordName } from './replication-record.ts';
 
 /** The parameters that name the data directory in the agents of replicated databases. */

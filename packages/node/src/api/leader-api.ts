@@ -130,9 +130,13 @@ export class LeaderApi {
         this.#joins.join(leadership, request, respond);
         return;
       case 'stopAll':
+        leadership.admissions.stopAllProposals++;
         this.#write(
           { kind: 'stopAll', origin: request.origin, ...authorshipOf(this.#context, request) },
-          respond,
+          (response) => {
+            leadership.admissions.stopAllProposals--;
+            respond(response);
+          },
         );
         return;
       case 'attribute':

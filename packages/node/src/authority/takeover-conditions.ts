@@ -34,9 +34,8 @@ export class TakeoverConditions {
     return facts.unsafeRecoverySettings !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
   }
 
-  /** Returns true if other nodes may take over after a timeout, or after fencing that leaves this node running. */
-  needsStop(watchdogArmed: boolean): boolean {
-    if (watchdogArmed && this.watchdogCounts) return true;
+  /** Whether other nodes may take over without fencing, or after fencing that leaves this node running. */
+  get needsStop(): boolean {
     if (this.withoutProof) return true;
     return !this.#context.replica.consensus.isIndispensable && this.#isFencedByFabric();
   }

@@ -1,6 +1,8 @@
 import { canFence, type FenceDevice, readDelayByTarget } from '@holdfast/fencing';
-import { type Configuration, holdingSubject, parseScore, plainValue, type Resource } from '@holdfast/model';
+import { holdingSubject, ResolvedResources, scoreOr } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
+import { ALL_OWNERS_LEVEL, isLimited } from '../replicated/possibly-active.ts';
+import { detectionTimeouts } from '../timing.ts';
 
 /** Assumed duration of fencing that has never been measured, capped by the device timeout. Milliseconds. */
 const ASSUMED_FENCING_MS = 20_000;
@@ -63,7 +65,7 @@ export function fencingDurationMs(
   timeoutMs: number,
 ): number {
   const tookMs = replica.state.proofs.get(target)?.tookMs ?? Math.min(ASSUMED_FENCING_MS, timeoutMs);
-  return Math.ceil(tookMs * 1.25) + DETECTION_SKEW * timing.detectionMs;
+  return Math.ceil(tookMs * 1.25) + DETECTION_SKEW * Math.max(...detectionTimeouts(replica.state, timing));
 }
 
 /** Returns a positive number if this node goes first. Given the same log, the peer gets the opposite sign. */
@@ -72,12 +74,18 @@ function comparePrecedence(
   peer: string,
   wasLeader: boolean,
 ): number {
-  const { holders, configuration, members } = replica.state;
-  const priorities = prioritiesOf(configuration.configuration);
+  const { state, facts } = replica;
+  const { holders, members } = state;
+  // Both nodes must reach the same result. An older peer counts every record, and reads no template, default or rule.
+  const mayBeOlder = state.featureLevel < ALL_OWNERS_LEVEL;
+  const resolved = mayBeOlder
+    ? ResolvedResources.of({ ...state.configuration.configuration, templates: [], resourceDefaults: [] })
+    : facts.resolved;
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
   for (const [holding, owners] of holders) {
+    if (!mayBeOlder && !isLimited(state, facts, holding)) continue;
     const { resource, promotedRole } = holdingSubject(holding);
-    const priority = priorities.get(resource) ?? 0;
+    const priority = scoreOr(resolved.meta(resource).get('priority'), 0);
     // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);
     for (const { node } of owners) {
@@ -111,19 +119,6 @@ function headStartMs(devices: readonly FenceDevice[], target: string): number {
   return Math.max(0, ...able.map(({ delayBase }) => readDelayByTarget(delayBase, target)));
 }
 
-/** Returns the `priority` of each primitive, either its own or inherited from its parent. */
-function prioritiesOf({ resources }: Configuration): ReadonlyMap<string, number> {
-  const priorities = new Map<string, number>();
-  const visit = (resource: Resource, inherited: number) => {
-    const priority = parseScore(plainValue(resource.meta, 'priority') ?? '') ?? inherited;
-    if (resource.kind === 'primitive') priorities.set(resource.id, priority);
-    else if (resource.kind === 'group') for (const member of resource.members) visit(member, priority);
-    else if (resource.child) visit(resource.child, priority);
-  };
-  for (const resource of resources) visit(resource, 0);
-  return priorities;
-}
-
 /** Returns true if a `ping` resource on this node reports that none of its targets responds. */
 function isCutOffFromClients(
   { replica }: NodeContext,
@@ -131,7 +126,7 @@ function isCutOffFromClients(
 ): boolean {
   for (const { primitive } of replica.facts.primitives.values()) {
     if (primitive.type !== 'ping') continue;
-    const name = plainValue(primitive.params, 'name') ?? 'pingd';
+    const name = replica.facts.resolved.params(primitive.id).get('name') ?? 'pingd';
     if (attributes[name] === '0') return true;
   }
   return false;

@@ -219,7 +219,6 @@ export class Leadership {
     if (this.#memberVersion !== state.memberVersion || this.#configIndex !== state.configIndex) {
       this.#memberVersion = state.memberVersion;
       if (this.#configIndex !== state.configIndex) {
-        this.#found.reconfigured();
         const { configuration } = state.configuration;
         if (!this.#planned || !hasSamePlacement(this.#planned, configuration)) this.schedule.reconfigured();
         this.#planned = configuration;

@@ -1,4 +1,4 @@
-import { type GraphAction, holdingSubject, metaValues, SINGLE_INSTANCE_OWNERS_LEVEL } from '@holdfast/model';
+import { type GraphAction, holdingSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
@@ -6,13 +6,16 @@ import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
+import { ALL_OWNERS_LEVEL } from '../replicated/possibly-active.ts';
+import { requiredHolding } from '../replicated/start-gate.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
+import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { MIGRATION_CHECK_LEVEL } from './migration-check.ts';
 import { OperationExecutor } from './operation-executor.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
-import { mustNotRunTwice, QuorumLoss } from './quorum-loss.ts';
+import { QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
 import type { RunIds } from './run-ids.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
@@ -63,15 +66,16 @@ export class LocalMember implements MemberFacts {
     const takeover = new TakeoverConditions(context);
     this.#quorumLoss = new QuorumLoss(context, this.operations, this.lease, {
       withoutProof: () => takeover.withoutProof,
-      needsStop: () => takeover.needsStop(this.#watchdog.mayBeReliedOn),
+      byWatchdog: () => this.#watchdog.mayBeReliedOn && takeover.watchdogCounts,
+      needsStop: () => takeover.needsStop,
     });
     const leaseHolds = () => this.lease.holds(context.nowMs);
     this.#fences = new FenceExecutor(context, runIds, leaseHolds);
     this.#watchdog = new WatchdogController(context, {
       record: () => this.record,
       admitted: () => this.admitted,
-      mayRunOn: () => leaseHolds() || !takeover.watchdogCounts,
-      hostsExclusive: () => this.#hostsExclusive(),
+      mayRunUntilMs: () => (takeover.watchdogCounts ? this.lease.untilMs : NEVER),
+      hostsInstances: () => this.#hostsInstances(),
       selfFence: () => this.#quorumLoss.selfFence,
     });
   }
@@ -89,8 +93,8 @@ export class LocalMember implements MemberFacts {
   }
 
   monitorRetries(resource: string): number {
-    const { configuration } = this.#context.replica.state.configuration;
-    const value = Number(metaValues(configuration)(resource.replace(/:\d+$/, ''), 'monitor-retries') ?? 0);
+    const meta = this.#context.replica.facts.resolved.meta(holdingSubject(resource).resource);
+    const value = Number(meta.get('monitor-retries') ?? 0);
     return Number.isInteger(value) ? value : 0;
   }
 
@@ -110,13 +114,12 @@ export class LocalMember implements MemberFacts {
   notGranted(action: GraphAction): string | null {
     const { facts, state } = this.#context.replica;
     const { operation, attributes } = action;
-    const own = action.resource?.id ?? '';
-    const role = operation === 'promote' ? facts.promotedRole(own) : undefined;
-    const instance = role ?? own;
-    if (role === undefined && !facts.isExclusive(own)) return null;
-    // Below this feature level, a leader may start a single instance without an ownership record.
-    const isSingle = role === undefined && facts.primitives.get(holdingSubject(own).resource)?.single;
-    if (isSingle && state.featureLevel < SINGLE_INSTANCE_OWNERS_LEVEL) return null;
+    const instance = requiredHolding(action, facts);
+    if (instance === undefined) return null;
+    // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.
+    const isCloned = facts.primitives.get(holdingSubject(instance).resource)?.exclusive === false;
+    const isAssigned = facts.isExclusive(instance) && state.holders.has(instance);
+    if (state.featureLevel < ALL_OWNERS_LEVEL && isCloned && !isAssigned) return null;
     const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
     const granted = (state.holders.get(instance) ?? []).some(
       ({ node, incarnation }) => node === owner && (owner !== this.name || incarnation === this.incarnation),
@@ -244,7 +247,7 @@ export class LocalMember implements MemberFacts {
       this.#sendHello(leader);
       return;
     }
-    if (this.#watchdog.mustAnnounce) this.#sendHello(leader);
+    if (this.#mustAnnounce) this.#sendHello(leader);
     this.#reporter.setLeader(leader, term);
     const bootSince = this.#bootSince;
     const basis = {
@@ -271,7 +274,7 @@ export class LocalMember implements MemberFacts {
       this.#memory.nextDeadlineMs(),
       this.#quorumLoss.nextDeadlineMs(),
       this.#watchdog.nextDeadlineMs(),
-      hasLeader && (!this.admitted || this.#watchdog.mustAnnounce) ? this.#helloAtMs : NEVER,
+      hasLeader && (!this.admitted || this.#mustAnnounce) ? this.#helloAtMs : NEVER,
       hasLeader && this.admitted ? Math.min(this.#reporter.nextDeadlineMs(), leaveAtMs) : NEVER,
     );
   }
@@ -297,7 +300,7 @@ export class LocalMember implements MemberFacts {
     if (this.totalStopTimeoutMs > 0) return true;
     const status = this.record?.status;
     if (status === 'left' || status === 'fenced') return false;
-    if ([...this.#memory.untaken()].some(({ copy }) => copy !== undefined)) return true;
+    if (this.operations.slots.inherited().length > 0) return true;
     const { holdings } = this.#context.replica.state;
     return [...holdings.heldAt(this.name)].some((instance) =>
       this.mayHold(holdingSubject(instance).resource),
@@ -405,23 +408,22 @@ export class LocalMember implements MemberFacts {
     return (state.holders.get(instance) ?? []).some(({ node }) => node === target);
   }
 
-  #hostsExclusive(): boolean {
-    const { facts, state } = this.#context.replica;
+  #hostsInstances(): boolean {
+    const { state } = this.#context.replica;
     // An instance that may still arrive by migration counts as hosted, because no stop here would be final.
     if (this.#expected.size > 0) return true;
-    // Rule 26: other nodes take over the DLM locks of a fenced node, so they are as exclusive as an instance.
+    // Rule 26: other nodes take over the DLM locks of a fenced node, so they count as an instance.
     if (state.dlm.lockspacesOf(this.name).length > 0) return true;
-    return this.operations.slots
-      .activeResources()
-      .some((id) => mustNotRunTwice(facts, this.operations, id) || this.#isDlmController(id));
+    return this.operations.slots.possiblyActive().length > 0;
   }
 
-  /** A controller that survives its fencing exits, and a mount that was waiting for it then hangs until a reboot. */
-  #isDlmController(instance: string): boolean {
-    const primitive = this.#context.replica.facts.primitives.get(
-      holdingSubject(instance).resource,
-    )?.primitive;
-    return primitive?.provider === 'holdfast' && primitive.type === 'dlm';
+  /** Whether the log lacks this incarnation's watchdog timeout or detection timeout. */
+  get #mustAnnounce(): boolean {
+    const { replica, timing } = this.#context;
+    if (this.#watchdog.mustAnnounce) return true;
+    return (
+      replica.state.featureLevel >= RECORDED_TIMING_LEVEL && this.record?.detectionMs !== timing.detectionMs
+    );
   }
 
   #sendHello(leader: string): void {
@@ -433,7 +435,9 @@ export class LocalMember implements MemberFacts {
       incarnation,
       life: this.#context.options.incarnationId,
       featureLevel: this.#context.replica.featureLevel,
+      detectionMs: timing.detectionMs,
       ...this.#watchdog.announcement,
+      ...(this.#watchdog.isResetting ? { isResetting: true } : {}),
     });
   }
 }

@@ -21,6 +21,7 @@ import * as check from './migration-check.ts';
 import { MonitorScheduler } from './monitor-scheduler.ts';
 import { operationEvent, operationEventMessage } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
+import { probeOf } from './persisted-resource.ts';
 import { type Job, type ResourceSlot, STARTING } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { RunIds } from './run-ids.ts';
@@ -50,7 +51,7 @@ export class OperationExecutor {
   /** Runs that this node has cancelled and whose result is still outstanding. */
   readonly #cancelling = new Map<number, CancelReason>();
   lastCallId: number;
-  #activations = 0;
+  #activations: number;
 
   constructor(facts: MemberFacts, parts: { outbox: Outbox; runIds: RunIds; memory: PersistedNodeState }) {
     const { outbox, runIds, memory } = parts;
@@ -62,6 +63,9 @@ export class OperationExecutor {
     const agents = this.#agents;
     const { changes, attributes } = this;
     this.slots = new ResourceSlots({ memory, agents, changes, attributes });
+    this.#activations = this.slots
+      .inherited()
+      .reduce((max, { activeSince = 1 }) => Math.max(max, activeSince), 0);
     this.intake = new CommandIntake(facts, this.changes);
     const { slots, intake } = this;
     const endRun = (slot: ResourceSlot) => this.#cancel(slot, 'newer');
@@ -192,18 +196,9 @@ export class OperationExecutor {
    * no longer configured. An instance that is found is reported, and then stopped like any removed resource.
    */
   probeOrphans(isConfigured: (resource: string) => boolean, wallMs: number): void {
-    for (const { id, copy, class: standard, provider, type } of [...this.slots.unprobed()]) {
-      if (copy === undefined || isConfigured(id)) continue;
-      const action: GraphAction = {
-        id: 0,
-        kind: 'resource',
-        operation: 'monitor',
-        operationKey: `${id}_monitor_0`,
-        resource: { id, class: standard, ...(provider === undefined ? {} : { provider }), type },
-        attributes: copy.parameters,
-        ...(copy.options === undefined ? {} : { copyOptions: copy.options }),
-        downed: [],
-      };
+    for (const persisted of [...this.slots.unprobed()]) {
+      if (persisted.copy === undefined || isConfigured(persisted.id)) continue;
+      const action = probeOf(persisted);
       const slot = this.slots.open(action, action.resource!);
       this.#enqueue(slot, localJob(action, check.PROBE_TIMEOUT_MS, OCF.notRunning), wallMs);
     }

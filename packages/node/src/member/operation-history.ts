@@ -280,9 +280,10 @@ export function isFailedProbe(history: ResourceHistory): boolean {
   return newest.opStatus !== OP_STATUS.done || stateOfExitCode(newest.rcCode) === undefined;
 }
 
-/** Returns true if the newest record shows the instance as promoted. */
-export function isFoundPromoted(history: ResourceHistory): boolean {
+/** Returns true if the newest record shows the instance as promoted, or is an attempt to promote it. */
+export function isKnownPromoted(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
+  if (newest?.operation === 'promote') return true;
   return newest?.opStatus === OP_STATUS.done && stateOfExitCode(newest.rcCode)?.promoted === true;
 }
 

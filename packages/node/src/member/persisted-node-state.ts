@@ -2,6 +2,7 @@ import { NEVER, type StoreOperation } from '@holdfast/ports';
 import { type AgentOf, isSameAgent } from './agent-metadata-cache.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 import type { ResourceSlot } from './resource-slot.ts';
+import type { StartedInstance } from './started-instance.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
 interface IncarnationRecord {
@@ -21,7 +22,7 @@ export interface PersistableState {
 const INCARNATION_RECORD_KEY = 'member/life';
 const ATTRIBUTES_KEY = 'member/attributes';
 const RESOURCE_PREFIX = 'member/resource/';
-/** Debounce interval for writes, so that starting hundreds of resources costs only a few. Milliseconds. */
+/** Debounce interval for writes, so that hundreds of results cost only a few. Milliseconds. */
 const DEBOUNCE_MS = 200;
 
 /**
@@ -40,6 +41,7 @@ export class PersistedNodeState {
   readonly #remembered = new Map<string, PersistedResource>();
   readonly #changed = new Set<string>();
   readonly #onDisk = new Set<string>();
+  readonly #written = new WeakSet<StartedInstance>();
   #record: IncarnationRecord | undefined;
   #restored: Readonly<Record<string, string>> = {};
   #attributesVersion = 0;
@@ -67,6 +69,7 @@ export class PersistedNodeState {
     for (const key of this.#onDisk) {
       const resource = records.get(key) as PersistedResource;
       this.#remembered.set(resource.id, resource);
+      if (resource.copy) this.#written.add(resource.copy);
     }
   }
 
@@ -129,7 +132,14 @@ export class PersistedNodeState {
   advance(nowMs: number, of: PersistableState): void {
     if (this.#changed.size === 0 && this.#attributesVersion === of.attributes.version) return;
     if (this.#dueMs === NEVER) this.#dueMs = nowMs + DEBOUNCE_MS;
-    if (nowMs >= this.#dueMs) this.write(of);
+    if (nowMs >= this.#dueMs || [...this.#changed].some((id) => this.#isUnrecordedStart(id, of)))
+      this.write(of);
+  }
+
+  /** A start is written at once, because a later incarnation without quorum can stop only what it finds here. */
+  #isUnrecordedStart(id: string, { slots }: PersistableState): boolean {
+    const slot = slots.known(id);
+    return slot?.instance !== undefined && !slot.instance.found && !this.#written.has(slot.instance);
   }
 
   write(of: PersistableState): void {
@@ -155,6 +165,7 @@ export class PersistedNodeState {
     if (value) {
       batch.push({ op: 'put', key, value });
       this.#onDisk.add(key);
+      if (value.copy) this.#written.add(value.copy);
     } else if (this.#onDisk.delete(key)) {
       batch.push({ op: 'delete', key });
     }

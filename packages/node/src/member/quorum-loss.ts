@@ -1,18 +1,23 @@
-import type { ConfigurationFacts } from '@holdfast/model';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
-import { overdueTicket } from '../tickets/overdue-ticket.ts';
+import { isLimited } from '../replicated/possibly-active.ts';
+import { overdueTicket, usesWithdrawnTicket } from '../tickets/lost-tickets.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
 type Policy = 'stop' | 'demote' | 'leave' | 'fence';
 
+/** The wall clock can be stepped, so a node without quorum checks the expiry of tickets at this interval. */
+const TICKET_POLL_MS = 500;
+
 /** The conditions under which other nodes may take over this node's resources. */
 export interface TakeoverChecks {
   /** Returns true if other nodes recover without fencing as soon as this node's lease has expired. */
   readonly withoutProof: () => boolean;
-  /** Returns true if other nodes may recover in any way that does not itself stop the resources here. */
+  /** Returns true if other nodes count everything here as stopped once the watchdog timeout has passed. */
+  readonly byWatchdog: () => boolean;
+  /** Returns true if other nodes may recover in another way that does not itself stop the resources here. */
   readonly needsStop: () => boolean;
 }
 
@@ -29,7 +34,7 @@ export class QuorumLoss {
   readonly #tried = new Set<string>();
   /** Whether the watchdog must no longer be fed, for example because a stop has failed. */
   selfFence = false;
-  /** Whether all exclusive instances have stopped, or nothing more can be done to stop them. */
+  /** Whether this node was fenced, and has stopped its instances or can do nothing more to stop them. */
   hasFinished = false;
 
   constructor(
@@ -45,7 +50,7 @@ export class QuorumLoss {
     this.#firstLeaseMs = context.nowMs + context.timing.leaseMs;
   }
 
-  /** Refuses queued starts at once. After the delay, stops or demotes the exclusive instances, newest first. */
+  /** Refuses queued starts at once. After the delay, stops or demotes the instances, newest first. */
   advance(): void {
     const { nowMs, wallMs, outbox, replica, autonomy, tie } = this.#context;
     const { mustStopAll } = autonomy;
@@ -60,18 +65,22 @@ export class QuorumLoss {
       this.#lapsed = true;
       this.#operations.refuseStarts('the lease of this node has expired');
     }
-    const policy = mustStopAll ? 'stop' : this.#policy();
+    const { slots } = this.#operations;
+    const hasLostTicket =
+      overdueTicket(replica.state, wallMs) !== undefined || usesWithdrawnTicket(replica.state, slots);
+    const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     tie.resourceAction = this.#resourceAction(policy);
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
     // If other nodes recover without fencing, this stop replaces fencing, so it includes unmanaged resources too.
     const sparesUnmanaged = !this.#takeover.withoutProof();
-    const active = this.#operations.slots
-      .activeResources()
-      .filter((id) => mustNotRunTwice(replica.facts, this.#operations, id))
-      .filter((id) => !sparesUnmanaged || autonomy.mayStop(id));
+    const stopsAll = hasLostTicket || this.#takeover.byWatchdog();
+    const active = slots
+      .possiblyActive()
+      .filter((id) => stopsAll || this.#isLimited(id, policy))
+      .filter((id) => autonomy.mayStop(id) || (!sparesUnmanaged && slots.known(id) !== undefined));
     this.#operations.cancelBeforeStops(active);
-    if (active.some((id) => this.#operations.slots.isBusy(id))) return;
+    if (active.some((id) => slots.isBusy(id))) return;
     for (const id of active) {
       const operation = this.#nextStep(id, policy);
       if (!operation) continue;
@@ -81,8 +90,23 @@ export class QuorumLoss {
       this.#operations.runLocally(id, operation, stopOrDemoteTimeoutMs(this.#context, id, operation), wallMs);
       return;
     }
-    this.hasFinished = true;
+    this.hasFinished = mustStopAll;
     if (active.length > 0) this.selfFence = true;
+  }
+
+  /** Returns true if the instance is promoted, or if another node would start one in its place. */
+  #isLimited(id: string, policy: Policy): boolean {
+    const { state, facts } = this.#context.replica;
+    if (facts.isExclusive(id) || this.#mayBePromoted(id)) return true;
+    const staysUnpromoted =
+      policy === 'demote' && facts.promotedRole(id) !== undefined && !this.#takeover.needsStop();
+    return !staysUnpromoted && isLimited(state, facts, id);
+  }
+
+  #mayBePromoted(id: string): boolean {
+    return (
+      this.#context.replica.facts.promotedRole(id) !== undefined && this.#operations.slots.mayBePromoted(id)
+    );
   }
 
   /** Summarises the effect of a policy for the status. */
@@ -91,19 +115,23 @@ export class QuorumLoss {
     const isSpared =
       !autonomy.mustStopAll && maintenanceScope.coversNode(options.name) && !this.#takeover.withoutProof();
     if (policy === 'leave' || isSpared) return 'keep';
-    return policy === 'demote' ? 'demote' : 'stop';
+    return policy === 'demote' && !this.#takeover.byWatchdog() ? 'demote' : 'stop';
   }
 
-  /** Returns the next operation to try. Under `demote`, a promoted instance is stopped only if its demotion failed. */
+  /** Returns the next operation to try. Under `demote`, a promoted instance is demoted first. */
   #nextStep(id: string, policy: Policy): 'demote' | 'stop' | undefined {
-    const demotes = policy === 'demote' && !this.#context.replica.facts.isExclusive(id);
+    const demotes = policy === 'demote' && this.#mayBePromoted(id);
     if (demotes && !this.#tried.has(`demote ${id}`)) return 'demote';
     return this.#tried.has(`stop ${id}`) ? undefined : 'stop';
   }
 
   nextDeadlineMs(): number {
-    if (this.#lapsed && this.#context.nowMs >= this.#stopAtMs()) return Number.POSITIVE_INFINITY;
-    return this.#lapsed ? this.#stopAtMs() : this.#lease.untilMs;
+    if (!this.#lapsed) return this.#lease.untilMs;
+    const { nowMs, replica } = this.#context;
+    const pollMs =
+      replica.state.siteTickets.list.length > 0 ? nowMs + TICKET_POLL_MS : Number.POSITIVE_INFINITY;
+    const stopAtMs = this.#stopAtMs();
+    return nowMs < stopAtMs ? Math.min(stopAtMs, pollMs) : pollMs;
   }
 
   /**
@@ -120,16 +148,16 @@ export class QuorumLoss {
     const contactUntilMs = unsafe
       ? Number.NEGATIVE_INFINITY
       : majorityContactMs(this.#context) + timing.leaseMs;
-    return Math.max(this.#lease.untilMs, this.#firstLeaseMs, contactUntilMs) + delayMs;
+    // A restarted daemon needs time to connect before it may give up the services of its predecessor.
+    const connectMs = Number.isFinite(this.#lease.untilMs) ? 0 : timing.linksReturnMs;
+    return Math.max(this.#lease.untilMs, this.#firstLeaseMs + connectMs, contactUntilMs) + delayMs;
   }
 
-  #policy(): Policy {
-    const { replica, wallMs } = this.#context;
-    const hasLostTicket = overdueTicket(replica.state, wallMs) !== undefined;
-    switch (replica.facts.value('no-quorum-policy')) {
+  #policy(hasLostTicket: boolean): Policy {
+    switch (this.#context.replica.facts.value('no-quorum-policy')) {
       case undefined:
       case 'ignore':
-        return hasLostTicket || this.#takeover.needsStop() ? 'stop' : 'leave';
+        return hasLostTicket || this.#takeover.byWatchdog() || this.#takeover.needsStop() ? 'stop' : 'leave';
       case 'freeze':
         return hasLostTicket || this.#takeover.withoutProof() ? 'stop' : 'leave';
       case 'demote':
@@ -141,15 +169,4 @@ export class QuorumLoss {
         return 'stop';
     }
   }
-}
-
-/** Returns true if the instance is currently exclusive: a primitive, a unique instance, or a promoted instance. */
-export function mustNotRunTwice(
-  facts: ConfigurationFacts,
-  operations: OperationExecutor,
-  id: string,
-): boolean {
-  return (
-    facts.isExclusive(id) || (facts.promotedRole(id) !== undefined && operations.slots.mayBePromoted(id))
-  );
 }

@@ -108,6 +108,7 @@ export class ResourceSlot {
     this.id = action.resource.id;
     this.history = new OperationHistory(remembered ? agentAndId(remembered) : action.resource, remembered);
     this.instance = remembered?.copy;
+    if (remembered?.copy) this.activeSince = remembered.activeSince || 1;
     this.lastAction = action;
   }
 
@@ -150,9 +151,13 @@ export class ResourceSlot {
   /** Returns the state to persist for a later incarnation, or undefined if there is none. */
   toPersisted(): PersistedResource | undefined {
     const remembered = this.history.toPersisted();
-    const { instance } = this;
+    const { instance, activeSince } = this;
     if (instance === undefined) return remembered;
-    return { ...(remembered ?? { ...agentAndId(this.history.resource), started: {} }), copy: instance };
+    return {
+      ...(remembered ?? { ...agentAndId(this.history.resource), started: {} }),
+      copy: instance,
+      activeSince,
+    };
   }
 
   /** Returns the history to report. It omits the parameters, which may be secret and are needed only here. */

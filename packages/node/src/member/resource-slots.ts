@@ -5,7 +5,7 @@ import { type AgentMetadataCache, isSameAgent } from './agent-metadata-cache.ts'
 import type { ChangeLog } from './change-log.ts';
 import { OperationHistory, provesNotPromoted } from './operation-history.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
-import type { PersistedResource } from './persisted-resource.ts';
+import { type PersistedResource, probeOf } from './persisted-resource.ts';
 import { type Job, ResourceSlot } from './resource-slot.ts';
 import { hasSameParameters, type StartedInstance } from './started-instance.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
@@ -61,7 +61,7 @@ export class ResourceSlots {
     const slot = new ResourceSlot({ ...action, resource }, unproven?.toPersisted() ?? memory.take(resource));
     const known = agents.of(slot.history.resource);
     if (known) slot.history.complete(known);
-    slot.activeSince = unproven?.activeSince ?? 0;
+    if (unproven) slot.activeSince = unproven.activeSince;
     this.#unproven.delete(slot.id);
     this.#slots.set(slot.id, slot);
     // The leader may not know of the removal yet, and the next operation may leave no record, so report a change.
@@ -88,7 +88,8 @@ export class ResourceSlots {
 
   /** Returns the slot of a possibly active resource in order to stop it, reopening the slot if necessary. */
   toStop(resource: string): ResourceSlot | undefined {
-    const action = this.#unproven.get(resource)?.lastAction;
+    const inherited = this.inherited().find(({ id }) => id === resource);
+    const action = inherited ? probeOf(inherited) : this.#unproven.get(resource)?.lastAction;
     return action?.resource ? this.open(action, action.resource) : this.#slots.get(resource);
   }
 
@@ -101,19 +102,34 @@ export class ResourceSlots {
     }
   }
 
-  /** Returns the resources that may be active here, most recently started first. */
+  /** Returns the instances that an earlier incarnation left on this boot of the host, until they are probed. */
+  inherited(): PersistedResource[] {
+    return [...this.#parts.memory.untaken()].filter(({ copy }) => copy !== undefined);
+  }
+
+  /** Returns the resources that this incarnation has started, found or expects. */
   activeResources(): string[] {
-    const active = [...this.#slots.values(), ...this.#unproven.values()].filter(
+    return this.#active().map(({ id }) => id);
+  }
+
+  /** Returns every service that may be active here, whichever incarnation started it, most recently started first. */
+  possiblyActive(): string[] {
+    const own = this.#active().filter(({ history }) => history.resource.class !== 'stonith');
+    return [...own, ...this.inherited()]
+      .sort((left, right) => (right.activeSince ?? 1) - (left.activeSince ?? 1))
+      .map(({ id }) => id);
+  }
+
+  #active(): ResourceSlot[] {
+    return [...this.#slots.values(), ...this.#unproven.values()].filter(
       ({ id, activeSince }) => activeSince > 0 || this.expected.has(id),
     );
-    return active.sort((left, right) => right.activeSince - left.activeSince).map((slot) => slot.id);
   }
 
   /** Returns true unless the history rules out that the local instance is promoted. */
   mayBePromoted(resource: string): boolean {
     const slot = this.#slots.get(resource);
-    if (slot === undefined) return this.#unproven.has(resource);
-    return !provesNotPromoted(slot.history.toResourceHistory());
+    return slot === undefined || !provesNotPromoted(slot.history.toResourceHistory());
   }
 
   isBusy(resource: string): boolean {

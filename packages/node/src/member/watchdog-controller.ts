@@ -1,16 +1,20 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
+import { detectionTimeouts } from '../timing.ts';
+
+/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
+const ELECTION_DETECTIONS = 3;
 
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
   readonly record: () => MemberRecord | undefined;
   /** Returns true if a leader has admitted the current incarnation (rule 6). */
   readonly admitted: () => boolean;
-  /** Returns true if the lease holds, or if no other node could treat the watchdog's expiry as fencing. */
-  readonly mayRunOn: () => boolean;
-  /** Returns true if an exclusive instance may be active here or migrating here. */
-  readonly hostsExclusive: () => boolean;
+  /** Returns the end of the lease, or Infinity if no other node could treat the watchdog's expiry as fencing. */
+  readonly mayRunUntilMs: () => number;
+  /** Returns true if any instance may be active here or migrating here. */
+  readonly hostsInstances: () => boolean;
   /** Returns true if a stop has failed, so that only the watchdog can stop the resources here. */
   readonly selfFence: () => boolean;
 }
@@ -26,6 +30,9 @@ export interface WatchdogAnnouncement {
  * (rule 11). Other nodes rely on the recorded timeout, so the order is strict: the device is armed before the timeout
  * is recorded, and the record is withdrawn before the device is changed or disarmed. Otherwise the stale record would
  * let a node that is still running count as fenced.
+ *
+ * No lease is renewed during an election. If the device's timeout is too short to outlast one, the node records a
+ * longer timeout, and makes up the difference by feeding the device for that long after its lease has expired.
  */
 export class WatchdogController {
   readonly #context: NodeContext;
@@ -38,7 +45,11 @@ export class WatchdogController {
   #announcement: WatchdogAnnouncement = { watchdogMs: null, watchdogRound: 0 };
   /** Whether this incarnation's probes have been recorded, so that the active resources are known. */
   #probed = false;
+  /** The shortest timeout that may be in the log, which this node sees only with a delay. */
+  #promisedMs = NEVER;
   #petAtMs = NEVER;
+  /** Whether the last feeding was withheld. The next one is then due as soon as it is allowed. */
+  #isOverdue = false;
   /** When a date rule may next start or end maintenance. */
   #recheckAtMs = NEVER;
 
@@ -57,6 +68,11 @@ export class WatchdogController {
     return this.#device !== 'idle' || (this.#hooks.record()?.watchdogMs ?? null) !== null;
   }
 
+  /** Whether the log has ordered this incarnation to let its armed watchdog reset the host. Nothing revokes that. */
+  get isResetting(): boolean {
+    return this.isArmed && this.#hooks.record()?.resetIncarnation === this.#context.incarnation;
+  }
+
   /** The newest announcement, to be sent to the leader. */
   get announcement(): WatchdogAnnouncement {
     return this.#announcement;
@@ -73,7 +89,7 @@ export class WatchdogController {
     this.#petAtMs = armedTimeoutMs === null ? NEVER : this.#context.nowMs;
     if (armedTimeoutMs === null) return;
     this.#armedMs = armedTimeoutMs;
-    this.#announce(armedTimeoutMs);
+    this.#announce(this.#effectiveMs());
   }
 
   advance(): void {
@@ -87,7 +103,7 @@ export class WatchdogController {
 
   /** Disarms the device when the daemon exits. */
   disarm(): void {
-    if (this.#device === 'idle' || this.#device === 'disarming') return;
+    if (this.#device === 'idle' || this.#device === 'disarming' || this.isResetting) return;
     this.#device = 'disarming';
     this.#context.outbox.emit({ kind: 'watchdog', action: 'disarm' });
   }
@@ -111,10 +127,10 @@ export class WatchdogController {
       return;
     }
     if (this.#device !== 'armed') return;
-    const timeoutToAnnounce = wantedMs === this.#requestedMs ? this.#armedMs : null;
-    // The log withdraws the timeout when a resource becomes exclusive. Having applied that, this node announces it
-    // again.
+    const timeoutToAnnounce = wantedMs === this.#requestedMs ? this.#effectiveMs() : null;
+    // A forced recovery, and some changes below feature level 8, withdraw the timeout. It is then announced again.
     const record = this.#hooks.record();
+    if (!this.mustAnnounce) this.#promisedMs = record?.watchdogMs ?? NEVER;
     const isWithdrawn =
       record?.watchdogRound === this.#announcement.watchdogRound &&
       record.watchdogMs !== this.#announcement.watchdogMs;
@@ -126,26 +142,37 @@ export class WatchdogController {
     outbox.emit({ kind: 'watchdog', action: 'disarm' });
   }
 
+  #effectiveMs(): number {
+    const { replica, timing } = this.#context;
+    return Math.max(
+      this.#armedMs,
+      ELECTION_DETECTIONS * Math.max(...detectionTimeouts(replica.state, timing)),
+    );
+  }
+
   #announce(watchdogMs: number | null): void {
+    this.#promisedMs = Math.min(this.#promisedMs, watchdogMs ?? NEVER);
     this.#announcement = { watchdogMs, watchdogRound: this.#announcement.watchdogRound + 1 };
   }
 
   /**
-   * Feeds the watchdog while the lease holds, or no node relies on its expiry, or nothing exclusive may run here. Never
+   * Feeds the watchdog while the lease holds, or no node relies on its expiry, or nothing may be active here. Never
    * feeds it after a failed stop (rules 11 and 15). A live migration cannot arrive unnoticed, because none is sent
    * before this node has acknowledged it.
    */
   #feed(): void {
     const { nowMs, outbox } = this.#context;
-    if (nowMs < this.#petAtMs) return;
-    this.#petAtMs = nowMs + Math.floor(this.#armedMs / 8);
-    const mayStay = this.#hooks.mayRunOn() || !this.mayHost;
-    if (this.#hooks.selfFence() || !mayStay) return;
-    outbox.emit({ kind: 'watchdog', action: 'pet' });
+    const isDue = nowMs >= this.#petAtMs;
+    if (!isDue && !(this.#isOverdue && this.isArmed)) return;
+    if (isDue) this.#petAtMs = nowMs + Math.floor(this.#armedMs / 8);
+    const graceMs = Math.max(0, this.#promisedMs - this.#armedMs);
+    const mayStay = nowMs - graceMs < this.#hooks.mayRunUntilMs() || !this.mayHost;
+    this.#isOverdue = this.isResetting || this.#hooks.selfFence() || !mayStay;
+    if (!this.#isOverdue) outbox.emit({ kind: 'watchdog', action: 'pet' });
   }
 
-  /** Whether an exclusive instance may be here. Before its probes, an incarnation cannot know what was left running. */
+  /** Whether an instance may be here. Before its probes, an incarnation cannot know what was left running. */
   get mayHost(): boolean {
-    return !this.#probed || this.#hooks.hostsExclusive();
+    return !this.#probed || this.#hooks.hostsInstances();
   }
 }

@@ -3,7 +3,7 @@ import type { ApiError, Author, DlmBatch, PageAuthority, PageToken } from '@hold
 import type { DrainChange } from '../drain/drain-machine.ts';
 import type { AttributeChanges } from './replicated-attributes.ts';
 
-/** A node incarnation that may be running an exclusive instance. */
+/** A node incarnation that may be running an instance. */
 export interface Holder {
   readonly node: string;
   readonly incarnation: number;
@@ -15,7 +15,7 @@ export interface Holder {
   readonly since?: number;
 }
 
-/** An ownership record: an exclusive instance and a node incarnation that may be running it. */
+/** An ownership record: an instance or promoted role, and a node incarnation that may be running it. */
 export interface Holding extends Holder {
   readonly instance: string;
 }
@@ -147,12 +147,23 @@ export type ReplicatedCommand =
       /** Sequence number within the incarnation; older announcements are void. Absent in old logs: the next number. */
       readonly round?: number;
     }
+  /** Records the incarnation's detection timeout (rule 11). From level 8. */
+  | {
+      readonly kind: 'timing';
+      readonly node: string;
+      readonly incarnation: number;
+      readonly detectionMs: number;
+    }
+  /** Declares a node lost, and orders it to stop feeding its watchdog. Void unless one is armed. From level 8. */
+  | { readonly kind: 'reset'; readonly node: string; readonly incarnation: number }
   /** Declares a node lost. With `unsafe`, its ownership records are released without fencing (rule 17's opt-out). */
   | {
       readonly kind: 'lost';
       readonly node: string;
       readonly incarnation: number;
       readonly unsafe: boolean;
+      /** Instances that `unsafe` does not release, because the node does not stop them. From level 8. */
+      readonly keeps?: readonly string[];
       readonly atMs: number;
     }
   | {
@@ -237,6 +248,8 @@ export type ReplicatedCommand =
       readonly atMs: number;
       /** Duration of the fencing in ms, used to time the next tie. Absent: unknown. Older versions ignore it. */
       readonly tookMs?: number;
+      /** Set if the target had acknowledged a `reset`. From level 8. */
+      readonly wasReset?: true;
       /** Instances that the target keeps, as they do not need the fabric (rule 18). Absent: none. From level 2. */
       readonly keeps?: readonly string[];
     }

@@ -9,11 +9,9 @@ import { assert } from '@holdfast/ports';
 import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import { failed } from './command-outcome.ts';
-import { formerlyAnonymous, newlyExclusive } from './newly-exclusive.ts';
+import { ALL_OWNERS_LEVEL } from './possibly-active.ts';
 import type { ReplicatedState } from './replicated-state.ts';
-
-/** Lowest feature level at which a lost node becomes an owner of the anonymous instances that a change removes. */
-const REMOVED_INSTANCE_OWNERS_LEVEL = 7;
+import { guardUnrecordedInstances } from './unrecorded-instances.ts';
 
 /** Applies a change, which may have been prepared in slices. */
 export function configure(
@@ -79,39 +77,12 @@ function configured(
   next: ReturnType<typeof applyChange>,
 ): CommandOutcome {
   if (next instanceof HoldfastError) return failed(next);
-  guardNewlyExclusive(state, index, next.configuration);
-  guardRemovedInstances(state, index, next.configuration);
+  if (state.featureLevel < ALL_OWNERS_LEVEL) guardUnrecordedInstances(state, index, next.configuration);
   trackUnsafeRecoverySettings(state, index, next.configuration);
   state.retired.update(state.configuration.configuration, next.configuration, state);
   state.configuration = next;
   state.configIndex = index;
   return { ok: true, value: { revision: next.counter, index } };
-}
-
-/**
- * Guards resources that have become exclusive. They may be active on lost nodes, which never needed a grant, so those
- * nodes become owners (S2). A node that has not seen the change would keep feeding its watchdog without quorum (rule
- * 11), so every node must announce its watchdog again after applying the change.
- */
-function guardNewlyExclusive(state: ReplicatedState, index: number, configuration: Configuration): void {
-  const instances = newlyExclusive(state.configuration.configuration, configuration, state.featureLevel);
-  if (instances.length === 0) return;
-  for (const member of [...state.members.values()]) {
-    const { name: node, incarnation, status } = member;
-    if (member.watchdogMs !== null) state.updateMember(member, { watchdogMs: null });
-    if (status !== 'lost' || member.witness) continue;
-    for (const instance of instances) state.holdings.add(index, { instance, node, incarnation });
-  }
-}
-
-/** Makes lost nodes owners of a removed clone's instances, because the service may return as an exclusive one. */
-function guardRemovedInstances(state: ReplicatedState, index: number, configuration: Configuration): void {
-  if (state.featureLevel < REMOVED_INSTANCE_OWNERS_LEVEL) return;
-  const lost = [...state.members.values()].filter(({ status, witness }) => status === 'lost' && !witness);
-  if (lost.length === 0) return;
-  for (const instance of formerlyAnonymous(state.configuration.configuration, configuration))
-    for (const { name: node, incarnation } of lost)
-      state.holdings.add(index, { instance, node, incarnation });
 }
 
 function trackUnsafeRecoverySettings(

@@ -8,7 +8,9 @@ export function applyIncarnationEntry(
   state: ReplicatedState,
   command: Extract<
     ReplicatedCommand,
-    { kind: 'admit' | 'probed' | 'watchdog' | 'attributes' | 'lost' | 'leaving' | 'left' }
+    {
+      kind: 'admit' | 'probed' | 'watchdog' | 'timing' | 'reset' | 'attributes' | 'lost' | 'leaving' | 'left';
+    }
   >,
 ): CommandOutcome {
   const member = state.members.get(command.node);
@@ -23,6 +25,18 @@ export function applyIncarnationEntry(
     case 'watchdog':
       noteWatchdog(state, member, command.timeoutMs, command.round ?? member.watchdogRound + 1);
       return DONE;
+    case 'timing':
+      state.updateMember(member, { detectionMs: command.detectionMs });
+      return DONE;
+    case 'reset':
+      if (member.status !== 'admitted' || member.watchdogMs === null) return VOID;
+      state.updateMember(member, {
+        status: 'lost',
+        probed: false,
+        leaving: false,
+        resetIncarnation: incarnation,
+      });
+      return DONE;
     case 'attributes':
       if (member.status === 'admitted') state.attributes.change(member.name, command.changes);
       return DONE;
@@ -33,7 +47,7 @@ export function applyIncarnationEntry(
       if (member.status === 'admitted')
         state.updateMember(member, { status: 'lost', probed: false, leaving: false });
       if (command.unsafe) {
-        state.holdings.releaseNode(member.name, incarnation);
+        state.holdings.releaseNode(member.name, incarnation, command.keeps);
         state.claims.releaseNode(member.name, incarnation);
         state.audits.add({
           action: 'unsafe-recovery',

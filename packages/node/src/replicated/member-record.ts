@@ -25,7 +25,11 @@ export interface MemberRecord {
   readonly featureLevel: number;
   /** Whether the probes of this incarnation are recorded (rule 6). */
   readonly probed: boolean;
-  /** Timeout of this incarnation's armed watchdog in milliseconds; null if there is none (rule 11). */
+  /** The detection timeout of this incarnation, which determines the length of its lease. From level 8. */
+  readonly detectionMs?: number;
+  /** The newest incarnation that was ordered to let its watchdog reset the host. From level 8. */
+  readonly resetIncarnation?: number;
+  /** How long after its lease the armed watchdog resets this incarnation; null if there is none (rule 11). */
   readonly watchdogMs: number | null;
   /** Sequence number of this incarnation's latest watchdog announcement; 0 before the first. */
   readonly watchdogRound: number;
@@ -56,6 +60,20 @@ export function newMember(
     leaving: false,
     demote: true,
   };
+}
+
+/** Returns true while a node that was ordered to reset itself has no fencing confirmation. */
+export function awaitsReset({ status, incarnation, resetIncarnation, watchdogMs }: MemberRecord): boolean {
+  return status === 'lost' && resetIncarnation === incarnation && watchdogMs !== null;
+}
+
+/** Returns true unless this incarnation of a node is the admitted one, which can report and stop what it runs. */
+export function isAbsent(
+  members: ReadonlyMap<string, MemberRecord>,
+  { node, incarnation }: { readonly node: string; readonly incarnation: number },
+): boolean {
+  const member = members.get(node);
+  return member?.status !== 'admitted' || member.incarnation !== incarnation;
 }
 
 /**
@@ -100,4 +118,11 @@ export interface ProofRecord {
   readonly atMs: number;
   /** Duration of this fencing, or of the last one that was measured, in milliseconds. */
   readonly tookMs?: number;
+  /** For a watchdog: set if the host must have been reset. Otherwise it may merely have stopped its resources. */
+  readonly wasReset?: true;
+}
+
+/** Returns true if a confirmation shows that its target runs no resources, but not that the host was switched. */
+export function isMerelyExpired(proof: ProofRecord | undefined): boolean {
+  return proof?.method === 'watchdog' && proof.wasReset !== true;
 }

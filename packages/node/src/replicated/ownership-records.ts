@@ -1,9 +1,9 @@
 import { bundleOfPart, type Definition, holdingSubject } from '@holdfast/model';
 import type { Holder, Holding } from './command.ts';
 
-/** The ownership records: the node incarnations that may be running each exclusive instance (S2). */
+/** The ownership records: the node incarnations that may be running each instance and promoted role (S2). */
 export class Holdings {
-  /** Per exclusive instance, the incarnations that may be running it. An instance without owners has no entry. */
+  /** Per instance, the incarnations that may be running it. An instance without owners has no entry. */
   readonly holders = new Map<string, readonly Holder[]>();
   /** Exclusive instances that an owner may receive by live migration. */
   readonly arriving = new Set<string>();
@@ -19,10 +19,9 @@ export class Holdings {
     }
   }
 
-  /** Returns true if a node owns any exclusive instance other than the listed ones. */
+  /** Returns true if a node owns any instance other than the listed ones. */
   mayHold(node: string, otherThan: readonly string[] = []): boolean {
-    for (const [instance, holders] of this.holders)
-      if (holders.some((each) => each.node === node) && !otherThan.includes(instance)) return true;
+    for (const instance of this.heldAt(node)) if (!otherThan.includes(instance)) return true;
     return false;
   }
 

@@ -17,6 +17,7 @@ import {
   HoldfastError,
   isPrivateAttribute,
   type RevisionedConfiguration,
+  type RuleTime,
   runToCompletion,
   withoutSecrets,
 } from '@holdfast/model';
@@ -43,6 +44,8 @@ const SNAPSHOT_EVERY = 5000;
 const RETAIN_ENTRIES = 1000;
 /** Number of past state hashes kept for comparison with other nodes (S5). */
 const KEPT_HASHES = 512;
+/** How long a new commit index waits for another write that would include it. */
+const COMMIT_WRITE_DELAY_MS = 200;
 
 interface Pending {
   readonly term: number;
@@ -73,6 +76,11 @@ export class Replica {
   appliedIndex = 0;
   facts = new ConfigurationFacts(this.state.configuration.configuration);
   #factsIndex = 0;
+  /** The time at which `facts` evaluates date rules. */
+  ruleTime: RuleTime | undefined;
+  /** The commit index in the store, and when to write a newer one if no other write has included it. */
+  #storedCommit = 0;
+  #commitDueMs = Number.POSITIVE_INFINITY;
   readonly #options: ReplicaOptions;
   readonly #proposals = new ProposalQueue();
   readonly #pending = new Map<number, Pending>();
@@ -102,6 +110,7 @@ export class Replica {
     const state = this.#load();
     this.#knownIndex = options.stored.entries.at(-1)?.index ?? 0;
     this.#snapshotRecords = snapshotRecords(options.stored);
+    this.#storedCommit = state.commitIndex;
     this.#vote = { term: state.term, votedFor: state.votedFor };
     const timeouts = {
       // Rule 5: a lease of 0.8 detection timeouts has expired by then, even on a clock that is 10 % slower. The
@@ -139,7 +148,7 @@ export class Replica {
 
   /** Returns when batched configuration changes must be proposed, or the next slice is due. */
   nextDeadlineMs(): number {
-    return Math.min(this.#proposals.nextDeadlineMs(), this.#sliceDueMs);
+    return Math.min(this.#proposals.nextDeadlineMs(), this.#sliceDueMs, this.#commitDueMs);
   }
 
   /** Whether committed entries are not applied yet. Components that act on the state must then wait. */
@@ -147,8 +156,20 @@ export class Replica {
     return this.#committed.isBehind;
   }
 
+  /** Evaluates date rules at a new time. Returns true if that may have changed a cluster option. */
+  setRuleTime(time: RuleTime): boolean {
+    this.ruleTime = time;
+    this.#factsIndex = -1;
+    this.#refreshFacts();
+    return this.state.configuration.configuration.options.some(({ rules }) => rules.length > 0);
+  }
+
   /** Processes one slice of a large change per tick, so that messages are handled in between. */
   advance(nowMs: number): void {
+    if (nowMs >= this.#commitDueMs) {
+      this.#commitDueMs = Number.POSITIVE_INFINITY;
+      this.consensus.persistCommitIndex();
+    }
     if (nowMs < this.#sliceDueMs) return;
     this.#committed.prepare();
     this.#sliceDueMs = nowMs;
@@ -209,6 +230,9 @@ export class Replica {
     if (applied && this.#confirmed.length > 0) this.#completeReads();
     this.#sliceDueMs = this.#committed.isBehind ? nowMs : Number.POSITIVE_INFINITY;
     if (applied) this.#afterApply();
+    // A daemon that restarts without quorum applies only the entries that its store marks as committed.
+    if (consensus.commitIndex > this.#storedCommit)
+      this.#commitDueMs = Math.min(this.#commitDueMs, nowMs + COMMIT_WRITE_DELAY_MS);
     return applied;
   }
 
@@ -356,7 +380,7 @@ export class Replica {
   #refreshFacts(): void {
     if (this.#factsIndex === this.state.configIndex) return;
     this.#factsIndex = this.state.configIndex;
-    this.facts = new ConfigurationFacts(this.state.configuration.configuration, this.facts);
+    this.facts = new ConfigurationFacts(this.state.configuration.configuration, this.facts, this.ruleTime);
   }
 
   #rememberHash(): void {
@@ -397,6 +421,8 @@ export class Replica {
     if (batch.hardState || batch.mustSync) {
       const { term, votedFor } = batch.hardState ?? this.#vote;
       this.#vote = { term, votedFor };
+      this.#storedCommit = batch.commitIndex;
+      this.#commitDueMs = Number.POSITIVE_INFINITY;
       operations.push({
         op: 'put',
         key: VOTE_KEY,

@@ -39,7 +39,7 @@ export class ReplicatedState {
   readonly members = new Map<string, MemberRecord>();
   readonly invitations = new Map<string, Invitation>();
   readonly holdings = new Holdings();
-  /** Per exclusive instance, the incarnations that may be running it. An instance without owners has no entry. */
+  /** Per instance, the incarnations that may be running it. An instance without owners has no entry. */
   readonly holders: ReadonlyMap<string, readonly Holder[]> = this.holdings.holders;
   readonly proofs = new Map<string, ProofRecord>();
   readonly removed = new RemovedMembers();
@@ -234,7 +234,7 @@ export class ReplicatedState {
     }
   }
 
-  /** Returns true if any incarnation of a node may own an exclusive instance or use a cluster filesystem. */
+  /** Returns true if any incarnation of a node may own an instance or use a cluster filesystem. */
   mayBeInUse(node: string): boolean {
     return this.holdings.mayHold(node) || this.dlm.lockspacesOf(node).length > 0;
   }

@@ -1,14 +1,14 @@
-import { bundleOfPart, type Configuration, type Definition } from '@holdfast/model';
+import { bundleOfPart, type Configuration, type Definition, type Resource } from '@holdfast/model';
 import type { Holding } from './command.ts';
-import type { MemberRecord } from './member-record.ts';
+import { isAbsent, type MemberRecord } from './member-record.ts';
 import type { Holdings } from './ownership-records.ts';
 import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';
-import { definitionsOf, serviceKeys } from './service-identity.ts';
+import { definitionsOf, serviceKeys, strongKeys } from './service-identity.ts';
 
 /**
- * Limits on the retained definitions that have no owner. Such definitions are kept because anonymous clone instances
- * have no ownership records, and because a grant may be committed just after the deletion. A definition with an owner
- * is always kept.
+ * Limits on the retained definitions that have no owner. Such definitions are kept because a grant may be committed
+ * just after the deletion, and because an older leader records no owners of anonymous instances. A definition with an
+ * owner is always kept.
  */
 const UNHELD = { retirements: 32, definitions: 500 } as const;
 
@@ -56,18 +56,23 @@ export class RetiredResources {
 
   /** Updates the retired definitions for a configuration change. */
   update(before: Configuration, after: Configuration, ownership: Ownership): void {
-    if (before.resources === after.resources) return;
+    if (before.resources === after.resources && before.templates === after.templates) return;
     const [old, present] = [new Set(before.resources), new Set(after.resources)];
     const changed = after.resources.filter((each) => !old.has(each)).flatMap(definitionsOf);
     const named = new Map(changed.map((each) => [each.id, each]));
-    const previous = before.resources
-      .filter((top) => !present.has(top))
-      .flatMap((top) => definitionsOf(top).map((definition) => ({ definition, top })));
-    const deleted = previous.filter(({ definition }) => !named.has(definition.id));
-    const redefined = previous.filter(
-      ({ definition }) =>
-        losesKeys(definition, named.get(definition.id)) && absentHolders(definition, ownership).length > 0,
-    );
+    const isAway = (definition: Definition) => absentHolders(definition, ownership).length > 0;
+    // An absent owner cannot stop the instance first, so a mere resemblance blocks a new resource.
+    const deleted = withTops(before.resources.filter((top) => !present.has(top)))
+      .filter(({ definition }) => !named.has(definition.id))
+      .map((each) => ({
+        ...each,
+        keys: (isAway(each.definition) ? serviceKeys : strongKeys)(before, each.definition.id),
+      }));
+    // A template or a referenced block can redefine a resource whose own text is unchanged.
+    const redefined = withTops(hasAbsentOwner(ownership) ? before.resources : [])
+      .filter(({ definition, top }) => (present.has(top) || named.has(definition.id)) && isAway(definition))
+      .map((each) => ({ ...each, keys: strongKeys(before, each.definition.id) }))
+      .filter(({ definition, keys }) => keys.some((key) => !serviceKeys(after, definition.id).includes(key)));
     const next = this.#retirements.flatMap((each) => withoutReusedIds(each, named, ownership));
     if (redefined.length > 0) next.push(superseded(retire(before, redefined), ownership));
     if (deleted.length > 0) next.push(retire(before, deleted));
@@ -96,9 +101,8 @@ export class RetiredResources {
   }
 }
 
-function losesKeys(old: Definition, next: Definition | undefined): boolean {
-  if (next === undefined || next === old) return false;
-  return serviceKeys(old).some((key) => !serviceKeys(next).includes(key));
+function withTops(resources: readonly Resource[]): Pick<Retired, 'definition' | 'top'>[] {
+  return resources.flatMap((top) => definitionsOf(top).map((definition) => ({ definition, top })));
 }
 
 function holdingsOf({ definition, retirement: { holders } }: Retired, holdings: Holdings): Holding[] {
@@ -112,10 +116,13 @@ function holdingsOf({ definition, retirement: { holders } }: Retired, holdings: 
 }
 
 function absentHolders(definition: Definition, { holdings, members }: Ownership): Holding[] {
-  return holdings.of(definition).filter(({ node, incarnation }) => {
-    const member = members.get(node);
-    return member?.status !== 'admitted' || member.incarnation !== incarnation;
-  });
+  return holdings.of(definition).filter((holder) => isAbsent(members, holder));
+}
+
+function hasAbsentOwner({ holdings, members }: Ownership): boolean {
+  for (const holders of holdings.holders.values())
+    if (holders.some((each) => isAbsent(members, each))) return true;
+  return false;
 }
 
 function superseded(retirement: Retirement, ownership: Ownership): Retirement {

@@ -1,6 +1,12 @@
-import type { Configuration, Definition, OrderConstraint, Resource } from '@holdfast/model';
+import {
+  type Configuration,
+  type Definition,
+  EMPTY_CONFIGURATION,
+  type OrderConstraint,
+  type Resource,
+} from '@holdfast/model';
 import type { Holding } from './command.ts';
-import { definitionsOf, enabledDefinitions, serviceKeys } from './service-identity.ts';
+import { definitionsOf, enabledDefinitions, serviceKeys, strongKeys } from './service-identity.ts';
 
 /**
  * The definitions that one configuration change removed, with the parts of the previous configuration that are needed
@@ -14,6 +20,8 @@ export interface Retirement {
   /** The order constraints that named the top-level resources or their parts. */
   readonly orders: readonly OrderConstraint[];
   readonly templates: Configuration['templates'];
+  /** The service keys of each removed definition. Absent in snapshots before version 0.11.0. */
+  readonly keys?: readonly (readonly [id: string, keys: readonly string[]])[];
   /** Per service key, the enabled resources that had the same key. They coexisted, so they are other services. */
   readonly peers: readonly (readonly [key: string, ids: readonly string[]])[];
   /**
@@ -28,6 +36,8 @@ export interface Retired {
   readonly definition: Definition;
   /** The group, clone or bundle that contained the deleted resource, or that resource itself. */
   readonly top: Resource;
+  /** The service keys by which it is recognized under another name. */
+  readonly keys: readonly string[];
   readonly retirement: Retirement;
 }
 
@@ -39,10 +49,10 @@ export function retire(before: Configuration, removed: readonly Omit<Retired, 'r
     resources.flatMap(definitionsOf).map((each) => (each.kind === 'primitive' ? each.template : undefined)),
   );
   const peers = new Map<string, string[]>();
-  for (const { definition } of removed) for (const key of serviceKeys(definition)) peers.set(key, []);
+  for (const { keys } of removed) for (const key of keys) peers.set(key, []);
   const ids = new Set(removed.map(({ definition }) => definition.id));
   for (const each of enabledDefinitions(before))
-    if (!ids.has(each.id)) for (const key of serviceKeys(each)) peers.get(key)?.push(each.id);
+    if (!ids.has(each.id)) for (const key of serviceKeys(before, each.id)) peers.get(key)?.push(each.id);
   return {
     ids: [...ids],
     resources,
@@ -50,6 +60,7 @@ export function retire(before: Configuration, removed: readonly Omit<Retired, 'r
       .filter((each) => each.kind === 'order')
       .filter((each) => namesIn(each).some((name) => names.has(name))),
     templates: before.templates.filter(({ id }) => templates.has(id)),
+    keys: removed.map(({ definition, keys }) => [definition.id, keys]),
     peers: [...peers].filter(([, each]) => each.length > 0),
   };
 }
@@ -59,7 +70,8 @@ export function narrowed(retirement: Retirement, ids: readonly string[]): Retire
   if (ids.length === retirement.ids.length) return retirement;
   const kept = new Set(ids);
   const resources = retirement.resources.filter((top) => definitionsOf(top).some(({ id }) => kept.has(id)));
-  return { ...retirement, ids, resources };
+  const keys = retirement.keys?.filter(([id]) => kept.has(id));
+  return { ...retirement, ids, resources, ...(keys && { keys }) };
 }
 
 const entriesByRetirement = new WeakMap<Retirement, readonly Retired[]>();
@@ -69,10 +81,13 @@ export function entriesOf(retirement: Retirement): readonly Retired[] {
   const known = entriesByRetirement.get(retirement);
   if (known) return known;
   const ids = new Set(retirement.ids);
+  const stored = new Map(retirement.keys);
+  const rest = { ...EMPTY_CONFIGURATION, resources: retirement.resources, templates: retirement.templates };
+  const keysOf = (id: string) => stored.get(id) ?? strongKeys(rest, id);
   const entries = retirement.resources.flatMap((top) =>
     definitionsOf(top)
       .filter(({ id }) => ids.has(id))
-      .map((definition) => ({ definition, top, retirement })),
+      .map((definition) => ({ definition, top, keys: keysOf(definition.id), retirement })),
   );
   entriesByRetirement.set(retirement, entries);
   return entries;
@@ -88,13 +103,12 @@ export function wasPeer({ peers }: Retirement, key: string, id: string): boolean
 }
 
 /**
- * Returns true if `other` may be the removed service under a new name. A key that the two already shared while both
- * were enabled, such as a network interface, is no evidence.
+ * Returns true if the resource with this id and these service keys may be the removed service under a new name. A key
+ * that the two already shared while both were enabled, such as a network interface, is no evidence.
  */
-export function mayBeRenamedTo({ definition, retirement }: Retired, other: Definition): boolean {
-  if (other.id === definition.id) return false;
-  const keys = serviceKeys(definition);
-  return serviceKeys(other).some((key) => keys.includes(key) && !wasPeer(retirement, key, other.id));
+export function mayBeRenamedTo(former: Retired, id: string, keys: readonly string[]): boolean {
+  if (id === former.definition.id) return false;
+  return keys.some((key) => former.keys.includes(key) && !wasPeer(former.retirement, key, id));
 }
 
 /** Returns the ids of a resource and of everything in it. */

@@ -1,8 +1,10 @@
 import {
+  type AttributeBlock,
   type Configuration,
   type Definition,
   type Primitive,
   primitivesOf,
+  ResolvedResources,
   type Resource,
 } from '@holdfast/model';
 
@@ -11,31 +13,53 @@ export function definitionsOf(resource: Resource): readonly Definition[] {
   return resource.kind === 'bundle' ? [resource, ...primitivesOf(resource)] : primitivesOf(resource);
 }
 
-const keysByDefinition = new WeakMap<Definition, readonly string[]>();
+/** Marks the keys that count only while the owner of a deleted resource cannot be asked. */
+const WEAK = '~';
+
+const keysByConfiguration = new WeakMap<Configuration, Map<string, readonly string[]>>();
 
 /**
- * Returns a definition's service keys. Two definitions that share one may describe the same service. A key is the agent
- * plus one parameter that is not just a number or boolean, such as an address, device or directory. A definition
- * without such a parameter has a single key, made of the agent and all its parameters.
+ * Returns the service keys of a primitive or bundle, however its agent and parameters are written. Two definitions that
+ * share a key may describe the same service. A key is the agent plus one parameter that is not just a number or
+ * boolean, such as an address, device or directory. A definition without such a parameter has a key made of the agent
+ * and all its parameters. The agent alone, and each such value alone, are weak keys.
  */
-export function serviceKeys(definition: Definition): readonly string[] {
-  const keys = keysByDefinition.get(definition) ?? readKeys(definition);
-  keysByDefinition.set(definition, keys);
+export function serviceKeys(configuration: Configuration, id: string): readonly string[] {
+  const known = keysByConfiguration.get(configuration) ?? new Map<string, readonly string[]>();
+  const keys = known.get(id) ?? readKeys(ResolvedResources.of(configuration), id);
+  keysByConfiguration.set(configuration, known.set(id, keys));
   return keys;
 }
 
-function readKeys(definition: Definition): string[] {
-  if (definition.kind === 'bundle') {
+/** Returns `serviceKeys` without the weak ones. */
+export function strongKeys(configuration: Configuration, id: string): string[] {
+  return serviceKeys(configuration, id).filter((key) => !key.startsWith(WEAK));
+}
+
+/** Returns the key that the same parameters would have with the agent of another primitive. */
+export function withAgentOf(primitive: Primitive, key: string): string {
+  return key.startsWith(WEAK) ? key : key.replace(/^\S*?(?=@?( |$))/, () => agentOf(primitive));
+}
+
+function agentOf({ class: standard, provider, type }: Primitive): string {
+  return [standard, provider, type].join(':');
+}
+
+function readKeys(resolved: ResolvedResources, id: string): string[] {
+  const definition = resolved.get(id);
+  if (definition?.kind === 'bundle') {
     const { container, network } = definition;
-    return keysFor('bundle', '', Object.entries({ ...network?.attributes, ...container.attributes }));
+    return allKeysFor('bundle', Object.entries({ ...network?.attributes, ...container.attributes }));
   }
-  if (definition.class === 'stonith') return [];
-  const values = new Map<string, string>();
-  for (const { pairs } of definition.params)
-    for (const { name, value } of pairs)
-      if (name !== undefined && value !== undefined && !values.has(name)) values.set(name, value);
-  const agent = [definition.class, definition.provider, definition.type].join(':');
-  return keysFor(agent, definition.template ?? '', [...values]);
+  if (definition?.kind !== 'primitive' || definition.class === 'stonith') return [];
+  return [
+    ...new Set(resolved.possibleParams(id).flatMap((values) => allKeysFor(agentOf(definition), [...values]))),
+  ];
+}
+
+function allKeysFor(agent: string, values: readonly (readonly [string, string])[]): string[] {
+  const weak = [agent, ...values.map(([, value]) => value).filter(isDistinctive)];
+  return [...keysFor(agent, values), ...weak.map((each) => `${WEAK}${each}`)];
 }
 
 /** True if two parameter sets of one agent share a service key. */
@@ -43,14 +67,14 @@ export function mayBeOneService(
   one: Readonly<Record<string, string>>,
   other: Readonly<Record<string, string>>,
 ): boolean {
-  const keys = keysFor('', '', Object.entries(one));
-  return keysFor('', '', Object.entries(other)).some((key) => keys.includes(key));
+  const keys = keysFor('', Object.entries(one));
+  return keysFor('', Object.entries(other)).some((key) => keys.includes(key));
 }
 
-function keysFor(agent: string, template: string, values: readonly (readonly [string, string])[]): string[] {
+function keysFor(agent: string, values: readonly (readonly [string, string])[]): string[] {
   const distinctive = values.filter(([, value]) => isDistinctive(value));
   if (distinctive.length > 0) return distinctive.map((pair) => `${agent} ${pair.join('=')}`);
-  return [[`${agent}@${template}`, ...values.map((pair) => pair.join('=')).sort()].join(' ')];
+  return [[`${agent}@`, ...values.map((pair) => pair.join('=')).sort()].join(' ')];
 }
 
 function isDistinctive(value: string): boolean {
@@ -59,24 +83,21 @@ function isDistinctive(value: string): boolean {
 
 /** Returns the definitions that are configured to run. Omits stopped ones, which may be waiting to replace another. */
 export function enabledDefinitions(configuration: Configuration): Definition[] {
-  const found: Definition[] = [];
-  const stopped = new Set(configuration.templates.filter(mayBeStopped).map(({ id }) => id));
-  const visit = (resource: Resource): void => {
-    if (mayBeStopped(resource)) return;
-    if (resource.kind === 'group') resource.members.forEach(visit);
-    else if (resource.kind === 'clone') visit(resource.child);
-    else if (resource.kind === 'bundle') found.push(...definitionsOf(resource));
-    else if (!stopped.has(resource.template ?? '')) found.push(resource);
+  const resolved = ResolvedResources.of(configuration);
+  const { references } = resolved.context;
+  const isStopped = (role?: string) => role?.toLowerCase() === 'stopped';
+  // The result is replicated state and must not depend on a clock, so a rule that may stop a resource counts.
+  const mayStopByRule = (blocks: readonly AttributeBlock[] = []) =>
+    blocks
+      .flatMap((block) => references.block(block) ?? [])
+      .flatMap(({ rules, pairs }) => (rules.length > 0 ? pairs.map((pair) => references.pair(pair)) : []))
+      .some((pair) => pair?.name === 'target-role' && isStopped(pair.value));
+  const enabledIn = (resource: Resource): readonly Definition[] => {
+    const { id } = resource;
+    if (mayStopByRule(resolved.get(id)?.meta)) return [];
+    if (resource.kind === 'group') return resource.members.flatMap(enabledIn);
+    if (resource.kind === 'clone') return enabledIn(resource.child);
+    return isStopped(resolved.meta(id).get('target-role')) ? [] : definitionsOf(resource);
   };
-  if (!mayBeStopped({ meta: configuration.resourceDefaults })) configuration.resources.forEach(visit);
-  return found;
-}
-
-/** Returns true if the target role may be Stopped. An id-ref block or pair is assumed to set it. */
-function mayBeStopped({ meta }: Pick<Primitive, 'meta'>): boolean {
-  const says = (name?: string, value?: string) =>
-    name === undefined || (name === 'target-role' && value?.toLowerCase() === 'stopped');
-  return meta.some(
-    ({ idRef, pairs }) => idRef !== undefined || pairs.some((each) => says(each.name, each.value)),
-  );
+  return mayStopByRule(configuration.resourceDefaults) ? [] : configuration.resources.flatMap(enabledIn);
 }

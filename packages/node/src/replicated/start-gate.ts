@@ -1,22 +1,40 @@
-import { type ConfigurationFacts, holdingSubject } from '@holdfast/model';
+import { type ConfigurationFacts, type GraphAction, holdingSubject, promotedHolding } from '@holdfast/model';
 import type { Holding } from './command.ts';
+import { isAbsent } from './member-record.ts';
+import { instanceLimit } from './possibly-active.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import { mayBeRenamedTo } from './retirement.ts';
+import { serviceKeys } from './service-identity.ts';
+
+/** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */
+export function requiredHolding(
+  { operation, resource }: GraphAction,
+  facts: ConfigurationFacts,
+): string | undefined {
+  // A fence device has no process.
+  if (resource === undefined || resource.class === 'stonith') return undefined;
+  if (operation === 'promote') return promotedHolding(holdingSubject(resource.id).resource);
+  // The target of an anonymous instance becomes an owner with `migrate_from`.
+  return operation === 'migrate_to' && !facts.isExclusive(resource.id) ? undefined : resource.id;
+}
 
 /**
- * The start gate (S2): returns the ownership records that forbid a start or promotion, because another incarnation may
- * be running the same service. It reads only the replicated state, and is independent of the policy engine.
+ * The start gate (S2): returns the ownership records that forbid a start or promotion, because other incarnations may
+ * already run the service as often as it is allowed to run. It reads only the replicated state, and is independent of
+ * the policy engine's decisions.
  *
  * @param source the source node of a live migration, which co-owns the instance with the target
  */
 export function rivalsOf(
-  state: Pick<ReplicatedState, 'holdings' | 'members' | 'retired'>,
+  state: Pick<ReplicatedState, 'holdings' | 'members' | 'retired' | 'configuration'>,
   facts: ConfigurationFacts,
   wanted: Holding,
   source?: string,
 ): Holding[] {
   const { holdings, members, retired } = state;
   const { resource, promotedRole } = holdingSubject(wanted.instance);
+  const limit = instanceLimit(state, facts, wanted.instance);
+  if (!Number.isFinite(limit)) return [];
   const rivals: Holding[] = [];
   for (const instance of [...holdings.instancesOf(resource)].sort()) {
     // `db` and `db:0` are the same service before and after a change of `globally-unique`, or of being cloned.
@@ -26,20 +44,17 @@ export function rivalsOf(
       (instance === resource) !== (wanted.instance === resource);
     for (const holder of holdings.holders.get(instance) ?? []) {
       const { node, incarnation } = holder;
-      const member = members.get(node);
       const isOther = node !== source && (node !== wanted.node || incarnation !== wanted.incarnation);
-      const isAbsent = member?.status !== 'admitted' || member.incarnation !== incarnation;
-      if (instance === wanted.instance ? isOther : isOtherForm && isAbsent)
+      if (instance === wanted.instance ? isOther : isOtherForm && isAbsent(members, holder))
         rivals.push({ instance, ...holder });
     }
   }
-  const definition = facts.definitionOf(resource);
-  if (definition === undefined) return rivals;
+  const id = facts.definitionOf(resource)?.id ?? resource;
   for (const [former, held] of retired.held(holdings)) {
-    if (!mayBeRenamedTo(former, definition)) continue;
+    if (!mayBeRenamedTo(former, id, serviceKeys(state.configuration.configuration, id))) continue;
     // Unpromoted instances under the old name do not block a promotion under the new name.
     const counts = ({ instance }: Holding) => !promotedRole || holdingSubject(instance).promotedRole;
     rivals.push(...(former.top.kind === 'clone' ? held.filter(counts) : held));
   }
-  return rivals;
+  return new Set(rivals.map(({ node }) => node)).size < limit ? [] : rivals;
 }

@@ -30,6 +30,9 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     found: byResource(readCluster(partOf(view, ids), readOptions).instances),
     held: new Set(),
     away: new Set(),
+    unreported: new Map(
+      operations.slots.possiblyActive().map((id) => [holdingSubject(id).resource, [context.options.name]]),
+    ),
     refused: new Map(),
     unusable: new Map(),
     waits: new Map(),

@@ -8,7 +8,9 @@ import { hasArrived, openMigrations } from '../leader/engine-input/interrupted-m
 import { whyUnusable } from '../leader/engine-input/never-ran.ts';
 import { blockedByFormerNames } from '../leader/engine-input/unattended-instances.ts';
 import { inertPrimitives } from '../leader/engine-input/without-unsupported.ts';
+import { assessOwnership } from '../leader/ownership/ownership-evidence.ts';
 import type { PlannedRetry } from '../leader/transitions/start-retries.ts';
+import { possiblyActiveOn } from '../replicated/possibly-active.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { InstancesByResource } from './resource-state-cache.ts';
@@ -24,6 +26,8 @@ export interface ResourceFacts {
   readonly held: ReadonlySet<string>;
   /** Resources that keep running on a node that left in maintenance. */
   readonly away: ReadonlySet<string>;
+  /** Per resource, the nodes on which it may be active although no report shows its state there. */
+  readonly unreported: ReadonlyMap<string, readonly string[]>;
   /** Starts that the start gate refused, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
   /** Resources that an absent node may run under another name. @default none */
@@ -57,8 +61,9 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
     primitives: replica.facts.primitives,
     bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
     found: leadership.reading.latest().instances,
-    held: heldBy(replica.state, ['lost']),
-    away: heldBy(replica.state, ['left']),
+    held: heldBy(replica.state, replica.facts, 'lost'),
+    away: heldBy(replica.state, replica.facts, 'left'),
+    unreported: unreportedInstances(replica, leadership.reports),
     refused: new Map([...leadership.current.refused, ...renamed]),
     renamed: new Set(renamed.keys()),
     migrating: migratingInstances(replica.state, leadership.reports),
@@ -70,6 +75,23 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
     uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
     postponed: postponedMoves(replica.state, kept[0]?.answer),
   });
+}
+
+function unreportedInstances(
+  { state, facts }: StatusView['replica'],
+  registry: LeaderView['reports'],
+): Map<string, string[]> {
+  const found = new Map<string, string[]>();
+  for (const { name, status, incarnation } of state.members.values()) {
+    const entry = status === 'admitted' ? registry.current(name, incarnation) : undefined;
+    for (const holding of possiblyActiveOn(state, facts, name)) {
+      if (entry && assessOwnership(entry, holding) !== 'unknown') continue;
+      const { resource } = holdingSubject(holding);
+      const nodes = found.get(resource) ?? [];
+      if (!nodes.includes(name)) found.set(resource, [...nodes, name]);
+    }
+  }
+  return found;
 }
 
 function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<string, string> {
@@ -172,6 +194,7 @@ function whyStillThere({ managed }: ResourceReport): string {
 function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
   const { id, role } = report;
   const { held, away, refused } = facts;
+  const mayRunOn = facts.unreported.get(id)?.filter((node) => !report.nodes.includes(node)) ?? [];
   const isHeld = held.has(id);
   const isRenamed = facts.renamed?.has(id) === true;
   const isAway = away.has(id) && !isRenamed;
@@ -195,6 +218,7 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     managed: report.managed || isHeld || isRenamed,
     failed: report.failed || unusable !== undefined,
     blocked,
+    ...(mayRunOn.length > 0 ? { mayRunOn } : {}),
     ...(role === 'Stopped' || blocked || isAway ? why() : { reason: facts.postponed.get(id) ?? null }),
   };
 }

@@ -11,6 +11,7 @@ import {
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
+import { isMerelyExpired } from '../replicated/member-record.ts';
 import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
@@ -40,7 +41,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
   const unreached = leadership?.hosts.health.unreached() ?? [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
-  const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances, awaited) : [];
+  const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
   const resources = leadership
     ? withLiveMigration(resourceReports(context, leadership), context, leadership)
     : [];
@@ -125,14 +126,17 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
     left: 'offline',
     admitted: record?.probed ? 'online' : 'pending',
   } as const;
-  const state = states[record?.status ?? 'new'];
+  const hasExpired = record?.status === 'fenced' && isMerelyExpired(replica.state.proofs.get(name));
+  const state =
+    stateWithoutLeader(context, name) ?? (hasExpired ? 'offline' : states[record?.status ?? 'new']);
   return {
     name,
     peerId: record?.peerId ?? '',
     voter: voters.some((each) => each.name === name),
     witness: record?.witness ?? false,
     incarnation: record?.incarnation ?? 0,
-    state: stateWithoutLeader(context, name) ?? state,
+    state,
+    ...(hasExpired && state === 'offline' ? { watchdogExpired: true } : {}),
     standby: nodeState?.standby ?? isSet('standby'),
     ...(nodeState?.standbyOnFail ? { standbyOnFail: true } : {}),
     maintenance: nodeState?.maintenance ?? isSet('maintenance'),
@@ -200,7 +204,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         nodes: [name],
       });
   }
-  found.push(...dlmWarnings(context));
+  found.push(...dlmWarnings(context), ...timingWarnings(context));
   for (const name of state.members.keys()) {
     const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
@@ -256,6 +260,17 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
   for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
   return found;
+}
+
+function timingWarnings({ replica }: StatusView): StatusWarning[] {
+  const known = [...replica.state.members.values()].filter(
+    ({ status, detectionMs }) => status === 'admitted' && detectionMs !== undefined,
+  );
+  const groups = [...Map.groupBy(known, ({ detectionMs }) => detectionMs)];
+  if (groups.length < 2) return [];
+  const values = groups.map(([ms, nodes]) => `${ms} ms on ${nodes.map(({ name }) => name).join(', ')}`);
+  const text = `The detection timeouts differ (${values.join('; ')}): a failover may wait for the longest. Use the same settings on all nodes.`;
+  return [statusWarning('TIMING_DIFFERS', text, { nodes: known.map(({ name }) => name) })];
 }
 
 /** Returns recommendations for a cluster that has no current fault. */

@@ -2,10 +2,11 @@ import { holdingSubject, isBoothTicket, isTrue, ticketExpiryMs, ticketLapse } fr
 import type { InstanceState, TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceReport, TicketReport } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../io.ts';
-import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import { possiblyActiveOn } from '../replicated/possibly-active.ts';
 import type { InstancesByResource } from '../status/resource-state-cache.ts';
+import type { StatusView } from '../status/status-view.ts';
 
-type State = Pick<ReplicatedState, 'siteTickets' | 'configuration' | 'holders'>;
+type Replica = StatusView['replica'];
 type Awaited = PolicyAnswer['awaitedTickets'];
 
 /** True if the instance is active in a role that requires the ticket. */
@@ -18,12 +19,17 @@ function isInRole({ node, role, pending }: InstanceState, { promotedOnly }: Tick
 }
 
 /** Returns the tickets of the site, including those that only a constraint names. */
-export function ticketReports(state: State, found: InstancesByResource, awaited: Awaited): TicketReport[] {
+export function ticketReports(
+  replica: Replica,
+  found: InstancesByResource,
+  awaited: Awaited,
+): TicketReport[] {
+  const { state } = replica;
   const tickets = new Map(state.siteTickets.list.map((each) => [each.id, each]));
   for (const each of state.configuration.configuration.constraints)
     if (each.kind === 'ticket' && !tickets.has(each.ticket)) tickets.set(each.ticket, { id: each.ticket });
   if (tickets.size === 0) return [];
-  const users = ticketUsers(state, found, awaited);
+  const users = ticketUsers(replica, found, awaited);
   return [...tickets.values()].map((ticket) => {
     const granted = isTrue(ticket.granted);
     const expiresAtMs = granted ? ticketExpiryMs(ticket) : undefined;
@@ -42,7 +48,7 @@ export function ticketReports(state: State, found: InstancesByResource, awaited:
 
 /** Returns the primitives that use each ticket, including owned ones that may be starting or on a lost node. */
 function ticketUsers(
-  { holders }: State,
+  { state, facts }: Replica,
   found: InstancesByResource,
   awaited: Awaited,
 ): Map<string, Set<string>> {
@@ -57,11 +63,15 @@ function ticketUsers(
   for (const [resource, instances] of found)
     for (const need of needsOf(resource))
       if (instances.some((instance) => isInRole(instance, need))) add(need.id, resource);
-  for (const holding of holders.keys()) {
-    const { resource, promotedRole } = holdingSubject(holding);
-    for (const { id, promotedOnly } of needsOf(resource))
-      if (promotedRole || !promotedOnly) add(id, resource);
-  }
+  for (const { name, status } of state.members.values())
+    for (const holding of possiblyActiveOn(state, facts, name)) {
+      const { resource, promotedRole } = holdingSubject(holding);
+      // The constraints of a deleted resource are gone, so one that an absent node cannot stop may need any ticket.
+      if (status !== 'admitted' && facts.definitionOf(resource) === undefined)
+        for (const { id } of state.siteTickets.list) add(id, resource);
+      for (const { id, promotedOnly } of needsOf(resource))
+        if (promotedRole || !promotedOnly) add(id, resource);
+    }
   return users;
 }
 
@@ -92,6 +102,6 @@ export function withAwaitedTicket(
     return ticket.usedBy.includes(report.id)
       ? unpromoted
       : { ...unpromoted, promotionAwaitsTicket: ticket.id };
-  const isStopped = report.nodes.length === 0 && !report.blocked && !report.failed;
+  const isStopped = report.nodes.length === 0 && !report.blocked && !report.failed && !report.mayRunOn;
   return isStopped ? { ...report, awaitsTicket: ticket.id } : report;
 }

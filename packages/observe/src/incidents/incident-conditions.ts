@@ -101,6 +101,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   NODE_DRAINING: 'never',
   MAINTENANCE_ENDS: 'never',
   TWO_VOTERS: 'never',
+  TIMING_DIFFERS: 'never',
   UPGRADE_INCOMPLETE: 'never',
 };
 
@@ -248,7 +249,7 @@ function absence(name: string): Condition[] {
 function nodeConditions(node: NodeReport, status: StatusReport, context: ConditionContext): Condition[] {
   const { name, state, sinceMs } = node;
   if (state === 'online') return linkConditions(node, status);
-  const isNews = state === 'fenced' && !context.reportedNodes.has(name);
+  const isNews = (state === 'fenced' || node.watchdogExpired) && !context.reportedNodes.has(name);
   const problems = nodeProblems(node, status)
     .slice(0, 1)
     .map((each) => ({ help: `holdfast history --node ${name}`, ...each }));

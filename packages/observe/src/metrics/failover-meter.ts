@@ -53,6 +53,7 @@ export class FailoverMeter {
       case 'sole-voter':
         if (this.#fenced?.target === event.fields.target) this.#tie = this.#fenced;
         return;
+      case 'watchdog-expired':
       case 'fenced': {
         const sinceMs = this.#lost.get(event.fields.target);
         if (sinceMs === undefined) return;

@@ -9,8 +9,15 @@ import {
   type Statement,
   statementId,
 } from '@holdfast/formats';
-import { isTrue, primitivesOf, type Resource } from '@holdfast/model';
-import { addDuration, datePosition, formatUtc, parseCalendarDuration } from '@holdfast/policy-engine';
+import {
+  addDuration,
+  datePosition,
+  formatUtc,
+  isTrue,
+  parseCalendarDuration,
+  primitivesOf,
+  type Resource,
+} from '@holdfast/model';
 import type { CopyReport } from '@holdfast/protocol';
 import { type Cluster, nodeName, requireNodeState } from '../cluster.ts';
 import { CommandFailure, EXIT } from '../command-call.ts';

@@ -1,6 +1,5 @@
 import { parseCib } from '@holdfast/formats';
-import type { DateExpression, Rule } from '@holdfast/model';
-import { datePosition, parseTime, ReferenceIndex } from '@holdfast/policy-engine';
+import { type DateExpression, datePosition, parseTime, ReferenceIndex, type Rule } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from '../command-call.ts';
 import { type OptionRule, readOptions } from '../read-options.ts';

@@ -5,7 +5,7 @@ import {
   parseCalendarDuration,
   parseTime,
   writtenOffset,
-} from '@holdfast/policy-engine';
+} from '@holdfast/model';
 import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { localOffsetSeconds } from '../time-text.ts';

@@ -1,4 +1,4 @@
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
+import { evaluateBlocks } from '@holdfast/model';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';

@@ -1,5 +1,4 @@
-import { INFINITY_SCORE, parseDurationMs } from '@holdfast/model';
-import { calendarFromEpoch } from '../rules/calendar.ts';
+import { calendarFromEpoch, INFINITY_SCORE, parseDurationMs } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Location } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';

@@ -1,5 +1,4 @@
-import type { ClusterInformation, OperationRecord, Tag } from '@holdfast/model';
-import type { EvaluationContext } from '../rules/rule-context.ts';
+import type { ClusterInformation, EvaluationContext, OperationRecord, Tag } from '@holdfast/model';
 import type { Action, ChangeClock } from './action.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { Colocation, DelayedFailback, Location, Ticket } from './constraints.ts';

@@ -1,6 +1,10 @@
-import { type AttributeBlock, HIDDEN_VALUE, type OperationRecord } from '@holdfast/model';
-import { compareVersions } from '../rules/compare-values.ts';
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
+import {
+  type AttributeBlock,
+  compareVersions,
+  evaluateBlocks,
+  HIDDEN_VALUE,
+  type OperationRecord,
+} from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';

@@ -1,7 +1,10 @@
-import { type AttributeBlock, parseDurationMs } from '@holdfast/model';
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
-import { parseTime } from '../rules/parse-time.ts';
-import type { RuleContext } from '../rules/rule-context.ts';
+import {
+  type AttributeBlock,
+  evaluateBlocks,
+  parseDurationMs,
+  parseTime,
+  type RuleContext,
+} from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { OperationConfig } from '../state/operation-config.ts';

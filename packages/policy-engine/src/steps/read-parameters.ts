@@ -1,5 +1,4 @@
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
-import type { EvaluationContext, RuleContext } from '../rules/rule-context.ts';
+import { type EvaluationContext, evaluateBlocks, type RuleContext } from '@holdfast/model';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 

@@ -1,7 +1,5 @@
-import { type ClusterInformation, isTrue } from '@holdfast/model';
+import { type ClusterInformation, isTrue, parseTime, ReferenceIndex } from '@holdfast/model';
 import type { ComputeOptions } from '../result.ts';
-import { parseTime } from '../rules/parse-time.ts';
-import { ReferenceIndex } from '../rules/reference-index.ts';
 import { ClusterState } from '../state/cluster-state.ts';
 import { unpackBundle } from './bundles.ts';
 import { unpackHistories } from './histories.ts';
@@ -43,6 +41,7 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
     state,
     references,
     templates: new Map(configuration.templates.map((template) => [template.id, template])),
+    resourceDefaults: configuration.resourceDefaults,
     nodesSeen: 0,
     instancesMade: 0,
     replicaCounts: new Map(),

@@ -3,11 +3,11 @@ import {
   type OperationDefinition,
   type Primitive,
   type ResourceHistory,
+  resolveMeta,
 } from '@holdfast/model';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
-import { readMeta } from './meta.ts';
 import { readResourceOptions } from './resource-options.ts';
 import { addCloneInstance, createInstance, markRemoved, readOperations } from './resources.ts';
 import type { UnpackContext } from './unpack-context.ts';
@@ -208,7 +208,7 @@ function createOrphan(context: UnpackContext, history: ResourceHistory): Resourc
   resource.removed = true;
   const remote = state.nodesByName.get(history.id);
   if (remote !== undefined) remote.late = false;
-  readMeta(context, resource, []);
+  resource.meta = resolveMeta(resource.configured, undefined, context);
   readResourceOptions(context, resource);
   state.resources.push(resource);
   if (resource.isRemoteConnection) {

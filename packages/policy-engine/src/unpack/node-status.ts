@@ -1,5 +1,4 @@
-import { integerOr, isTrue, type NodeState } from '@holdfast/model';
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
+import { evaluateBlocks, integerOr, isTrue, type NodeState } from '@holdfast/model';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { fenceNode } from '../steps/fence-node.ts';
 import { isShutdownRequested } from '../steps/node-available.ts';

@@ -2,18 +2,18 @@ import {
   type Bundle,
   type ClusterInformation,
   type ConfiguredNode,
+  evaluateBlocks,
   integerOr,
   isTrue,
+  mergeTemplate,
   type Primitive,
   type Resource,
   type ResourceHistory,
   scoreOr,
 } from '@holdfast/model';
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { NodeInstance, type NodeKind } from '../state/node-instance.ts';
 import { replicaCount } from './replica-count.ts';
-import { mergeTemplate } from './templates.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
 interface NodeSpec {

@@ -6,11 +6,10 @@ import {
   type OptionName,
   optionValue,
   parseDurationMs,
-  RENAMED_OPTIONS,
+  type ReferenceIndex,
+  type RuleContext,
+  resolveOptions,
 } from '@holdfast/model';
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
-import type { ReferenceIndex } from '../rules/reference-index.ts';
-import type { RuleContext } from '../rules/rule-context.ts';
 import type { ClusterOptions, NoQuorumPolicy } from '../state/cluster-options.ts';
 
 /** Reads the cluster options and applies defaults (Pacemaker Explained, "Cluster-Wide Configuration"). */
@@ -19,16 +18,7 @@ export function readOptions(
   references: ReferenceIndex,
   context: RuleContext,
 ): ClusterOptions {
-  const raw = evaluateBlocks(input.configuration.options, context, {
-    references,
-    firstId: 'cib-bootstrap-options',
-  });
-  for (const [old, current] of RENAMED_OPTIONS) {
-    const value = raw.get(old);
-    if (value === undefined || raw.has(current)) continue;
-    // The value `poweroff` is accepted only under the legacy option name.
-    raw.set(current, old === 'stonith-action' && value.toLowerCase() === 'poweroff' ? 'off' : value);
-  }
+  const raw = resolveOptions(input.configuration.options, { references, baseRule: context });
   const get = <N extends OptionName>(name: N) => optionValue(name, raw.get(name));
   const fencingEnabled = get('fencing-enabled');
   const delay = raw.get('cluster-delay') ?? '';

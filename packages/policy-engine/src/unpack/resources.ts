@@ -1,29 +1,25 @@
 import {
   booleanOr,
   type Clone,
+  evaluateBlocks,
   type Group,
   integerOr,
   isTrue,
   LIMITS,
+  mergeTemplate,
   type Primitive,
   parseDurationMs,
   type Resource,
+  resolveClone,
+  resolveMeta,
+  UNIQUE_CLASSES,
 } from '@holdfast/model';
 import type { OperationConfig } from '../state/operation-config.ts';
 import { ResourceInstance, type ResourceKind } from '../state/resource-instance.ts';
 import { ScoreJournal } from '../state/score-journal.ts';
-import { readMeta, readUtilization } from './meta.ts';
 import { readResourceOptions } from './resource-options.ts';
-import { mergeTemplate } from './templates.ts';
 import type { UnpackContext } from './unpack-context.ts';
 import { canPromote } from './usable-resource.ts';
-
-function agentClasses(context: UnpackContext, clone: Clone): string[] {
-  const primitives = clone.child.kind === 'group' ? clone.child.members : [clone.child];
-  return primitives.map((primitive) => mergeTemplate(primitive, context).class ?? '');
-}
-
-const UNIQUE_CLASSES = new Set(['ocf', 'stonith']);
 
 /** Builds a primitive, group or clone with everything below it; `number` makes it an instance of a clone. */
 export function unpackResource(
@@ -79,10 +75,11 @@ function unpackPrimitive(
   resource.standard = configured.class ?? '';
   resource.provider = configured.provider;
   resource.agent = configured.type ?? '';
-  readMeta(context, resource, configured.meta);
+  resource.meta = resolveMeta(configured, parent?.meta, context);
   resource.operations = readOperations(context, configured);
   readResourceOptions(context, resource);
-  for (const [name, value] of readUtilization(context, configured)) {
+  const { references, baseRule } = context;
+  for (const [name, value] of evaluateBlocks(configured.utilization, baseRule, { references })) {
     resource.utilization.set(name, integerOr(value, 0));
   }
   if (number !== undefined || parent?.parent !== undefined) setHistoryId(resource, configured.id);
@@ -118,7 +115,7 @@ function unpackGroup(
   number: number | undefined,
 ): ResourceInstance {
   const group = createInstance(context, { kind: 'group', configured, parent, number });
-  readMeta(context, group, configured.meta);
+  group.meta = resolveMeta(configured, parent?.meta, context);
   // Pacemaker does not count a cloned group with `collocated=false` towards the clone's limits; Holdfast does.
   group.hasSingleNode = group.isCollocated || !context.state.pacemakerCompatible;
   readResourceOptions(context, group);
@@ -136,30 +133,19 @@ function unpackClone(
   parent: ResourceInstance | undefined,
 ): ResourceInstance {
   const clone = createInstance(context, { kind: 'clone', configured, parent });
-  readMeta(context, clone, configured.meta);
-  if (configured.legacyMaster) clone.meta.set('promotable', 'true');
-  clone.promotable = isTrue(clone.meta.get('promotable'));
-  const meta = (name: string): string | undefined => clone.meta.get(name);
-  const nodeMax = instanceCount(meta('clone-node-max'), 1);
-  const hasExplicitUnique = meta('globally-unique') !== undefined;
-  // Several instances per node only make sense if the clone is globally unique.
-  if (!hasExplicitUnique && nodeMax > 1) clone.meta.set('globally-unique', 'true');
-  clone.unique = isTrue(meta('globally-unique'));
-  const anonymousOnly =
-    clone.unique && !agentClasses(context, configured).every((each) => UNIQUE_CLASSES.has(each));
-  if (anonymousOnly) {
-    clone.unique = false;
-    clone.meta.set('globally-unique', 'false');
-  }
-  const wanted = instanceCount(meta('clone-max'), Math.max(1, context.nodesSeen));
-  const max = boundedInstances(context, configured, wanted);
+  const resolved = resolveClone(configured, parent?.meta, context);
+  const { meta, deniedUnique, nodeMax, min, promotedMax, promotedNodeMax } = resolved;
+  clone.meta = meta;
+  clone.promotable = resolved.promotable;
+  clone.unique = resolved.unique;
+  const max = boundedInstances(context, configured, resolved.max ?? Math.max(1, context.nodesSeen));
   clone.clone = {
-    max: anonymousOnly ? Math.min(max, context.nodesSeen) : max,
-    nodeMax: clone.unique ? nodeMax : Math.min(nodeMax, 1),
-    min: instanceCount(meta('clone-min'), 0),
-    promotedMax: clone.promotable ? instanceCount(meta('promoted-max'), 1) : 0,
-    promotedNodeMax: clone.promotable ? instanceCount(meta('promoted-node-max'), 1) : 0,
-    ordered: isTrue(meta('ordered')),
+    max: deniedUnique ? Math.min(max, context.nodesSeen) : max,
+    nodeMax,
+    min,
+    promotedMax,
+    promotedNodeMax,
+    ordered: isTrue(meta.get('ordered')),
     promotedCount: 0,
     nextNumber: 0,
     choosingRoles: false,
@@ -167,7 +153,11 @@ function unpackClone(
     notifications: [],
     // In a unique clone of a group with mixed agents, Pacemaker keeps the members of one instance unique.
     uniqueInstance:
-      anonymousOnly && context.state.pacemakerCompatible ? (hasExplicitUnique ? 'last' : 'first') : undefined,
+      deniedUnique && context.state.pacemakerCompatible
+        ? deniedUnique === 'explicit'
+          ? 'last'
+          : 'first'
+        : undefined,
   };
   readResourceOptions(context, clone);
   // A clone with `clone-max=0` still needs one instance to identify its agent. That instance never runs.
@@ -199,11 +189,6 @@ function makeOneInstanceUnique({ clone, children }: ResourceInstance): void {
 export function markRemoved(resource: ResourceInstance): void {
   resource.removed = true;
   for (const child of resource.children) markRemoved(child);
-}
-
-/** Parses an instance count. A non-numeric value, including INFINITY, counts as 0. */
-function instanceCount(text: string | undefined, absent: number): number {
-  return text === undefined ? absent : Math.max(0, integerOr(text, 0));
 }
 
 /** Adds the next instance of a clone. */

@@ -1,14 +1,12 @@
-import type { OperationRecord, Template } from '@holdfast/model';
-import type { EvaluationContext } from '../rules/rule-context.ts';
+import type { OperationRecord, ResolutionContext } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import type { HistoryIndex } from './history-index.ts';
 
 /** Lookup tables for unpacking the input, plus the evaluation context that later stages keep using. */
-export interface UnpackContext extends EvaluationContext {
+export interface UnpackContext extends ResolutionContext {
   readonly state: ClusterState;
-  readonly templates: ReadonlyMap<string, Template>;
   /** Number of clone instances created so far. See `boundedInstances`. */
   instancesMade: number;
   /** The replica count of each bundle seen so far. */

@@ -1,6 +1,11 @@
-import { type Clone, isTrue, type Primitive, type Resource } from '@holdfast/model';
-import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
-import { mergeTemplate } from './templates.ts';
+import {
+  type Clone,
+  evaluateBlocks,
+  isTrue,
+  mergeTemplate,
+  type Primitive,
+  type Resource,
+} from '@holdfast/model';
 import type { UnpackContext } from './unpack-context.ts';
 
 /**

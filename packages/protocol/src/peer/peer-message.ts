@@ -48,6 +48,10 @@ export interface Hello {
   readonly watchdogMs: number | null;
   /** Version of `watchdogMs` within this incarnation, so that a delayed hello cannot undo a newer one. */
   readonly watchdogRound: number;
+  /** The node's detection timeout. Older versions do not send it. */
+  readonly detectionMs?: number;
+  /** Whether the node has permanently stopped feeding its watchdog, as the log has ordered. */
+  readonly isResetting?: boolean;
 }
 
 /** The token that every command carries so that nodes can reject stale ones (rule 7). */
@@ -235,6 +239,8 @@ export interface LeaveWish {
 export interface LeaveReleased {
   readonly kind: 'released';
   readonly incarnation: number;
+  /** The nodes that may still run resources. Older versions do not send it. */
+  readonly unconfirmed?: readonly string[];
 }
 
 /** Notifies a node, under its old cluster identity, that a forced recovery has excluded it (rule 10). */

@@ -1,5 +1,11 @@
-import { formatScore, INFINITY_SCORE, type OperationRecord, ocfCodeText } from '@holdfast/model';
-import { type ClusterState, formatDateText, type NodeInstance } from '@holdfast/policy-engine';
+import {
+  formatDateText,
+  formatScore,
+  INFINITY_SCORE,
+  type OperationRecord,
+  ocfCodeText,
+} from '@holdfast/model';
+import type { ClusterState, NodeInstance } from '@holdfast/policy-engine';
 import { historiesByNode, type ShownHistory, shownFailures, taskName } from './failure-details.ts';
 import { type ShownAttribute, shownAttributes } from './node-attributes.ts';
 import { nodeTitle } from './node-list.ts';

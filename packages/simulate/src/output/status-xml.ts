@@ -1,6 +1,6 @@
 import { type XmlOutput, xml } from '@holdfast/formats';
-import { formatScore, type OperationRecord, ocfCodeText } from '@holdfast/model';
-import { compareNames, formatDateText, formatUtc, type NodeInstance } from '@holdfast/policy-engine';
+import { formatDateText, formatScore, formatUtc, type OperationRecord, ocfCodeText } from '@holdfast/model';
+import { compareNames, type NodeInstance } from '@holdfast/policy-engine';
 import { historiesByNode, type ShownFailure, shownFailures, taskName } from './failure-details.ts';
 import { shownAttributes } from './node-attributes.ts';
 import { featureSet, nodeHealth } from './node-list.ts';

@@ -1,4 +1,4 @@
-import { formatUtc } from '@holdfast/policy-engine';
+import { formatUtc } from '@holdfast/model';
 import { executionDate } from '../effective-time.ts';
 import { formatModification, type Modification } from '../events/modification.ts';
 import {

@@ -6,6 +6,7 @@ import {
   mayStillRun,
   nodesOf,
   reportsOf,
+  unconfirmedNodesOf,
 } from '@holdfast/admin';
 import { banNode } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
@@ -41,7 +42,9 @@ export class ResourceBan extends ResourceCommand {
         flags.wait,
         args.id,
         `moving ${args.id} away from ${node}`,
-        (each) => !nodesOf(each, args.id).includes(node) && !reportsOf(each, args.id).some(mayStillRun),
+        (each) =>
+          ![...nodesOf(each, args.id), ...unconfirmedNodesOf(each, args.id)].includes(node) &&
+          !reportsOf(each, args.id).some(mayStillRun),
       );
     return edit;
   }

@@ -1,6 +1,5 @@
 import type { XmlElement } from '@holdfast/formats';
-import type { DateExpression } from '@holdfast/model';
-import { datePosition } from '@holdfast/policy-engine';
+import { type DateExpression, datePosition } from '@holdfast/model';
 import { attributesText, childrenOf, idText, indented, type ViewOptions } from './view-formatting.ts';
 
 /** Formats a rule and its expressions as pcs does. */

@@ -13,9 +13,11 @@ import {
   isReplicationReport,
   type NodeState,
   type Primitive,
+  RENAMED_OPTIONS,
   type ResourceHistory,
 } from '@holdfast/model';
 import type { MemberRecord } from '../../replicated/member-record.ts';
+import { isLimited } from '../../replicated/possibly-active.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { withAgentMissingFailures } from './agent-missing-probes.ts';
@@ -41,8 +43,9 @@ export interface ClusterViewOptions {
   /** The node that a drain keeps in standby. */
   readonly drained?: string | undefined;
   readonly wallMs: number;
-  /** Whether fence devices exist and fencing is enabled. */
+  /** Whether fencing is enabled, with fence devices or with watchdogs. */
   readonly fencing: boolean;
+  /** Whether watchdogs take the place of fence devices. */
   readonly haveWatchdog: boolean;
   /** Whether live migration is allowed. It is only if recovery requires fencing; see `withoutLiveMigration`. */
   readonly liveMigration: boolean;
@@ -101,9 +104,10 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
   const nodes = [...configuration.nodes, ...added].filter(({ name }) => !witnesses.has(name));
   const overrides = new Map<string, string>();
   if (!fencing) overrides.set('fencing-enabled', 'false');
+  if (options.haveWatchdog) overrides.set('have-watchdog', 'true');
   if (state.stopAll) overrides.set('stop-all-resources', 'true');
   const blocked = new Set([
-    ...(fencing ? [] : heldBy(state, ['lost'])),
+    ...(fencing ? [] : heldBy(state, facts, 'lost')),
     ...sentByLostNodes(state).map((instance) => holdingSubject(instance).resource),
     ...blockedByFormerNames(state, facts, fencing ? ['left'] : ['left', 'lost']).keys(),
   ]);
@@ -126,16 +130,18 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
 }
 
 /**
- * Returns the exclusive instances that may still run on absent nodes: `lost` nodes that are not fenced yet, and nodes
- * that `left` in maintenance with their services running.
+ * Returns the instances that absent nodes keep from starting elsewhere: the limited ones on `lost` nodes that are not
+ * fenced yet, or all that nodes have `left` running in maintenance.
  */
 export function heldBy(
-  state: Pick<ViewedState, 'holders' | 'members'>,
-  absent: readonly MemberRecord['status'][],
+  state: Pick<ViewedState, 'holdings' | 'members'>,
+  facts: ConfigurationFacts,
+  absence: 'lost' | 'left',
 ): Set<string> {
   const held = new Set<string>();
-  for (const [instance, holders] of state.holders) {
-    if (holders.some(({ node }) => absent.includes(state.members.get(node)?.status ?? 'new'))) {
+  for (const { name, status } of state.members.values()) {
+    for (const instance of status === absence ? state.holdings.heldAt(name) : []) {
+      if (absence === 'lost' && !isLimited(state, facts, instance)) continue;
       held.add(instance);
       // The policy engine manages a clone as a whole, so one instance or role on an absent node makes all of it
       // unmanaged.
@@ -165,12 +171,10 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord): NodeState
       hasHistory: entry !== undefined,
     };
   }
-  const { templates } = state.configuration.configuration;
-  const running =
-    status === 'left' ? unattendedHistories(state, { facts: options.facts, templates }, name) : [];
+  const running = status === 'left' ? unattendedHistories(state, options.facts, name) : [];
   if (running.length > 0)
     return { ...offlineState(name), unattended: true, resources: running, hasHistory: true };
-  const unclean = status === 'lost' && holdsAnything(state, name);
+  const unclean = status === 'lost';
   return {
     ...base,
     inCcm: 'false',
@@ -219,11 +223,6 @@ function offlineState(name: string): NodeState {
   };
 }
 
-function holdsAnything(state: ViewedState, node: string): boolean {
-  for (const holders of state.holders.values()) if (holders.some((each) => each.node === node)) return true;
-  return state.members.get(node)?.status === 'lost';
-}
-
 function transientBlock(node: string, attributes: Readonly<Record<string, string>>): AttributeBlock[] {
   const isShown = (name: string) =>
     !isPrivateAttribute(name) ||
@@ -241,13 +240,13 @@ function overrideOptions(
   blocks: readonly AttributeBlock[],
   overrides: ReadonlyMap<string, string>,
 ): AttributeBlock[] {
-  const shadowed = new Set([...overrides.keys(), 'stonith-enabled']);
   const kept = blocks.map((block) => ({
     ...block,
-    pairs: block.pairs.filter(({ name }) => name === undefined || !shadowed.has(name)),
+    pairs: block.pairs.filter(
+      ({ name }) => name === undefined || !overrides.has(RENAMED_OPTIONS.get(name) ?? name),
+    ),
   }));
   const pairs = [...overrides].map(([name, value]) => ({ id: `holdfast-${name}`, name, value }));
-  if (!overrides.has('fencing-enabled')) return [...blocks, { id: 'holdfast-derived', rules: [], pairs }];
   return [...kept, { id: 'holdfast-derived', rules: [], pairs }];
 }
 

@@ -210,13 +210,13 @@ function renameOrders(
 
 /** Returns a lookup from a deleted resource to the configured resources that are the same service, renamed. */
 function renameFinder(
-  { resources }: Configuration,
+  configuration: Configuration,
   active: ReadonlyMap<string, Retired>,
 ): (retired: Retired) => string[] {
   const byKey = new Map<string, string[]>();
-  for (const { definition } of active.values()) for (const key of serviceKeys(definition)) byKey.set(key, []);
-  for (const each of resources.flatMap(definitionsOf))
-    for (const key of serviceKeys(each)) byKey.get(key)?.push(each.id);
+  for (const { keys } of active.values()) for (const key of keys) byKey.set(key, []);
+  for (const each of configuration.resources.flatMap(definitionsOf))
+    for (const key of serviceKeys(configuration, each.id)) byKey.get(key)?.push(each.id);
   // Cache the result, because hundreds of deleted resources may share one key with hundreds of others.
   const found = new Map<Retirement, Map<string, readonly string[]>>();
   const newNamesBy = (retirement: Retirement, key: string): readonly string[] => {
@@ -225,9 +225,7 @@ function renameFinder(
     found.set(retirement, known.set(key, ids));
     return ids;
   };
-  return ({ definition, retirement }) => [
-    ...new Set(serviceKeys(definition).flatMap((key) => newNamesBy(retirement, key))),
-  ];
+  return ({ keys, retirement }) => [...new Set(keys.flatMap((key) => newNamesBy(retirement, key)))];
 }
 
 function withTemplates(

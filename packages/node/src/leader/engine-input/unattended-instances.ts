@@ -5,7 +5,6 @@ import {
   OCF,
   OP_STATUS,
   type OperationRecord,
-  type Primitive,
   promotedHolding,
   type ResourceHistory,
 } from '@holdfast/model';
@@ -16,8 +15,7 @@ import { type Retirement, wasPeer } from '../../replicated/retirement.ts';
 import { serviceKeys } from '../../replicated/service-identity.ts';
 import { withFailedMigration } from './interrupted-migrations.ts';
 
-type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 'retired'>;
-type Agent = Pick<ResourceHistory, 'class' | 'provider' | 'type'>;
+type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 'retired' | 'configuration'>;
 
 /**
  * Returns policy engine histories for the instances that keep running on a node whose daemon was stopped in
@@ -25,10 +23,7 @@ type Agent = Pick<ResourceHistory, 'class' | 'provider' | 'type'>;
  */
 export function unattendedHistories(
   state: OwnedState,
-  {
-    facts,
-    templates,
-  }: { facts: ConfigurationFacts; templates: readonly Pick<Primitive, 'id' | keyof Agent>[] },
+  facts: ConfigurationFacts,
   node: string,
 ): ResourceHistory[] {
   const held = [...state.holdings.heldAt(node)].sort();
@@ -50,8 +45,8 @@ export function unattendedHistories(
       const type = id.startsWith(`${bundleOfPart(id)}-ip-`) ? 'IPaddr2' : definition.container.runtime;
       return { id, class: 'ocf', provider: 'heartbeat', type, operations };
     }
-    const all = retired?.retirement.templates ?? templates;
-    const agent = all.find((each) => each.id === definition?.template) ?? definition;
+    const agent =
+      retired?.retirement.templates.find((each) => each.id === definition?.template) ?? definition;
     const provider = agent?.provider === undefined ? {} : { provider: agent.provider };
     return { id, class: agent?.class ?? 'ocf', ...provider, type: agent?.type ?? 'unknown', operations };
   });
@@ -101,16 +96,16 @@ export function blockedByFormerNames(
   // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
   // one.
   const byKey = new Map<string, Map<Retirement, Holding>>();
-  for (const [{ definition, retirement }, held] of state.retired.held(state.holdings))
+  for (const [{ keys, retirement }, held] of state.retired.held(state.holdings))
     for (const holding of held.filter(({ node }) => away.some(({ name }) => name === node)))
-      for (const key of serviceKeys(definition)) {
+      for (const key of keys) {
         const known = byKey.get(key) ?? new Map<Retirement, Holding>();
         if (!known.has(retirement) || holdingSubject(holding.instance).promotedRole)
           known.set(retirement, holding);
         byKey.set(key, known);
       }
   for (const definition of byKey.size > 0 ? facts.definitions() : [])
-    for (const key of serviceKeys(definition))
+    for (const key of serviceKeys(state.configuration.configuration, definition.id))
       for (const [retirement, { node, instance }] of byKey.get(key) ?? []) {
         const { resource, promotedRole } = holdingSubject(instance);
         if (resource === definition.id || wasPeer(retirement, key, definition.id)) continue;

@@ -7,6 +7,7 @@ import {
 } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
+import { isLimited } from '../../replicated/possibly-active.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import type { TrackedInstances } from './tracked-instances.ts';
 
@@ -65,7 +66,12 @@ export function isNonBlockingProbe(
   const { resource } = action;
   if (!resource || !isProbe(action) || replica.state.members.get(member)?.probed !== false) return false;
   const role = replica.facts.promotedRole(resource.id);
-  if (role !== undefined && !tracked.wasOwnedElsewhere(member, role)) return false;
+  if (
+    role !== undefined &&
+    isLimited(replica.state, replica.facts, role) &&
+    !tracked.wasOwnedElsewhere(member, role)
+  )
+    return false;
   if (replica.facts.isExclusive(resource.id)) return tracked.wasOwnedElsewhere(member, resource.id);
   // Unless the host has booted, the probe may find an instance that survived a daemon restart and counts against
   // clone-max.

@@ -1,4 +1,4 @@
-import { type Configuration, metaValues } from '@holdfast/model';
+import type { Configuration, ConfigurationFacts } from '@holdfast/model';
 import { configuresUnfencing } from '@holdfast/policy-engine';
 
 /**
@@ -6,11 +6,13 @@ import { configuresUnfencing } from '@holdfast/policy-engine';
  * is the default if a configured device provides unfencing. A virtual IP, or anything else that works without the
  * fabric, has `requires=fencing` and counts as running until its node is confirmed off.
  */
-export function behindFabric(configuration: Configuration): (resource: string) => boolean {
+export function behindFabric(
+  configuration: Configuration,
+  { resolved }: ConfigurationFacts,
+): (resource: string) => boolean {
   const byDefault = configuresUnfencing(configuration);
-  const metaOf = metaValues(configuration);
   return (resource) => {
-    const requires = metaOf(resource, 'requires')?.toLowerCase();
+    const requires = resolved.meta(resource).get('requires')?.toLowerCase();
     return requires === undefined ? byDefault : requires === 'unfencing';
   };
 }

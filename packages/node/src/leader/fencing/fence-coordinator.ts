@@ -6,10 +6,11 @@ import {
   FenceScheduler,
   fenceDevices,
 } from '@holdfast/fencing';
-import { type Configuration, ConfigurationFacts, holdingSubject, optionValue } from '@holdfast/model';
+import { type Configuration, type ConfigurationFacts, holdingSubject, optionValue } from '@holdfast/model';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
+import { isMerelyExpired } from '../../replicated/member-record.ts';
 import { mayCheckDevices } from './device-check-request.ts';
 import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';
@@ -17,6 +18,7 @@ import type { FenceHosts } from './fence-hosts.ts';
 import { PreRetryChecks } from './pre-retry-checks.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
+import { WatchdogFencing } from './watchdog-fencing.ts';
 
 /** Called when a fencing request finishes. `proven` is true if it succeeded and any confirmation is committed. */
 export type FenceDone = (proven: boolean, reason: string) => void;
@@ -38,6 +40,7 @@ const PARTIAL_PROOF_LEVEL = 2;
 export class FenceCoordinator {
   readonly queue: FenceScheduler;
   readonly hosts: Pick<FenceHosts, 'of' | 'bans'>;
+  readonly watchdogs: WatchdogFencing;
   readonly #context: NodeContext;
   readonly #commands: FenceCommands;
   readonly #reportedRuns: ReportedFenceRuns;
@@ -58,6 +61,9 @@ export class FenceCoordinator {
     this.#context = context;
     this.hosts = hosts;
     this.history = [...earlier];
+    this.watchdogs = new WatchdogFencing(context, (order) =>
+      this.#addToHistory(this.#report(order, 'done', 'watchdog')),
+    );
     this.#commands = new FenceCommands(context);
     this.#reportedRuns = new ReportedFenceRuns(context);
     this.#returning = new ReturningMembers(context);
@@ -79,9 +85,8 @@ export class FenceCoordinator {
     return this.#context.fenceSetup.levelsOf(this.queue, target, 'reboot');
   }
 
-  enabledBy(configuration: Configuration): boolean {
-    const isOn = new ConfigurationFacts(configuration).value('fencing-enabled');
-    return isOn && fenceDevices(configuration).length > 0;
+  enabledBy(configuration: Configuration, facts: ConfigurationFacts): boolean {
+    return facts.value('fencing-enabled') && fenceDevices(configuration).length > 0;
   }
 
   /**
@@ -128,6 +133,7 @@ export class FenceCoordinator {
       requestedBy: who,
       reason,
     };
+    if (this.#handleWithoutDevice(order, done)) return;
     const work = { order, done: [done], lifecycle: new FenceLifecycle() };
     // Delay a retry, so that if the target's links came back together with the device, that is noticed before fencing.
     const delayed = isRetry ? { ...work, order: { ...order, delayMs: timing.detectionMs } } : work;
@@ -137,6 +143,33 @@ export class FenceCoordinator {
     } else if (isRetry && mayCheckDevices(this.#context) && this.queue.retryAtMs(target) <= nowMs)
       this.#checkBeforeRetry(work);
     else this.#start(delayed);
+  }
+
+  /** Leaves an order to the target's watchdog if no device can carry it out. Returns whether the order is handled. */
+  #handleWithoutDevice(order: FenceOrder, done: FenceDone): boolean {
+    const { target, action, requestedBy } = order;
+    const { state, consensus } = this.#context.replica;
+    const record = state.members.get(target);
+    const isOwn = requestedBy === consensus.self;
+    if (action === 'on') {
+      if (!isOwn || this.enabled) return false;
+      done(true, 'there is no fence device to unfence the node with');
+      return true;
+    }
+    const hasDevice = this.levelsAgainst(target).length > 0;
+    if (record?.status === 'lost') {
+      // The timeout of a lost node runs in any case. It does not show a reset, which is what an operator asks for.
+      if (!isOwn || record.watchdogMs === null || (hasDevice && !this.watchdogs.has(target))) return false;
+    } else {
+      const needsDevice = (hasDevice && !this.#isRetry(order)) || (!isOwn && action === 'off');
+      if (needsDevice || this.watchdogs.obstacle(target) !== null) return false;
+      this.#logStart({ ...order, action: 'reboot' });
+    }
+    this.watchdogs.request({ ...order, action: 'reboot' }, (isConfirmed, reason) => {
+      if (isOwn || !isConfirmed || !isMerelyExpired(state.proofs.get(target))) done(isConfirmed, reason);
+      else done(false, 'the node runs no resources, but it did not acknowledge the order to reset');
+    });
+    return true;
   }
 
   #idOf(target: string, incarnation: number): string {
@@ -160,18 +193,22 @@ export class FenceCoordinator {
   }
 
   isOrdered(target: string): boolean {
-    return this.#work.has(target);
+    return this.#work.has(target) || this.watchdogs.has(target);
   }
 
   #start(work: Work): void {
     const { order, done, lifecycle } = work;
-    const { target, targetIncarnation, action, requestedBy, reason } = order;
+    const { target } = order;
     if (!this.#context.fenceSetup.request(this.queue, order, this.#context.nowMs, lifecycle)) {
       this.#work.delete(target);
       for (const each of done) each(false, 'a recent attempt failed; waiting before the next one');
       return;
     }
     this.#work.set(target, work);
+    this.#logStart(order);
+  }
+
+  #logStart({ target, targetIncarnation, action, requestedBy, reason }: FenceOrder): void {
     this.#context.outbox.log('warn', 'fencing', `fencing ${target} (${action}): ${reason}`, {
       target,
       targetIncarnation,
@@ -210,7 +247,10 @@ export class FenceCoordinator {
   }
 
   pendingReports(): FenceReport[] {
-    return [...this.#work.values()].map(({ order }) => this.#report(order, 'pending', null));
+    return [
+      ...[...this.#work.values()].map(({ order }) => this.#report(order, 'pending', null)),
+      ...this.watchdogs.orders.map((order) => this.#report(order, 'pending', 'watchdog')),
+    ];
   }
 
   nextDeadlineMs(): number {
@@ -282,7 +322,9 @@ export class FenceCoordinator {
   }
 
   #handleOutcome(outcome: FenceOutcome): void {
-    const { order, ok, device, method, reason, tookMs } = outcome;
+    const { order, ok, device, method, tookMs } = outcome;
+    const obstacle = ok || order.action === 'on' ? undefined : this.watchdogs.obstacle(order.target);
+    const reason = obstacle ? `${outcome.reason}, and ${obstacle}` : outcome.reason;
     const { outbox, wallMs, nowMs, membership } = this.#context;
     const report = this.#report(order, ok ? 'done' : 'failed', device);
     this.#addToHistory(ok ? report : { ...report, error: reason });
@@ -347,9 +389,9 @@ export class FenceCoordinator {
 
   /** Returns the instances owned by the target that fabric fencing does not stop (rule 18). */
   #notBehindFabric(target: string): string[] {
-    const { state } = this.#context.replica;
+    const { state, facts } = this.#context.replica;
     if (state.featureLevel < PARTIAL_PROOF_LEVEL) return [];
-    const isBehind = behindFabric(state.configuration.configuration);
+    const isBehind = behindFabric(state.configuration.configuration, facts);
     const held = [...state.holders].filter(([, holders]) => holders.some(({ node }) => node === target));
     return held.map(([instance]) => instance).filter((each) => !isBehind(holdingSubject(each).resource));
   }

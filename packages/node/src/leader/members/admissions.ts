@@ -3,7 +3,10 @@ import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
+import type { ReplicatedCommand } from '../../replicated/command.ts';
+import { awaitsReset, type MemberRecord } from '../../replicated/member-record.ts';
+import { ALL_OWNERS_LEVEL, isLimited, unconfirmedNodes } from '../../replicated/possibly-active.ts';
+import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { RepeatedResets } from '../fencing/repeated-resets.ts';
 import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
@@ -25,11 +28,16 @@ interface Leaver {
   readonly keeps: readonly string[];
 }
 
+/** How long a stop of the whole cluster waits for fencing. The daemons give up after a minute. */
+const STOP_ALL_FENCING_MS = 45_000;
+
 /** Decides on the leader which nodes are admitted, declared lost or released (rules 6, 11, 13, 17). */
 export class Admissions {
   readonly losses: NodeLossPolicy;
   readonly voters: VoterReconciler;
   readonly resets: RepeatedResets;
+  /** The number of `stopAll` entries in flight. An admission that follows one in the log must not undo it. */
+  stopAllProposals = 0;
   readonly #context: NodeContext;
   readonly #reports: ReportRegistry;
   readonly #fencing: FenceCoordinator;
@@ -41,7 +49,8 @@ export class Admissions {
   readonly #busy = new Set<string>();
   /** Peer ids for which an `outdated` log entry is in flight. */
   readonly #marking = new Set<string>();
-  readonly #lostHereSinceMs = new Map<string, number>();
+  #stopAllSinceMs = NEVER;
+  #hadWatchdogFencing = false;
   /** Per node that has not reported yet, when to request its report. */
   readonly #reportDueMs = new Map<string, number>();
   #recheckAtMs = NEVER;
@@ -61,6 +70,7 @@ export class Admissions {
   }
 
   hello(from: string, hello: Hello): void {
+    if (hello.isResetting) this.#fencing.watchdogs.acknowledged(from, hello.incarnation);
     this.#hellos.set(from, { hello, peerId: this.#context.replica.state.members.get(from)?.peerId });
   }
 
@@ -84,11 +94,11 @@ export class Admissions {
     const record = this.#context.replica.state.members.get(from);
     if (record?.incarnation !== incarnation) return;
     if (record.status === 'left') {
-      this.#context.outbox.send(from, { kind: 'released', incarnation });
+      this.#sendReleased(from, incarnation);
       return;
     }
     if (record.leaving || this.#busy.has(from)) return;
-    this.#commit(from, { kind: 'leaving', node: from, incarnation, demote }, () => {
+    this.#commit(from, [{ kind: 'leaving', node: from, incarnation, demote }], () => {
       this.#schedule.invalidateAndRetry(`${from} is leaving the cluster`);
     });
   }
@@ -99,14 +109,18 @@ export class Admissions {
     for (const record of [...state.members.values()]) {
       if (this.#busy.has(record.name)) continue;
       if (record.status !== 'admitted') this.losses.observeAbsent(record.name);
+      if (this.#considerWatchdog(record)) continue;
       this.#considerHello(record);
       if (record.status === 'admitted') this.#considerLoss(record);
       if (record.status === 'admitted') this.#requestReport(record);
-      if (record.status === 'lost' || this.#isPartlyFenced(record)) this.#considerWatchdog(record);
-      else this.#lostHereSinceMs.delete(record.name);
       if (record.leaving && !state.stopAll && !this.#busy.has(record.name)) this.#considerRelease(record);
     }
     if (state.stopAll) this.#considerReleaseOfAll();
+    else this.#stopAllSinceMs = NEVER;
+    if (this.#hadWatchdogFencing !== (!this.#fencing.enabled && this.#fencing.watchdogs.replacesDevices())) {
+      this.#hadWatchdogFencing = !this.#hadWatchdogFencing;
+      this.#schedule.invalidateAndRetry('the availability of watchdog fencing changed');
+    }
     this.voters.advance();
   }
 
@@ -125,40 +139,53 @@ export class Admissions {
     const { hello } = received;
     const { incarnation } = hello;
     const known = incarnation === record.incarnation;
-    if (known && record.status === 'admitted' && hello.watchdogRound > record.watchdogRound) {
+    if (known && record.status === 'admitted') {
       const { watchdogMs: timeoutMs, watchdogRound: round } = hello;
+      const commands = this.#timingOf(record, hello);
+      if (round > record.watchdogRound)
+        commands.push({ kind: 'watchdog', node: record.name, incarnation, timeoutMs, round });
       this.#hellos.delete(record.name);
-      this.#commit(
-        record.name,
-        { kind: 'watchdog', node: record.name, incarnation, timeoutMs, round },
-        () => undefined,
-      );
+      if (commands.length > 0) this.#commit(record.name, commands, () => undefined);
       return;
     }
     // Ignore stale hellos. A new node that reuses a name must first raise its incarnation above its predecessor's.
-    const dead = known && record.status !== 'lost' && record.status !== 'admitted';
-    if (incarnation < record.incarnation || dead || (known && record.status === 'admitted')) {
+    if (incarnation < record.incarnation || (known && record.status !== 'lost') || hello.isResetting) {
       this.#hellos.delete(record.name);
       return;
     }
     // Fencing in progress finishes first, and a node that came back during it must show that it was not reset. A lost
     // incarnation is readmitted only once its links are healthy again.
-    if (this.#fencing.isFencing(record.name) || this.#fencing.mayHaveReset(record.name, incarnation)) {
+    if (
+      awaitsReset(record) ||
+      this.#fencing.isFencing(record.name) ||
+      this.#fencing.mayHaveReset(record.name, incarnation)
+    ) {
       this.#recheckIn(this.#context.timing.heartbeatMs);
       return;
     }
     const { self } = this.#context.replica.consensus;
     const alive = record.name === self || this.#context.membership.stateOf(record.name) === 'alive';
-    if (this.resets.mustWait(record.name, alive) || !alive) {
+    // A node that is admitted after the entry that releases all others would be left without a leader.
+    const mayBeReleasingAll = this.#isStoppingAll && this.#busy.has(self);
+    if (this.resets.mustWait(record.name, alive) || !alive || mayBeReleasingAll) {
       this.#recheckIn(this.#context.timing.heartbeatMs);
       return;
     }
     this.#hellos.delete(record.name);
+    this.#admit(record, hello);
+  }
+
+  #admit(record: MemberRecord, hello: Hello): void {
+    const { incarnation, featureLevel, life } = hello;
+    const { wallMs: atMs } = this.#context;
     this.#parts.current.memberGone(record.name);
-    const { featureLevel, life } = hello;
     this.#reports.admitting.add(record.name);
-    const admission = { node: record.name, incarnation, life, featureLevel, atMs: this.#context.wallMs };
-    this.#commit(record.name, { kind: 'admit', ...admission }, () => {
+    const commands = this.#timingOf(record, hello);
+    commands.unshift({ kind: 'admit', node: record.name, incarnation, life, featureLevel, atMs });
+    // An admission resumes a stopped cluster. During the stop, the node must stop with the others instead.
+    if (this.#isStoppingAll)
+      commands.push({ kind: 'stopAll', origin: `the admission of ${record.name}`, atMs });
+    this.#commit(record.name, commands, () => {
       const { outbox } = this.#context;
       outbox.log('info', 'member-admitted', `${record.name} joined the cluster`, {
         node: record.name,
@@ -166,6 +193,23 @@ export class Admissions {
       });
       this.#schedule.invalidateAndRetry(`${record.name} joined the cluster`);
     });
+  }
+
+  #timingOf(record: MemberRecord, { incarnation, detectionMs }: Hello): ReplicatedCommand[] {
+    if (detectionMs === undefined || detectionMs === record.detectionMs) return [];
+    if (this.#context.replica.state.featureLevel < RECORDED_TIMING_LEVEL) return [];
+    return [{ kind: 'timing', node: record.name, incarnation, detectionMs }];
+  }
+
+  /** Whether a daemon that was running during `cluster stop --all` is still running, or the order is in flight. */
+  get #isStoppingAll(): boolean {
+    const { replica, membership, options, incarnation: own } = this.#context;
+    if (!replica.state.stopAll) return this.stopAllProposals > 0;
+    return [...replica.state.members.values()].some(({ name, incarnation }) =>
+      name === options.name
+        ? incarnation === own
+        : isPresent(this.#context, name) && membership.peer(name)?.incarnation === incarnation,
+    );
   }
 
   /** Requests a full report, because a node that returned without a restart assumes that this leader has its state. */
@@ -201,12 +245,20 @@ export class Admissions {
     const unsafe = this.losses.releasesWithoutProof(record);
     const receivedMs = membership.peer(name)?.lastHeardMs;
     const silence = receivedMs === undefined ? {} : { silentMs: nowMs - receivedMs };
-    this.#commit(name, { kind: 'lost', node: name, incarnation, unsafe, atMs: wallMs }, () => {
+    const { state, facts } = replica;
+    const held = unsafe && state.featureLevel >= ALL_OWNERS_LEVEL ? [...state.holdings.heldAt(name)] : [];
+    const keeps = held.filter((each) => !isLimited(state, facts, each));
+    const lost = { kind: 'lost', node: name, incarnation, unsafe, atMs: wallMs } as const;
+    this.#commit(name, [keeps.length > 0 ? { ...lost, keeps } : lost], () => {
       outbox.log('warn', 'member-lost', `${name} is lost`, { node: name, incarnation, unsafe, ...silence });
-      this.#reports.drop(name);
-      this.#parts.current.memberGone(name);
-      this.#schedule.nodeFailed(`${name} is lost`);
+      this.#forget(name, `${name} is lost`);
     });
+  }
+
+  #forget(name: string, cause: string): void {
+    this.#reports.drop(name);
+    this.#parts.current.memberGone(name);
+    this.#schedule.nodeFailed(cause);
   }
 
   /** Returns true if a leaving node has announced its exit, which it does only once nothing is active on it. */
@@ -216,38 +268,37 @@ export class Admissions {
     return membership.peer(name)?.incarnation === incarnation && !replica.state.holdings.mayHold(name);
   }
 
-  /** Returns true if the node was fabric-fenced but still owns instances or DLM locks (rules 18 and 26). */
-  #isPartlyFenced({ name, status, watchdogMs }: MemberRecord): boolean {
-    return status === 'fenced' && watchdogMs !== null && this.#context.replica.state.mayBeInUse(name);
-  }
-
-  /**
-   * Commits fencing by watchdog (rule 11). This leader has a majority, and the log records that the lost node armed a
-   * watchdog, which it feeds only while its lease holds. After the lease plus twice the watchdog timeout, the node has
-   * therefore been reset. The factor of two covers clock drift.
-   */
-  #considerWatchdog({ name, incarnation, watchdogMs }: MemberRecord): void {
-    if (watchdogMs === null) return;
-    const { nowMs, wallMs, timing, outbox } = this.#context;
-    const sinceMs = this.#lostHereSinceMs.get(name) ?? nowMs;
-    this.#lostHereSinceMs.set(name, sinceMs);
-    const dueMs = sinceMs + 2 * watchdogMs + timing.leaseMs;
-    if (nowMs < dueMs) {
-      this.#recheckIn(dueMs - nowMs);
-      return;
+  /** Commits the next step of fencing by watchdog (rule 11). Returns true if one was due. */
+  #considerWatchdog(record: MemberRecord): boolean {
+    const { replica, outbox } = this.#context;
+    const { name: target, incarnation: targetIncarnation } = record;
+    const next = this.#fencing.watchdogs.next(record);
+    if (typeof next === 'number') {
+      this.#recheckAtMs = Math.min(this.#recheckAtMs, next);
+      return false;
     }
-    const proof = {
-      target: name,
-      targetIncarnation: incarnation,
-      method: 'watchdog',
-      device: 'watchdog',
-    } as const;
-    this.#commit(name, { kind: 'proof', ...proof, atMs: wallMs }, () => {
-      const { target, targetIncarnation, device } = proof;
-      const text = `${name} was reset by its watchdog`;
-      outbox.log('warn', 'fenced', text, { target, targetIncarnation, device, action: 'reboot' });
-      this.#schedule.nodeFailed(`${name} was fenced by its watchdog`);
+    this.#commit(target, [next], () => {
+      if (replica.state.members.get(target)?.status !== (next.kind === 'reset' ? 'lost' : 'fenced')) return;
+      const fields = { target, targetIncarnation };
+      if (next.kind === 'reset') this.#forget(target, `${target} was ordered to reset itself`);
+      else if (next.wasReset) {
+        outbox.log('warn', 'fenced', `${target} was reset by its watchdog`, {
+          ...fields,
+          device: next.device,
+          action: 'reboot',
+        });
+        this.#schedule.nodeFailed(`${target} was fenced by its watchdog`);
+      } else {
+        outbox.log(
+          'warn',
+          'watchdog-expired',
+          `${target} has stopped its resources, or its watchdog has reset it`,
+          fields,
+        );
+        this.#schedule.nodeFailed(`the watchdog timeout of ${target} has passed`);
+      }
     });
+    return true;
   }
 
   #considerRelease(record: MemberRecord): void {
@@ -287,6 +338,7 @@ export class Admissions {
    * all, the leader included. A node that exited before that entry would be lost to the next leader, and fenced.
    */
   #considerReleaseOfAll(): void {
+    if (this.#awaitsFencing() || this.#reports.admitting.size > 0) return;
     const leavers: Leaver[] = [];
     for (const record of this.#context.replica.state.members.values()) {
       if (record.status !== 'admitted') continue;
@@ -298,13 +350,32 @@ export class Admissions {
     if (leavers.length > 0) this.#release(leavers);
   }
 
+  /** Returns true if a lost node may still run resources, and its fencing can be expected to succeed in time. */
+  #awaitsFencing(): boolean {
+    const { replica, nowMs, timing, maintenanceScope } = this.#context;
+    this.#stopAllSinceMs = Math.min(this.#stopAllSinceMs, nowMs);
+    if (nowMs >= this.#stopAllSinceMs + STOP_ALL_FENCING_MS || maintenanceScope.coversCluster) return false;
+    const waits = unconfirmedNodes(replica.state, replica.facts).some(
+      ({ name, status, watchdogMs }) =>
+        (status !== 'admitted' && watchdogMs !== null) ||
+        (status === 'lost' && this.#fencing.enabled && this.#fencing.queue.backOff.failures(name) === 0),
+    );
+    if (waits) this.#recheckIn(timing.heartbeatMs);
+    return waits;
+  }
+
+  #sendReleased(node: string, incarnation: number): void {
+    const { replica, outbox } = this.#context;
+    const unconfirmed = unconfirmedNodes(replica.state, replica.facts).map(({ name }) => name);
+    outbox.send(node, { kind: 'released', incarnation, unconfirmed });
+  }
+
   #release(leavers: readonly Leaver[]): void {
     const { replica, outbox } = this.#context;
     const commands = leavers.map(({ record: { name: node, incarnation }, keeps }) => {
       return { kind: 'left', node, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
     });
     for (const { node } of commands) this.#busy.add(node);
-    // Anonymous clone instances and shared roles have no ownership records yet, and get them here.
     const holdings = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
       keeps.map((instance) => ({ instance, node, incarnation })),
     );
@@ -317,7 +388,7 @@ export class Admissions {
           outbox.log('info', 'member-left', `${node} left the cluster`, { node, incarnation });
           this.#reports.drop(node);
           this.#schedule.invalidateAndRetry(`${node} left the cluster`);
-          outbox.send(node, { kind: 'released', incarnation });
+          this.#sendReleased(node, incarnation);
         }
         this.#recheckIn(0);
       },
@@ -339,13 +410,9 @@ export class Admissions {
     return false;
   }
 
-  #commit(
-    name: string,
-    command: Parameters<NodeContext['replica']['propose']>[0][number],
-    done: () => void,
-  ): void {
+  #commit(name: string, commands: readonly ReplicatedCommand[], done: () => void): void {
     this.#busy.add(name);
-    this.#context.replica.propose([command], (outcomes) => {
+    this.#context.replica.propose(commands, (outcomes) => {
       this.#busy.delete(name);
       this.#reports.admitting.delete(name);
       if (outcomes !== null) done();

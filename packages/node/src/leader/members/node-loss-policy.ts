@@ -3,6 +3,7 @@ import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import { majoritySinceMs } from '../../authority/majority-contact.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
+import { detectionTimeouts, leaseOf } from '../../timing.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { RebootLoops } from './reboot-loops.ts';
@@ -213,8 +214,13 @@ export class NodeLossPolicy {
     const allowanceMs = delayMs + replica.facts.value('unsafe-stop-allowance');
     // No node votes for a new leader until 0.9 detection timeouts after the contact that the old leases are based on.
     // Subtracting only 0.7 leaves room for 10% drift of the voter's clock and of the lease holder's.
-    const earlierMs = this.#sinceMs - (replica.consensus.electedEarly ? 0 : 0.7 * timing.detectionMs);
-    return Math.max(earlierMs, this.#leases.newestGrantMs(name)) + timing.leaseMs + allowanceMs;
+    const shortestMs = Math.min(...detectionTimeouts(replica.state, timing));
+    const earlierMs = this.#sinceMs - (replica.consensus.electedEarly ? 0 : 0.7 * shortestMs);
+    return (
+      Math.max(earlierMs, this.#leases.newestGrantMs(name)) +
+      leaseOf(replica.state, name, timing) +
+      allowanceMs
+    );
   }
 
   /**

@@ -27,7 +27,7 @@ interface Dispatched {
   readonly followsRelease?: true;
 }
 
-/** Operations that activate an instance. They require the node's probes (rule 6) and, if exclusive, a grant (S2). */
+/** Operations that activate an instance. They require the node's probes (rule 6) and a grant (S2). */
 const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
 /** Operations that delete a resource's history on a node. */

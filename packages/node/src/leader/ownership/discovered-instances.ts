@@ -1,9 +1,7 @@
-import { holdingSubject, type ResourceHistory } from '@holdfast/model';
-import { FEATURE_LEVEL } from '@holdfast/protocol';
-import { isFailedProbe, isFoundPromoted } from '../../member/operation-history.ts';
+import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
+import { isFailedProbe, isKnownPromoted } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holder, Holding } from '../../replicated/command.ts';
-import { newlyExclusive } from '../../replicated/newly-exclusive.ts';
 import { neverRan } from '../engine-input/never-ran.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { holdingName } from './migration-targets.ts';
@@ -15,8 +13,8 @@ export const RUNNING_TWICE = 'running-twice';
 
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
- * hand, or a configuration change made it exclusive. The log must name their owner as for any other instance (S2), or
- * they would be started elsewhere without fencing once the node is lost.
+ * hand or by an older leader. The log must name their owner as for any other instance (S2), or they would be started
+ * elsewhere without fencing once the node is lost.
  */
 export class DiscoveredInstances {
   readonly #context: NodeContext;
@@ -26,40 +24,25 @@ export class DiscoveredInstances {
   /** Duplicate instances that have already been audited. */
   readonly #audited = new Set<string>();
   readonly #ownership: OwnershipTracker;
-  #configuration: NodeContext['replica']['state']['configuration'];
 
   constructor(context: NodeContext, reports: ReportRegistry, ownership: OwnershipTracker) {
     this.#context = context;
     this.#reports = reports;
     this.#ownership = ownership;
-    this.#configuration = context.replica.state.configuration;
   }
 
   /** Checks the histories that a node has reported for instances without a grant. */
   reported(member: string, histories: readonly ResourceHistory[]): void {
-    if (histories.length === 0) return;
-    this.reconfigured();
-    const { facts } = this.#context.replica;
     const holdings: string[] = [];
-    for (const { id } of histories) {
-      const role = facts.promotedRole(id);
-      if (role !== undefined) holdings.push(role);
-      if (facts.isExclusive(id)) holdings.push(id);
+    for (const history of histories) {
+      if (history.class === 'stonith') continue;
+      if (isKnownPromoted(history)) holdings.push(promotedHolding(holdingSubject(history.id).resource));
+      holdings.push(history.id);
     }
-    this.#grantIfActive(member, holdings);
+    if (holdings.length > 0) this.#grantIfActive(member, holdings);
   }
 
-  /** Checks the resources that a configuration change made exclusive. Lost nodes are handled when it is applied. */
-  reconfigured(): void {
-    const before = this.#configuration;
-    this.#configuration = this.#context.replica.state.configuration;
-    const holdings = newlyExclusive(before.configuration, this.#configuration.configuration, FEATURE_LEVEL);
-    if (holdings.length === 0) return;
-    for (const member of this.#context.replica.state.members.keys())
-      this.#grantIfActive(member, holdings, true);
-  }
-
-  #grantIfActive(member: string, instances: readonly string[], changed = false): void {
+  #grantIfActive(member: string, instances: readonly string[]): void {
     const { state, facts } = this.#context.replica;
     const record = state.members.get(member);
     const entry = record?.status === 'admitted' && this.#reports.current(member, record.incarnation);
@@ -73,9 +56,11 @@ export class DiscoveredInstances {
       if (!isActiveOnNode(entry, instance, isKnown)) continue;
       const holding = { instance, node: member, incarnation };
       found.push(holding);
-      // No audit for a clone that was just deleted or made exclusive, because several instances are expected then.
+      // No audit for a clone that was just deleted, because several instances are expected then.
       const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
-      if (!changed && !isDeleted && !this.#granting.has(holdingName(holding)))
+      // An instance that an earlier incarnation owned was started by the cluster, under the limits of that time.
+      const isNew = !holders.some(({ node }) => node === member);
+      if (isNew && facts.isExclusive(instance) && !isDeleted && !this.#granting.has(holdingName(holding)))
         this.#auditDuplicate(instance, member, holders);
     }
     this.#grant(member, found);
@@ -134,5 +119,5 @@ function isActiveOnNode(
   const instanceHistories = [...entry.histories.values()].filter(
     ({ id }) => holdingSubject(id).resource === resource,
   );
-  return instanceHistories.some(isFoundPromoted);
+  return instanceHistories.some(isKnownPromoted);
 }

@@ -1,10 +1,5 @@
-import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
-import {
-  isFoundPromoted,
-  isNotInstalled,
-  newestRecord,
-  provesStopped,
-} from '../../member/operation-history.ts';
+import { holdingSubject, promotedHolding } from '@holdfast/model';
+import { isKnownPromoted, isNotInstalled, provesStopped } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import { neverRan } from '../engine-input/never-ran.ts';
@@ -45,13 +40,9 @@ export function instancesLeftRunning(
       continue;
     if (!keepsRunning(history.id)) return undefined;
     if (history.class === 'stonith') continue;
-    // Anonymous instances start without a grant. With no daemon to report them, they need an ownership record.
+    // An instance that a probe has only just found, or could not rule out, has no ownership record yet.
     keeps.add(history.id);
-    if (isPromoted(history)) keeps.add(promotedHolding(holdingSubject(history.id).resource));
+    if (isKnownPromoted(history)) keeps.add(promotedHolding(holdingSubject(history.id).resource));
   }
   return [...keeps];
-}
-
-function isPromoted(history: ResourceHistory): boolean {
-  return isFoundPromoted(history) || newestRecord(history)?.operation === 'promote';
 }

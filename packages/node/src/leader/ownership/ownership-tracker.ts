@@ -2,8 +2,10 @@ import { type GraphAction, holdingSubject, type ResourceHistory } from '@holdfas
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
+import { isLimited } from '../../replicated/possibly-active.ts';
 import { mayBeRenamedTo } from '../../replicated/retirement.ts';
-import { rivalsOf } from '../../replicated/start-gate.ts';
+import { serviceKeys, withAgentOf } from '../../replicated/service-identity.ts';
+import { requiredHolding, rivalsOf } from '../../replicated/start-gate.ts';
 import { hasArrived } from '../engine-input/interrupted-migrations.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
@@ -25,13 +27,11 @@ interface Findings {
   readonly stopped: readonly Holding[];
   /** Records of an earlier incarnation whose instance the current one has found running. */
   readonly moved: readonly Holding[];
-  /** Records that were needed only while the daemon was stopped. */
-  readonly reported: readonly Holding[];
   /** Records whose live migration is complete. */
   readonly arrived: readonly Holding[];
 }
 
-/** Maintains the log's records of which node may run each exclusive instance, and checks starts against them. */
+/** Maintains the log's records of which node may run each instance, and checks starts against them. */
 export class OwnershipTracker {
   readonly arrivals: MigrationTargets;
   readonly previous: PreviousOwners;
@@ -82,19 +82,18 @@ export class OwnershipTracker {
 
   /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */
   holdingFor(action: GraphAction, node: string): Holding | undefined {
-    if (!NEEDS_GRANT.has(action.operation) || !action.resource) return undefined;
+    if (!NEEDS_GRANT.has(action.operation)) return undefined;
     const { facts } = this.#context.replica;
-    const own = instanceOf(action.resource);
-    const role = action.operation === 'promote' ? facts.promotedRole(own) : undefined;
-    const instance = role ?? own;
-    if (role === undefined && !facts.isExclusive(own)) return undefined;
+    const instance = requiredHolding(action, facts);
+    if (instance === undefined) return undefined;
     const holder =
       action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
     const { members, featureLevel } = this.#context.replica.state;
     const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
     const from =
       action.operation === 'migrate_to' && featureLevel >= MIGRATION_SOURCE_LEVEL ? { from: on(node) } : {};
-    return { instance, ...on(holder), ...(MIGRATING.has(action.operation) ? ARRIVING : {}), ...from };
+    const isArriving = MIGRATING.has(action.operation) && facts.isExclusive(instance);
+    return { instance, ...on(holder), ...(isArriving ? ARRIVING : {}), ...from };
   }
 
   isGranted(holding: Holding): boolean {
@@ -128,13 +127,16 @@ export class OwnershipTracker {
   #rivalsByReport(wanted: Holding): Holding[] {
     const { state, facts } = this.#context.replica;
     const successor = facts.definitionOf(holdingSubject(wanted.instance).resource);
-    if (successor?.kind !== 'primitive') return [];
+    if (successor?.kind !== 'primitive' || !isLimited(state, facts, wanted.instance)) return [];
     const rivals: Holding[] = [];
     for (const [former, held] of state.retired.held(state.holdings)) {
       const { definition } = former;
       if (definition.kind !== 'primitive' || definition.type === successor.type) continue;
-      const started = { ...successor, id: definition.id, params: definition.params };
-      if (!mayBeRenamedTo({ ...former, definition: started }, successor)) continue;
+      const started = { ...former, keys: former.keys.map((key) => withAgentOf(successor, key)) };
+      if (
+        !mayBeRenamedTo(started, successor.id, serviceKeys(state.configuration.configuration, successor.id))
+      )
+        continue;
       const typeOn = ({ node, instance }: Holding) => this.#reports.get(node)?.histories.get(instance)?.type;
       rivals.push(...held.filter((each) => typeOn(each) === successor.type));
     }
@@ -182,21 +184,13 @@ export class OwnershipTracker {
     this.#awaitingBarrier.delete(member);
     const stopped: Holding[] = [];
     const moved: Holding[] = [];
-    const reported: Holding[] = [];
     const arrived: Holding[] = [];
     for (const instance of replica.state.holdings.heldAt(member)) {
       for (const holder of replica.state.holders.get(instance) ?? []) {
         const { node, incarnation } = holder;
         if (node !== member || incarnation > record.incarnation) continue;
         const history = entry.histories.get(instance);
-        const isNeeded = record.leaving || this.#isTracked(instance);
-        if (
-          history &&
-          isNeeded &&
-          !holder.from &&
-          incarnation === record.incarnation &&
-          this.#held.has(history)
-        )
+        if (history && !holder.from && incarnation === record.incarnation && this.#held.has(history))
           continue;
         const { since: _, ...held } = holder;
         const holding: Holding = { instance, ...held };
@@ -217,8 +211,7 @@ export class OwnershipTracker {
             (isUnseen || !this.#hasUnprobedInstance(holding, entry))
           )
             stopped.push(holding);
-        } else if (!isNeeded) reported.push(holding);
-        else if (incarnation < record.incarnation) moved.push(holding);
+        } else if (incarnation < record.incarnation) moved.push(holding);
         else if (
           holder.from &&
           history &&
@@ -227,16 +220,7 @@ export class OwnershipTracker {
           arrived.push(holding);
       }
     }
-    this.#propose({ stopped, moved, reported, arrived }, record);
-  }
-
-  /** Returns false for anonymous instances and shared roles, which are owned only while their daemon is down. */
-  #isTracked(instance: string): boolean {
-    const { facts } = this.#context.replica;
-    const { resource, promotedRole } = holdingSubject(instance);
-    const placed = facts.primitives.get(resource);
-    if (placed === undefined) return true;
-    return promotedRole ? placed.singlePromoted : placed.exclusive || placed.single || placed.unique;
+    this.#propose({ stopped, moved, arrived }, record);
   }
 
   /**
@@ -275,7 +259,7 @@ export class OwnershipTracker {
     );
   }
 
-  #propose({ stopped, moved, reported, arrived }: Findings, { name, incarnation }: MemberRecord): void {
+  #propose({ stopped, moved, arrived }: Findings, { name, incarnation }: MemberRecord): void {
     const commands: ReplicatedCommand[] = [];
     if (moved.length > 0) {
       // The newer incarnation found the same instance running, so ownership passes to it.
@@ -286,12 +270,11 @@ export class OwnershipTracker {
       commands.push({ kind: 'release', holdings: arrived, evidence: 'probed' });
       commands.push({ kind: 'grant', holdings: arrived.map(({ from: _, ...each }) => each) });
     }
-    if (reported.length > 0) commands.push({ kind: 'release', holdings: reported, evidence: 'probed' });
     if (stopped.length > 0) commands.push({ kind: 'release', holdings: stopped, evidence: 'stopped' });
     if (commands.length === 0) return;
-    const keys = [...stopped, ...moved, ...reported, ...arrived].map(holdingName);
+    const keys = [...stopped, ...moved, ...arrived].map(holdingName);
     for (const key of keys) this.#releasing.set(key, false);
-    for (const each of [...stopped, ...reported]) this.#releasing.set(holdingName(each), true);
+    for (const each of stopped) this.#releasing.set(holdingName(each), true);
     this.#context.replica.propose(commands, (outcomes) => {
       for (const key of keys) this.#releasing.delete(key);
       // Review again, because a stop that was reported meanwhile applies to the ownership record just granted.

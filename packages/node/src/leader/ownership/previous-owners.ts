@@ -47,7 +47,8 @@ export class PreviousOwners {
       const isUnchanged = (this.#lostWith.get(node) ?? configIndex) === configIndex;
       if (isUnchanged) this.#lostWith.set(node, configIndex);
       for (const id of holdings.heldAt(node)) {
-        if (isUnchanged) this.#owners.set(id, { node, sinceMs, digest: undefined });
+        if (isUnchanged && replica.facts.isExclusive(id))
+          this.#owners.set(id, { node, sinceMs, digest: undefined });
         else this.#owners.delete(id);
       }
     }

@@ -145,6 +145,7 @@ export class MigrationHolds {
   /** Yields the migrations of these instances that their owners have on record. */
   *#attempts(instances: Iterable<string>) {
     for (const instance of instances) {
+      if (!this.#context.replica.facts.isExclusive(instance)) continue;
       for (const { node: source, incarnation } of this.#context.replica.state.holders.get(instance) ?? []) {
         const history = this.#reports.current(source, incarnation)?.histories.get(instance);
         const { migrateTarget: target, callId } = migrateToOf(history) ?? {};

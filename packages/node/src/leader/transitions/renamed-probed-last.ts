@@ -1,7 +1,8 @@
 import { type ActionGraph, type ConfigurationFacts, holdingSubject, type Synapse } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import type { RetiredResources } from '../../replicated/retired-resources.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { mayBeRenamedTo } from '../../replicated/retirement.ts';
+import { serviceKeys } from '../../replicated/service-identity.ts';
 
 /**
  * Orders the probe of a possibly renamed resource after the stop under its old name. An earlier probe would find the
@@ -9,7 +10,7 @@ import { mayBeRenamedTo } from '../../replicated/retirement.ts';
  */
 export function withRenamedProbedLast(
   graph: ActionGraph,
-  retired: RetiredResources,
+  { retired, configuration }: Pick<ReplicatedState, 'retired' | 'configuration'>,
   facts: ConfigurationFacts,
 ): ActionGraph {
   if (retired.size === 0) return graph;
@@ -22,10 +23,11 @@ export function withRenamedProbedLast(
     const { action } = synapse;
     const renamed = isProbe(action) ? facts.definitionOf(subjectOf(action)) : undefined;
     if (renamed === undefined) return synapse;
+    const keys = serviceKeys(configuration.configuration, renamed.id);
     const before = stops.filter((stop) => {
       const old = retired.get(subjectOf(stop.action));
       const isHere = executingNode(stop.action) === executingNode(action);
-      return isHere && old && mayBeRenamedTo(old, renamed) && !dependsOn(byId, stop, action.id);
+      return isHere && old && mayBeRenamedTo(old, renamed.id, keys) && !dependsOn(byId, stop, action.id);
     });
     if (before.length === 0) return synapse;
     const inputs = [...new Set([...synapse.inputs, ...before.map((stop) => stop.action.id)])];

@@ -1,4 +1,4 @@
-import { type ClusterInformation, holdingSubject, metaValues, parseDurationMs } from '@holdfast/model';
+import { type ClusterInformation, holdingSubject, parseDurationMs } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
@@ -180,8 +180,8 @@ export class StartRetries {
   }
 
   #firstPauseMs(id: string): number {
-    const metaOf = metaValues(this.#context.replica.state.configuration.configuration);
-    return parseDurationMs(metaOf(holdingSubject(id).resource, 'start-retry-interval') ?? '') ?? 0;
+    const meta = this.#context.replica.facts.resolved.meta(holdingSubject(id).resource);
+    return parseDurationMs(meta.get('start-retry-interval') ?? '') ?? 0;
   }
 
   #doubled(id: string, { pauseMs }: Retry): number {

@@ -326,8 +326,14 @@ export class TransitionPlanner {
     const { replica, wallMs } = this.#context;
     const { state } = replica;
     const { members, reports } = hypothetical ?? { members: state.members, reports: this.#parts.reports };
-    const isFencing = configuration ? fencing.enabledBy(configuration.configuration) : fencing.enabled;
-    const facts = configuration ? new ConfigurationFacts(configuration.configuration) : replica.facts;
+    const facts = configuration
+      ? new ConfigurationFacts(configuration.configuration, undefined, replica.ruleTime)
+      : replica.facts;
+    const hasDevices = configuration
+      ? fencing.enabledBy(configuration.configuration, facts)
+      : fencing.enabled;
+    const haveWatchdog = !hasDevices && fencing.watchdogs.replacesDevices(facts, members);
+    const isFencing = hasDevices || haveWatchdog;
     const { holders, holdings, stopAll, siteTickets } = state;
     const retired = configuration
       ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
@@ -348,7 +354,7 @@ export class TransitionPlanner {
       drained: state.drain.standbyNode,
       wallMs,
       fencing: isFencing,
-      haveWatchdog: false,
+      haveWatchdog,
       liveMigration: isFencing || !facts.value('unsafe-recovery'),
       read: (member, entry, history) =>
         this.#parts.ownership.arrivals.read(

@@ -47,9 +47,9 @@ export class TransitionWalk implements ActiveTransition {
     this.#startedAtMs = context.nowMs;
     this.#dispatcher = new ActionDispatcher(context, number, parts);
     parts.ownership.previous.observe(graph);
-    const { holdings, retired, configuration } = replica.state;
+    const { holdings, configuration } = replica.state;
     const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
-    const ordered = withRenamedProbedLast(withMigrationsCompleted(withTimeouts), retired, facts);
+    const ordered = withRenamedProbedLast(withMigrationsCompleted(withTimeouts), replica.state, facts);
     this.walker = new GraphWalker({
       graph: withOwnedProbedFirst(ordered, holdings, configuration.configuration),
       limits: {

@@ -1,5 +1,4 @@
-import type { Constraint } from '@holdfast/model';
-import { evaluateRule } from '../../rules/evaluate-rule.ts';
+import { type Constraint, evaluateRule } from '@holdfast/model';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { unpackColocation, withoutAttributeIfTagged } from './colocations.ts';
 import { ConstraintResources } from './constraint-resources.ts';

@@ -1,6 +1,12 @@
-import { type LocationConstraint, matchNodeName, Pattern, type Rule, scoreOr } from '@holdfast/model';
-import { expandSubmatches } from '../../rules/attribute-expression.ts';
-import { evaluateRule } from '../../rules/evaluate-rule.ts';
+import {
+  evaluateRule,
+  expandSubmatches,
+  type LocationConstraint,
+  matchNodeName,
+  Pattern,
+  type Rule,
+  scoreOr,
+} from '@holdfast/model';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { NodeInstance } from '../../state/node-instance.ts';
 import { Discovery } from '../../state/node-table.ts';

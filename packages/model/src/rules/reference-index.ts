@@ -1,14 +1,8 @@
-import type {
-  AttributeBlock,
-  Configuration,
-  NameValue,
-  OperationDefinition,
-  Primitive,
-  Resource,
-  ResourceSet,
-  Rule,
-  Template,
-} from '@holdfast/model';
+import type { AttributeBlock, NameValue } from '../configuration/attributes.ts';
+import type { Configuration } from '../configuration/configuration.ts';
+import type { ResourceSet } from '../configuration/constraint.ts';
+import type { OperationDefinition, Primitive, Resource, Template } from '../configuration/resource.ts';
+import type { Rule } from '../configuration/rule.ts';
 
 /** An index of all configuration elements that an `id-ref` can refer to. */
 export class ReferenceIndex {

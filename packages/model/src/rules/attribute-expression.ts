@@ -1,4 +1,4 @@
-import type { AttributeExpression } from '@holdfast/model';
+import type { AttributeExpression } from '../configuration/rule.ts';
 import { compareValues, type ValueType } from './compare-values.ts';
 import type { RuleContext } from './rule-context.ts';
 

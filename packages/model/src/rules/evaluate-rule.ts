@@ -1,10 +1,5 @@
-import {
-  type OperationExpression,
-  parseDurationMs,
-  type ResourceExpression,
-  type Rule,
-  type RuleExpression,
-} from '@holdfast/model';
+import type { OperationExpression, ResourceExpression, Rule, RuleExpression } from '../configuration/rule.ts';
+import { parseDurationMs } from '../values/duration.ts';
 import { evaluateAttribute } from './attribute-expression.ts';
 import { datePosition } from './date-expression.ts';
 import type { RuleContext } from './rule-context.ts';
@@ -53,7 +48,7 @@ function evaluateExpression(
     case 'attribute':
       return evaluateAttribute(expression, context);
     case 'date':
-      return datePosition(expression, context) === 'within';
+      return !Number.isNaN(context.nowSeconds) && datePosition(expression, context) === 'within';
     case 'resource':
       return evaluateResource(expression, context);
     case 'operation':

@@ -1,6 +1,15 @@
-import { type DateExpression, parseDurationMs, type Rule, type RuleExpression } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
-import { evaluateBlocks, evaluateRule, formatUtc, parseTime, type RuleContext } from '../src/index.ts';
+import {
+  type DateExpression,
+  evaluateBlocks,
+  evaluateRule,
+  formatUtc,
+  parseDurationMs,
+  parseTime,
+  type Rule,
+  type RuleContext,
+  type RuleExpression,
+} from '../src/index.ts';
 import { compareValues, type ValueType } from '../src/rules/compare-values.ts';
 
 const NOW = parseTime('2024-02-29 12:30:00Z') as number;

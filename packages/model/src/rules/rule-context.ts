@@ -1,4 +1,4 @@
-import type { Rule } from '@holdfast/model';
+import type { Rule } from '../configuration/rule.ts';
 import type { ReferenceIndex } from './reference-index.ts';
 
 /** The context for evaluating the attribute blocks and rules of one configuration. */
@@ -7,14 +7,19 @@ export interface EvaluationContext {
   readonly baseRule: RuleContext;
 }
 
+/** The time at which date expressions are evaluated. */
+export interface RuleTime {
+  /** Epoch seconds. NaN if the result must not depend on a clock; every date expression is then false. */
+  readonly nowSeconds: number;
+  /** Seconds by which local time is ahead of UTC. @default 0 */
+  readonly utcOffsetSeconds?: number;
+}
+
 /**
  * The facts that `evaluateRule` evaluates a rule against. An expression that needs an absent field is false.
  * `nextChange` is called with each time at which the result of a date expression will change.
  */
-export interface RuleContext {
-  readonly nowSeconds: number;
-  /** Seconds by which local time is ahead of UTC. @default 0 */
-  readonly utcOffsetSeconds?: number;
+export interface RuleContext extends RuleTime {
   readonly nodeAttributes?: ReadonlyMap<string, string>;
   /** Role name in the current spelling (`Promoted`), for rules of location constraints. */
   readonly role?: string;

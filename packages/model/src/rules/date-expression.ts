@@ -1,4 +1,4 @@
-import type { DateExpression } from '@holdfast/model';
+import type { DateExpression } from '../configuration/rule.ts';
 import { addUnits, type DurationUnit } from './calendar.ts';
 import { dateSpecParts, parseTime, writtenOffset } from './parse-time.ts';
 import type { RuleContext } from './rule-context.ts';

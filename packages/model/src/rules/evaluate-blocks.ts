@@ -1,4 +1,5 @@
-import { type AttributeBlock, parseScore } from '@holdfast/model';
+import type { AttributeBlock } from '../configuration/attributes.ts';
+import { parseScore } from '../values/score.ts';
 import { evaluateRule } from './evaluate-rule.ts';
 import type { ReferenceIndex } from './reference-index.ts';
 import type { RuleContext } from './rule-context.ts';

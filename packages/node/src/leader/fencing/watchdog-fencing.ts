@@ -1,0 +1,143 @@
+import { findVoter, isMajority } from '@holdfast/consensus';
+import type { FenceOrder } from '@holdfast/fencing';
+import type { ConfigurationFacts } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { NodeContext } from '../../node-context.ts';
+import type { ReplicatedCommand } from '../../replicated/command.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import { leaseOf } from '../../timing.ts';
+import { isPresent } from '../members/voter-reconciler.ts';
+import type { FenceDone } from './fence-coordinator.ts';
+
+/** Lowest feature level at which a node can be ordered to reset itself. */
+const RESET_LEVEL = 8;
+
+interface Request {
+  readonly order: FenceOrder;
+  /** Whether the target is still admitted, and must be ordered to reset itself. */
+  needsReset: boolean;
+  readonly done: FenceDone[];
+}
+
+/**
+ * Fencing by watchdog, on the leader (rule 11). A node without a lease feeds its watchdog only once nothing is active
+ * on it. After its lease and twice its recorded timeout, which covers clock drift, it therefore runs nothing. A node
+ * that is still reachable is ordered through the log to stop feeding. `Admissions` commits the entries, so that they
+ * cannot cross a readmission.
+ */
+export class WatchdogFencing {
+  readonly #context: NodeContext;
+  readonly #onReset: (order: FenceOrder) => void;
+  readonly #requests = new Map<string, Request>();
+  /** Per lost node, when this leader first saw it lost, and when the node acknowledged an order to reset. */
+  readonly #waits = new Map<string, { readonly sinceMs: number; acknowledgedMs?: number }>();
+
+  constructor(context: NodeContext, onReset: (order: FenceOrder) => void) {
+    this.#context = context;
+    this.#onReset = onReset;
+  }
+
+  /**
+   * Returns true if the policy engine may count on fencing without a fence device. It must not while a node without a
+   * watchdog is lost, because all starts would wait for a fencing that cannot happen.
+   */
+  replacesDevices(
+    facts = this.#context.replica.facts,
+    members = this.#context.replica.state.members,
+  ): boolean {
+    if (!isConfigured(facts)) return false;
+    const list = this.#context.replica.consensus.members.members;
+    const hosts = [...members.values()].filter(({ witness }) => !witness);
+    const counts = ({ name, watchdogMs }: MemberRecord) =>
+      watchdogMs !== null && (list.voters.length > 2 || list.object !== undefined || !findVoter(list, name));
+    const running = hosts.filter(({ status }) => status === 'admitted' || status === 'lost');
+    return running.some(counts) && running.every((each) => each.status !== 'lost' || counts(each));
+  }
+
+  /** Returns why a node cannot be ordered to reset itself: null if it can, and undefined without watchdog fencing. */
+  obstacle(target: string): string | null | undefined {
+    const { state, facts, consensus } = this.#context.replica;
+    const record = state.members.get(target);
+    if (!isConfigured(facts) || record?.status !== 'admitted') return undefined;
+    if (record.watchdogMs === null) return 'its watchdog is not armed';
+    if (state.featureLevel < RESET_LEVEL) return 'its watchdog can reset it only once all nodes are upgraded';
+    const { voters, object } = consensus.members.members;
+    const remains = (name: string) =>
+      name !== target && !this.#requests.has(name) && isPresent(this.#context, name);
+    const keepsQuorum = object ? voters.some(({ name }) => remains(name)) : isMajority(voters, remains);
+    return keepsQuorum ? null : 'a reset by its watchdog would cost the cluster its quorum';
+  }
+
+  /** Waits for the watchdog of a lost node, or has an admitted node reset. */
+  request(order: FenceOrder, done: FenceDone): void {
+    const { replica, dirtyFlags } = this.#context;
+    const needsReset = replica.state.members.get(order.target)?.status === 'admitted';
+    const request = this.#requests.get(order.target) ?? { order, needsReset, done: [] };
+    request.done.push(done);
+    this.#requests.set(order.target, request);
+    dirtyFlags.dirty = true;
+  }
+
+  has(target: string): boolean {
+    return this.#requests.has(target);
+  }
+
+  get orders(): FenceOrder[] {
+    return [...this.#requests.values()].map(({ order }) => order);
+  }
+
+  /** Records that a node has stopped feeding its watchdog, as it was ordered to. */
+  acknowledged(node: string, incarnation: number): void {
+    const { replica, nowMs } = this.#context;
+    const wait = this.#waits.get(node);
+    if (wait && replica.state.members.get(node)?.incarnation === incarnation) wait.acknowledgedMs ??= nowMs;
+  }
+
+  /** Returns the log entry that is due for a node, or else the time at which to ask again. */
+  next(record: MemberRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | number {
+    const { replica, nowMs, wallMs, timing } = this.#context;
+    const { name, status, incarnation, watchdogMs } = record;
+    const request = this.#requests.get(name);
+    if (request?.needsReset) {
+      request.needsReset = false;
+      return { kind: 'reset', node: name, incarnation: request.order.targetIncarnation };
+    }
+    if (request && (status !== 'lost' || watchdogMs === null)) this.#finish(request, record);
+    // A node that was only cut off from a fabric may still own instances or DLM locks (rules 18 and 26).
+    const isInDoubt = status === 'lost' || (status === 'fenced' && replica.state.mayBeInUse(name));
+    if (watchdogMs === null || !isInDoubt) {
+      this.#waits.delete(name);
+      return NEVER;
+    }
+    const wait = this.#waits.get(name) ?? { sinceMs: nowMs };
+    this.#waits.set(name, wait);
+    const leaseEndMs = wait.sinceMs + leaseOf(replica.state, name, timing);
+    const dueMs = Math.max(leaseEndMs, wait.acknowledgedMs ?? leaseEndMs) + 2 * watchdogMs;
+    if (nowMs < dueMs) return dueMs;
+    const proof = { target: name, targetIncarnation: incarnation, device: 'watchdog', atMs: wallMs };
+    return {
+      kind: 'proof',
+      method: 'watchdog',
+      ...proof,
+      ...(wait.acknowledgedMs === undefined ? {} : { wasReset: true }),
+    };
+  }
+
+  #finish({ order, done }: Request, { name, status }: MemberRecord): void {
+    this.#requests.delete(name);
+    const isConfirmed = status === 'fenced';
+    if (isConfirmed && this.#context.replica.state.proofs.get(name)?.wasReset) this.#onReset(order);
+    const reason = isConfirmed
+      ? 'the fencing confirmation was committed'
+      : 'the node has rejoined, left or disarmed its watchdog';
+    for (const each of done) each(isConfirmed, reason);
+  }
+}
+
+function isConfigured(facts: ConfigurationFacts): boolean {
+  return (
+    facts.value('fencing-watchdog-timeout') > 0 &&
+    facts.value('fencing-enabled') &&
+    !facts.value('unsafe-recovery')
+  );
+}

@@ -1,0 +1,62 @@
+import { type ConfigurationFacts, promotedHolding } from '@holdfast/model';
+import type { MemberRecord } from './member-record.ts';
+import type { ReplicatedState } from './replicated-state.ts';
+
+/** Lowest feature level at which every leader records the owner of every instance and promoted role. */
+export const ALL_OWNERS_LEVEL = 8;
+
+/** Returns on how many nodes an instance or promoted role may be active, or Infinity if on all of them. */
+export function instanceLimit(
+  { members }: Pick<ReplicatedState, 'members'>,
+  facts: ConfigurationFacts,
+  holding: string,
+): number {
+  const limit = facts.limitOf(holding);
+  if (limit === 1 || !Number.isFinite(limit)) return limit;
+  const hosts = [...members.values()].filter(({ witness }) => !witness);
+  return limit < hosts.length ? limit : Number.POSITIVE_INFINITY;
+}
+
+/** Returns true if an instance or promoted role on one node can prevent one on another node. */
+export function isLimited(
+  state: Pick<ReplicatedState, 'members'>,
+  facts: ConfigurationFacts,
+  holding: string,
+): boolean {
+  return Number.isFinite(instanceLimit(state, facts, holding));
+}
+
+/**
+ * Returns every instance and promoted role that may be active on a node, whichever of its incarnations started it.
+ * These are its ownership records. If the records of a lost node may be incomplete, it may run whatever they omit.
+ */
+export function possiblyActiveOn(
+  {
+    members,
+    holdings,
+    recovery,
+    featureLevel,
+  }: Pick<ReplicatedState, 'members' | 'holdings' | 'recovery' | 'featureLevel'>,
+  facts: ConfigurationFacts,
+  node: string,
+): string[] {
+  const found = [...holdings.heldAt(node)];
+  const member = members.get(node);
+  if (member?.status !== 'lost' || member.witness) return found;
+  // A forced recovery may have discarded grants (rule 10). A node that has joined since then is not affected.
+  const isBarred = recovery?.barred.includes(node) === true && (member.sinceMs ?? 0) <= recovery.atMs;
+  if (!isBarred && featureLevel >= ALL_OWNERS_LEVEL) return found;
+  for (const [id, { primitive, exclusive, promotedMax }] of facts.primitives) {
+    if (primitive.class === 'stonith' || (exclusive && !isBarred)) continue;
+    found.push(id);
+    if (promotedMax > 0) found.push(promotedHolding(id));
+  }
+  return found;
+}
+
+/** Returns the nodes that may run resources, other than those that a node has deliberately left running. */
+export function unconfirmedNodes(state: ReplicatedState, facts: ConfigurationFacts): MemberRecord[] {
+  return [...state.members.values()].filter(
+    ({ name, status }) => status !== 'left' && possiblyActiveOn(state, facts, name).length > 0,
+  );
+}
