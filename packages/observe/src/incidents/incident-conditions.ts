@@ -101,6 +101,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   NODE_DRAINING: 'never',
   MAINTENANCE_ENDS: 'never',
   TWO_VOTERS: 'never',
+  TIMING_DIFFERS: 'never',
   UPGRADE_INCOMPLETE: 'never',
 };
 
