@@ -3,9 +3,12 @@ import type { Report } from './finding.ts';
 /** Generous bound in milliseconds for the lease, the no-quorum delay and stopping all resources in turn. */
 const STOP_BOUND_MS = 12_000;
 
+/** A restarted daemon first waits this long for its links, in milliseconds. */
+const CONNECT_MS = 5000;
+
 /**
- * S8, second half: a node without quorum stops its resources after the no-quorum delay. Only resources started by its
- * current incarnation count, since it cannot know of older ones until a leader has probed them.
+ * S8, second half: a node without quorum stops its limited resources after the no-quorum delay, whichever of its
+ * incarnations started them.
  */
 export class LosingSideChecker {
   readonly #startedIn = new Map<string, number>();
@@ -19,11 +22,21 @@ export class LosingSideChecker {
     this.#startedIn.set(`${host}/${resource}`, generation);
   }
 
+  /** Called when a host's store is replaced or restored, so that its next daemon cannot know what was started. */
+  storeLost(host: string): void {
+    for (const key of this.#startedIn.keys()) if (key.startsWith(`${host}/`)) this.#startedIn.delete(key);
+  }
+
   /** Called every second for each running daemon, with the time for which it has had no quorum. */
   check(host: string, generation: number, withoutQuorumMs: number, active: readonly string[]): void {
     if (withoutQuorumMs < STOP_BOUND_MS) return;
     for (const resource of active) {
-      if (this.#startedIn.get(`${host}/${resource}`) !== generation) continue;
+      const startedIn = this.#startedIn.get(`${host}/${resource}`);
+      if (
+        startedIn === undefined ||
+        (startedIn !== generation && withoutQuorumMs < STOP_BOUND_MS + CONNECT_MS)
+      )
+        continue;
       const seconds = Math.round(withoutQuorumMs / 1000);
       this.#report('S8-losing-side', `${host} still runs ${resource} after ${seconds} s without quorum`);
     }

@@ -26,10 +26,8 @@ export class Coverage {
 function isPossible(condition: string, event: string): boolean {
   const needs = ODDS[event]?.needs;
   if (needs === 'witness object') return !SIZES.slice(1).some((size) => size === condition);
-  const withoutDevice = ['no fence device', 'no fencing', 'watchdog only', 'on-fail=fence'];
   if (condition === 'no fencing' && needs?.startsWith('watchdog')) return false;
-  if (needs === 'watchdog only') return !/^(fence device|topology|power fencing)/.test(condition);
-  return needs !== 'power fencing' || !withoutDevice.includes(condition);
+  return needs !== 'watchdog only' || !/^(fence device|topology|power fencing)/.test(condition);
 }
 
 function matrix(

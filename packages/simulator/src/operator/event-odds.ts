@@ -36,7 +36,7 @@ export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
   'stop --all': { weight: 2, worstFeature: '3 nodes', worstFault: 'switch restart' },
   'stop --all, node absent': { weight: 2, worstFault: 'fencing outage' },
   'stop one by one': { weight: 2 },
-  'node fence': { weight: 1, needs: 'power fencing' },
+  'node fence': { weight: 1 },
   'bad deployment': { weight: 2, needs: 'group' },
   'fatal failure': { weight: 5, needs: 'watchdog only' },
   'remote node': { weight: 1 },

@@ -303,8 +303,9 @@ function* fatalFailure(site: Site, episode: Episode): Script {
   const { boots } = world.host(host);
   if (site.random.chance(0.5)) yield* episode.faultPoint(host);
   const isRecovered = () => world.host(host).boots > boots && site.hostsRunning('store').length > 0;
-  // One of two nodes without a tiebreaker is not reset, because the other would lose quorum.
-  const mustRecover = () => episode.isUndisturbed && world.design.shape !== 'pair';
+  // One of two nodes without a working tiebreaker is not reset, because the other would lose quorum.
+  const keepsQuorum = world.design.shape !== 'pair' && !site.features.has('non-atomic store');
+  const mustRecover = () => episode.isUndisturbed && keepsQuorum;
   if (!(yield* waitFor(isRecovered, mustRecover() ? 120_000 : 20_000)) && mustRecover())
     world.checkers.report(
       'L1-settles',
