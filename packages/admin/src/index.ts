@@ -122,6 +122,6 @@ export { paint, wantsColour } from './status/terminal-colours.ts';
 export { readCondition } from './status/wait-condition.ts';
 export { waitForGuests } from './status/wait-for-guests.ts';
 export { waitForStatus } from './status/wait-for-status.ts';
-export { releasedResources, waitForTicketRelease } from './status/wait-for-ticket.ts';
+export { isTicketReleased, releasedResources, waitForTicketRelease } from './status/wait-for-ticket.ts';
 export { waitUntilStable } from './status/wait-until-stable.ts';
 export { wrapText } from './status/wrap-text.ts';

@@ -47,7 +47,7 @@ describe('the facts derived from a configuration', () => {
     expect([facts, other].map((each) => each.value('fencing-enabled'))).toEqual([false, true]);
   });
 
-  it('ignore option sets that have a rule, and give cib-bootstrap-options precedence', () => {
+  it('let no rule enable unsafe-recovery, and give cib-bootstrap-options precedence', () => {
     const block = (id: string, value: string, rules: Rule[] = [rule]) => ({
       id,
       rules,
@@ -59,7 +59,7 @@ describe('the facts derived from a configuration', () => {
     expect(new ConfigurationFacts(ruled).value('unsafe-recovery')).toBe(false);
   });
 
-  it('treat the promoted role of a clone as exclusive if any rule or id-ref can make it so', () => {
+  it('treat the promoted role of a clone as exclusive if its effective limit is one', () => {
     const shared = { id: 'm', rules: [], pairs: [{ name: 'promotable', value: 'true' }] };
     const most = (value: string, rules: Rule[] = []) => ({
       rules,
@@ -75,10 +75,25 @@ describe('the facts derived from a configuration', () => {
       clone('five', []),
     ];
     const facts = new ConfigurationFacts({ ...before, resources });
-    const exclusive = ['one', 'two', 'three', 'four', 'five'].filter((id) =>
-      facts.promotedRole(`${id}-db:0`),
+    const exclusive = ['one', 'two', 'three', 'four', 'five'].filter(
+      (id) => facts.primitives.get(`${id}-db`)?.promotedMax === 1,
     );
     expect(exclusive).toEqual(['one', 'two', 'four']);
+  });
+
+  it('follow a date rule in the defaults as time passes', () => {
+    const later: Rule = {
+      kind: 'rule',
+      expressions: [{ kind: 'date', operation: 'gt', start: '2030-01-01' }],
+    };
+    const configuration = {
+      ...before,
+      resources: [{ kind: 'clone', id: 'c', meta: [], params: [], child: primitive('a') } as Resource],
+      resourceDefaults: [{ rules: [later], pairs: [{ name: 'clone-max', value: '2' }] }],
+    };
+    const early = new ConfigurationFacts(configuration, undefined, { nowSeconds: 1.8e9 });
+    expect(early.limitOf('a')).toBe(Number.POSITIVE_INFINITY);
+    expect(new ConfigurationFacts(configuration, early, { nowSeconds: 2e9 }).limitOf('a')).toBe(2);
   });
 
   it('are recomputed for the sections that a change touched', () => {

@@ -1,4 +1,5 @@
 import {
+  type Configuration,
   type Constraint,
   changeToJson,
   EMPTY_CONFIGURATION,
@@ -6,7 +7,9 @@ import {
   type Resource,
 } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { newlyExclusive } from '../src/replicated/newly-exclusive.ts';
+import { newMember } from '../src/replicated/member-record.ts';
+import { ReplicatedState } from '../src/replicated/replicated-state.ts';
+import { guardUnrecordedInstances } from '../src/replicated/unrecorded-instances.ts';
 import { bootCluster, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
@@ -114,13 +117,13 @@ describe('the watchdog of a node whose clone instance becomes a primitive', () =
   const timed = { 'fencing-watchdog-timeout': '2s' };
 
   // Regression test: the node kept feeding its watchdog, because it knew of no exclusive instance.
-  test('does not count as fencing if the node has not received the change', () => {
+  test('resets the node before the recovery, even if the node has not received the change', () => {
     const world = cloned(timed);
     world.isolate('n3');
     unclone(world, [location('web', 'n1', '100')]);
-    world.run(20_000);
-    expect(world.where('web')).toEqual(['n3']);
-    expect(world.host('n3').boots).toBe(1);
+    world.run(20_000, () => world.where('web').includes('n1'));
+    expect(world.where('web')).toEqual(['n1']);
+    expect(world.host('n3').boots).toBe(2);
   });
 
   test('counts as fencing once the node has received the change', () => {
@@ -134,7 +137,16 @@ describe('the watchdog of a node whose clone instance becomes a primitive', () =
   });
 });
 
-describe('the instances that a change makes exclusive', () => {
+describe('below feature level 8, the instances that a change gives to a lost node', () => {
+  function newlyExclusive(before: Configuration, after: Configuration, featureLevel: number): string[] {
+    const state = new ReplicatedState();
+    const known = { name: 'n1', peerId: 'p', addresses: [], voter: true, witness: false, incarnation: 1 };
+    state.updateMember(newMember(known), { status: 'lost' });
+    state.featureLevel = featureLevel;
+    state.configuration = { ...state.configuration, configuration: before };
+    guardUnrecordedInstances(state, 1, after);
+    return [...state.holders.keys()];
+  }
   const whole = (...resources: Resource[]) => ({ ...EMPTY_CONFIGURATION, resources });
   const several = { promotable: 'true', 'promoted-max': '2' };
   const one = { promotable: 'true' };

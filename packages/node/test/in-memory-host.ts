@@ -13,6 +13,8 @@ export class InMemoryHost {
   entries: StoredEntry[] = [];
   node: ClusterNode | null = null;
   readonly active = new Set<string>();
+  /** Takes effect at the next start of the daemon. */
+  detectionTimeoutMs = 1000;
   generation = 0;
   exit: { clean: boolean; reason: string } | undefined;
   /** Incremented on each loss of power. */

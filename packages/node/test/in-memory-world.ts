@@ -145,7 +145,7 @@ export class InMemoryWorld {
       peerId: ownPeerId,
       addresses: [`${name}:1`],
       heartbeatIntervalMs: 200,
-      detectionTimeoutMs: 1000,
+      detectionTimeoutMs: host.detectionTimeoutMs,
       randomSeed: host.generation * 7919 + name.charCodeAt(name.length - 1),
       maxParallelActions: 0,
       cores: 2,

@@ -59,7 +59,7 @@ describe.each([FENCING, UNFENCED])('a daemon that is restarted in node maintenan
     expect(cluster.fenceRuns).toEqual([]);
   });
 
-  test('leaves the other clone instances managed, and its ownership record is released when it returns', () => {
+  test('leaves the other clone instances managed, and owns its instance only once when it returns', () => {
     const cluster = new CrmCluster(`${fencing}\n${service('db', 'op monitor interval=1s')}\nclone top db`);
     cluster.load('node n3 attributes maintenance=true');
     cluster.stopDaemon('n3');
@@ -68,7 +68,7 @@ describe.each([FENCING, UNFENCED])('a daemon that is restarted in node maintenan
     expect(cluster.where('db')).toEqual(['n1', 'n2', 'n3']);
     cluster.boot('n3');
     cluster.run(4000);
-    expect(cluster.holdings()).toEqual([]);
+    expect(cluster.holdings()).toEqual(['db@n1', 'db@n2', 'db@n3']);
   });
 });
 

@@ -14,16 +14,18 @@ function address(id: string, at: string, more: Partial<Primitive> = {}): Primiti
 }
 
 /**
- * Creates `renamed` from a template, so the leader cannot see that it has the same agent as a deleted resource. Only
- * the node on which both are active detects that they are the same service.
+ * Creates `renamed` with a further parameter that a rule removes on every node, so the leader does not recognize the
+ * rename. Only the node on which both are active detects that they are the same service.
  */
 function putDisguised(at: string) {
-  const { class: _class, provider: _provider, type: _type, ...own } = address('renamed', at);
-  const template = { ...primitive('base'), kind: 'template' as const, operations: [] };
-  return [
-    { kind: 'put', entity: { kind: 'template', value: template } },
-    { kind: 'put', entity: { kind: 'resource', value: { ...own, template: 'base' } } },
-  ] as const;
+  const own = address('renamed', at);
+  const expressions = [{ kind: 'attribute', attribute: '#uname', operation: 'defined' }] as const;
+  const params: Primitive['params'] = [
+    { id: 'unset', rules: [{ kind: 'rule', expressions }], pairs: [{ name: 'extra', value: '#default' }] },
+    { id: 'set', rules: [], pairs: [{ name: 'extra', value: '1' }] },
+    ...own.params,
+  ];
+  return [{ kind: 'put', entity: { kind: 'resource', value: { ...own, params } } }] as const;
 }
 
 function cluster(): InMemoryWorld {

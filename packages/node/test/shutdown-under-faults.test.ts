@@ -127,7 +127,7 @@ test('after repeated partitions, no node reports both a leader and a lack of quo
   }
 });
 
-test('a daemon that starts during cluster stop --all does not leave the last node without a majority', () => {
+test('a daemon that starts during cluster stop --all stops with the others, and starts nothing', () => {
   const world = clusterWith(3, POWER, service('db', 'n3'), 'property fencing-watchdog-timeout=2s');
   shutDown(world, 'n1');
   world.run(2000);
@@ -135,14 +135,13 @@ test('a daemon that starts during cluster stop --all does not leave the last nod
   world.request('n2', { kind: 'stopAll', origin: 'test' });
   world.run(200);
   world.boot('n1');
-  // The admission of n1 cancels the cluster stop, and the pause keeps n1 from regaining its vote in time.
   world.run(5000, () => world.host('n1').node?.status()?.nodes[0]?.incarnation === 2);
   world.pause('n1');
   world.run(900);
   world.resume('n1');
   world.run(30_000);
-  expect([resets(world), exits(world).slice(1)]).toEqual([[], [true, true]]);
-  expect(world.where('db')).toEqual(['n1']);
+  expect([resets(world), exits(world)]).toEqual([[], [true, true, true]]);
+  expect(world.where('db')).toEqual([]);
 });
 
 // With these delays, the second change commits after the start is scheduled but before its grant commits.

@@ -28,8 +28,18 @@ export function releasedResources(
   };
 }
 
+/** Returns true if the site has given up the ticket, and no resource may be active in a role that requires it. */
+export function isTicketReleased(status: StatusReport, ticket: string): boolean {
+  const report = status.tickets?.find(({ id }) => id === ticket);
+  const isWithdrawn = report !== undefined && (!report.granted || report.standby);
+  // A pending node has not been probed and may run anything, so the ticket does not count as released yet.
+  const isKnown =
+    status.quorate && !isUnheard(status) && status.nodes.every(({ state }) => state !== 'pending');
+  return isKnown && isWithdrawn && report.usedBy.length === 0;
+}
+
 /**
- * Waits until no resource is active, or may be active, in a role that requires the ticket.
+ * Waits until `isTicketReleased`.
  * @throws HoldfastError TIMEOUT with the resources that remain
  */
 export function waitForTicketRelease(
@@ -37,15 +47,7 @@ export function waitForTicketRelease(
   ticket: string,
   timeoutMs: number,
 ): Promise<StatusReport> {
-  const isReleased = (status: StatusReport): boolean => {
-    const report = status.tickets?.find(({ id }) => id === ticket);
-    const isWithdrawn = report !== undefined && (!report.granted || report.standby);
-    // A pending node has not been probed and may run anything, so the ticket does not count as released yet.
-    const isKnown =
-      status.quorate && !isUnheard(status) && status.nodes.every(({ state }) => state !== 'pending');
-    return isKnown && isWithdrawn && report.usedBy.length === 0;
-  };
-  return waitForStatus(client, isReleased, {
+  return waitForStatus(client, (status) => isTicketReleased(status, ticket), {
     timeoutMs,
     operation: `stopping the resources of ticket ${ticket}`,
     problem: (status) => `${whyNotReleased(status, ticket)}; do not grant the ticket to another site yet`,

@@ -12,9 +12,10 @@ export interface ShutdownOutcome {
   readonly ended: boolean;
   /** Present if the daemon exited while cut off from the cluster, so other nodes may still run services. */
   readonly cutOff?: true;
-  /** The resources that were active, and the nodes that were online, at the last poll. */
+  /** The resources that were active, and the nodes that were online and lost, at the last poll. */
   readonly active: readonly string[];
   readonly members: readonly string[];
+  readonly lost: readonly string[];
 }
 
 /** Waits until the local daemon exits in a cluster shutdown. Logs the active resources whenever they change. */
@@ -23,7 +24,7 @@ export async function waitForShutdown(
   options: { readonly withinMs: number; readonly log: (line: string) => void },
 ): Promise<ShutdownOutcome> {
   const untilMs = performance.now() + options.withinMs;
-  let last: Omit<ShutdownOutcome, 'ended'> = { active: [], members: [] };
+  let last: Omit<ShutdownOutcome, 'ended'> = { active: [], members: [], lost: [] };
   let lastLogged = '';
   let leaderSeenAtMs = performance.now();
   while (performance.now() < untilMs) {
@@ -49,5 +50,6 @@ function stillActive({ resources, nodes }: StatusReport): Omit<ShutdownOutcome, 
   return {
     active: resources.filter(({ role }) => role !== 'Stopped').map(({ id }) => id),
     members: nodes.filter(({ state }) => state === 'online').map(({ name }) => name),
+    lost: nodes.filter(({ state, witness }) => state === 'unclean' && !witness).map(({ name }) => name),
   };
 }

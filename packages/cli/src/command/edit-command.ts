@@ -1,6 +1,6 @@
-import { type CommitOptions, type EditResult, editConfiguration } from '@holdfast/admin';
+import { type CommitOptions, type EditResult, editConfiguration, reportsOf } from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
-import type { RevisionedConfiguration } from '@holdfast/model';
+import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
 import { consentFor } from './confirmation.ts';
@@ -52,6 +52,27 @@ export abstract class EditCommand extends PreviewableCommand {
       this.printPreview(result.plan);
     }
     return result;
+  }
+
+  /**
+   * Requires `--force` to suspend the management of resources whose ticket has an expiry. The cluster would not stop
+   * them when it passes, although another site may then start them.
+   * @param scope the resource or node concerned; neither means the whole cluster
+   * @throws HoldfastError TICKET_EXPIRES
+   */
+  protected async guardExpiringTickets(
+    flags: ChangeFlags,
+    scope: { readonly resource?: string; readonly node?: string },
+  ): Promise<void> {
+    if (flags.force || this.fileOf(flags)) return;
+    const status = await this.client(flags).status();
+    const affected = (scope.resource === undefined ? status.resources : reportsOf(status, scope.resource))
+      .flatMap((each) => each.parts ?? [each])
+      .filter(({ managed, nodes }) => managed && (scope.node === undefined || nodes.includes(scope.node)));
+    for (const { id: ticket, expiresAtMs, usedBy } of status.tickets ?? []) {
+      const user = expiresAtMs !== undefined && affected.find(({ id }) => usedBy.includes(id));
+      if (user) throw new HoldfastError('TICKET_EXPIRES', { ticket, resource: user.id });
+    }
   }
 
   protected commitOptions(flags: ChangeFlags, isIntended?: (step: PreviewStep) => boolean): CommitOptions {

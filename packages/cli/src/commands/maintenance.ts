@@ -30,6 +30,7 @@ export class Maintenance extends EditCommand {
     const isInstalled = !this.fileOf(flags) && this.client(flags).socketPath === DEFAULT_SOCKET;
     if (ends && isInstalled && !flags.force && !flags['dry-run'] && pacemakerManages())
       throw new HoldfastError('PACEMAKER_MANAGES');
+    if (on) await this.guardExpiringTickets(flags, {});
     return this.change(
       flags,
       (draft) => setClusterMaintenance(draft, on, until),

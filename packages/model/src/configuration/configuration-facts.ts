@@ -34,7 +34,7 @@ export interface PlacedPrimitive {
   readonly promotedMax: number;
 }
 
-/** Options that replace fencing. All nodes must agree on them whatever their clocks show, so no date rule sets them. */
+/** Options that replace fencing. All nodes must agree on them whatever their clocks show, so no rule sets them. */
 const TIMELESS_OPTIONS: ReadonlySet<string> = new Set(['unsafe-recovery', 'no-quorum-delay']);
 
 const PROMOTED_SUFFIX = '#promoted';
@@ -128,7 +128,10 @@ export class ConfigurationFacts {
   option(name: string): string | undefined {
     const { options } = this.#configuration;
     if (TIMELESS_OPTIONS.has(name))
-      return resolveOptions(options, ResolvedResources.of(this.#configuration).context).get(name);
+      return resolveOptions(
+        options.filter(({ rules }) => rules.length === 0),
+        ResolvedResources.of(this.#configuration).context,
+      ).get(name);
     this.#named ??= resolveOptions(options, this.resolved.context);
     return this.#named.get(name);
   }

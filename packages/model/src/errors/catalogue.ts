@@ -263,6 +263,12 @@ export const CATALOGUE = {
     action: 'check the URL, the access key and its permissions',
     exitCode: EXIT.unavailable,
   },
+  TICKET_EXPIRES: {
+    what: '{resource} needs ticket {ticket}, which has an expiry time',
+    why: 'an unmanaged resource is not stopped when its ticket expires, so two sites could run it',
+    action: 'make sure that no other site can take the ticket meanwhile, and repeat with --force',
+    exitCode: EXIT.unsafe,
+  },
   PACEMAKER_MANAGES: {
     what: 'cannot turn off maintenance mode: Pacemaker is managing resources on this node',
     why: 'Pacemaker and Holdfast would both start and stop the same resources',

@@ -1,6 +1,8 @@
 import { withEverythingStopped, withoutNode } from '@holdfast/admin';
+import type { ControlClient } from '@holdfast/client';
 import { Flags } from '@oclif/core';
-import { waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
+import { expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
+import { type ShutdownOutcome, waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** How long to wait for the shutdown: more than any reasonable sum of stop timeouts. Milliseconds. */
@@ -36,33 +38,45 @@ export class ClusterStop extends PreviewableCommand {
       flags.all ? withEverythingStopped(now) : withoutNode(now, answeredBy),
     );
     if (!proceeds) return undefined;
-    if (flags.all) {
-      const answer = await client.stopAll();
-      this.printLines('stopping all resources; all daemons will then exit');
-      if (!flags.wait) return answer;
+    if (flags.all)
+      return flags.wait
+        ? this.#stopAllAndWait(
+            client,
+            unmanaged.map(({ id }) => id),
+          )
+        : this.#stopAll(client);
+    const answer = await client.leave({ timeoutMs: flags.within * 1000 });
+    this.printLines('moving resources off this node; the daemon will then exit');
+    return answer;
+  }
+
+  async #stopAll(client: ControlClient): Promise<unknown> {
+    const answer = await client.stopAll();
+    this.printLines('stopping all resources; all daemons will then exit');
+    return answer;
+  }
+
+  async #stopAllAndWait(client: ControlClient, unmanaged: readonly string[]): Promise<ShutdownOutcome> {
+    const listening = new AbortController();
+    try {
+      const problemOf = await expectStopConfirmation(client, listening.signal);
+      await this.#stopAll(client);
       const outcome = await waitForShutdown(client, {
         withinMs: SHUTDOWN_TIMEOUT_MS,
         log: (line) => this.printLines(line),
       });
-      const leftRunning = unmanaged.map(({ id }) => id).join(', ');
-      if (outcome.cutOff)
-        this.error(
-          'this node lost contact with the cluster before the shutdown finished: check the other nodes',
-          {
-            exit: 1,
-          },
-        );
-      if (outcome.ended)
-        this.printLines(
-          leftRunning
-            ? `the cluster has stopped; unmanaged resources are still running: ${leftRunning}`
-            : 'the cluster has stopped',
-        );
-      else this.error(`still running: ${[...outcome.members, ...outcome.active].join(', ')}`, { exit: 1 });
+      if (!outcome.ended)
+        this.error(`still running: ${[...outcome.members, ...outcome.active].join(', ')}`, { exit: 1 });
+      const problem = outcome.cutOff
+        ? 'this node lost contact with the cluster before the shutdown finished: check the other nodes'
+        : await problemOf(outcome);
+      if (problem !== undefined) this.error(problem, { exit: 1 });
+      const rest =
+        unmanaged.length > 0 ? `; unmanaged resources are still running: ${unmanaged.join(', ')}` : '';
+      this.printLines(`the cluster has stopped${rest}`);
       return outcome;
+    } finally {
+      listening.abort();
     }
-    const answer = await client.leave({ timeoutMs: flags.within * 1000 });
-    this.printLines('moving resources off this node; the daemon will then exit');
-    return answer;
   }
 }

@@ -15,6 +15,7 @@ export class NodeMaintenance extends NodeEditCommand {
     const { args, flags } = await this.parse(NodeMaintenance);
     const until = maintenanceEnd(flags.for, true);
     const node = await this.nodeNamed(flags, args.node);
+    await this.guardExpiringTickets(flags, { node });
     return this.change(
       flags,
       (draft) => setNodeSwitch(draft, node, 'maintenance', true, until),

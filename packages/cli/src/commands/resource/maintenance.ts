@@ -23,6 +23,7 @@ export class ResourceMaintenance extends EditCommand {
     const { args, flags } = await this.parse(ResourceMaintenance);
     const on = args.state !== 'off';
     const until = maintenanceEnd(flags.for, on);
+    if (on) await this.guardExpiringTickets(flags, { resource: args.id });
     return this.change(
       flags,
       (draft) => setResourceMaintenance(draft, args.id, on, until),

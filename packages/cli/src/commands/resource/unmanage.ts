@@ -11,6 +11,7 @@ export class ResourceUnmanage extends EditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourceUnmanage);
+    await this.guardExpiringTickets(flags, { resource: args.id });
     return this.change(flags, (draft) => setManaged(draft, args.id, false), 'done');
   }
 }

@@ -63,7 +63,11 @@ export class WatchdogFencing {
     if (state.featureLevel < RESET_LEVEL) return 'its watchdog can reset it only once all nodes are upgraded';
     const { voters, object } = consensus.members.members;
     const remains = (name: string) =>
-      name !== target && !this.#requests.has(name) && isPresent(this.#context, name);
+      name !== target &&
+      !this.#requests.has(name) &&
+      (name === consensus.self
+        ? state.members.get(name)?.status === 'admitted'
+        : isPresent(this.#context, name));
     const keepsQuorum = object ? voters.some(({ name }) => remains(name)) : isMajority(voters, remains);
     return keepsQuorum ? null : 'a reset by its watchdog would cost the cluster its quorum';
   }

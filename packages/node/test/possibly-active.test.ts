@@ -1,0 +1,182 @@
+import { parseStatements } from '@holdfast/formats';
+import { describe, expect, test } from 'vitest';
+import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+
+const DB = `${service('db')}\nlocation home db 100: n3`;
+const APPS = `${service('app')}\nclone apps app`;
+
+function changeTicket(cluster: CrmCluster, change: Record<string, string>): void {
+  cluster.submit({ kind: 'siteTicket', id: 'main', change, origin: 'test' });
+  cluster.run(1000);
+}
+
+function site(text: string, resource: string): CrmCluster {
+  const cluster = new CrmCluster(`${FENCING}\n${text}\nrsc_ticket needs main: ${resource} loss-policy=stop`);
+  changeTicket(cluster, { granted: 'true' });
+  return cluster;
+}
+
+function restartWithoutQuorum(cluster: CrmCluster): void {
+  for (const name of NODES) cluster.isolate(name);
+  cluster.kill('n3', false);
+  cluster.boot('n3');
+}
+
+function loseUnfenced(cluster: CrmCluster): void {
+  cluster.fenceWorks = false;
+  cluster.isolate('n3');
+  cluster.run(3000);
+}
+
+describe('a daemon that restarts without quorum', () => {
+  test.each([
+    ['db', DB, 'db'],
+    ['app', APPS, 'apps'],
+  ])('knows of %s, and stops it when its ticket expires', (id, text, top) => {
+    const cluster = site(text, top);
+    changeTicket(cluster, { expires: String(1_900_000_020 + Math.floor(cluster.nowMs / 1000)) });
+    restartWithoutQuorum(cluster);
+    cluster.run(15_000);
+    expect(cluster.where(id)).toContain('n3');
+    const report = cluster
+      .host('n3')
+      .node?.status()
+      ?.resources.find((each) => each.id === id);
+    cluster.run(5000);
+    expect(cluster.where(id)).toEqual([]);
+    expect(report).toMatchObject({ role: 'Unknown', mayRunOn: ['n3'] });
+  });
+
+  test('finishes the stop for a ticket that was revoked', () => {
+    const cluster = site(DB, 'db');
+    cluster.slow.set('n3 stop db', 3000);
+    changeTicket(cluster, { granted: 'false' });
+    restartWithoutQuorum(cluster);
+    cluster.run(15_000);
+    expect(cluster.where('db')).toEqual([]);
+  });
+
+  test('applies no-quorum-policy in the reverse order of the starts, with their parameters', () => {
+    const members = ['b', 'c', 'a'].map((id) => service(id)).join('\n');
+    const cluster = new CrmCluster(
+      `property no-quorum-policy=stop\n${members}\ngroup g b c a\nlocation l g 100: n3`,
+    );
+    const runs: string[] = [];
+    cluster.onRun = (_, { operation, attributes }) => runs.push(`${operation} ${attributes.at}`);
+    restartWithoutQuorum(cluster);
+    cluster.run(10_000);
+    expect(runs).toEqual(['stop /srv/a', 'stop /srv/c', 'stop /srv/b']);
+  });
+
+  test('knows of a service that was started just before the crash', () => {
+    const cluster = new CrmCluster('property no-quorum-policy=stop');
+    cluster.load(DB, 0);
+    expect(cluster.run(1000, () => cluster.where('db').length > 0)).toBe(true);
+    restartWithoutQuorum(cluster);
+    cluster.run(10_000);
+    expect(cluster.where('db')).toEqual([]);
+  });
+
+  test.each([
+    ['in maintenance', [true], ['n3']],
+    ['after maintenance', [true, false], []],
+  ])('obeys the last committed change: %s', (_, changes, expected) => {
+    const cluster = new CrmCluster(`property no-quorum-policy=stop\n${DB}`);
+    for (const isOn of changes) cluster.maintenance(isOn);
+    restartWithoutQuorum(cluster);
+    cluster.run(10_000);
+    expect(cluster.where('db')).toEqual(expected);
+  });
+});
+
+describe('an anonymous instance on a lost node', () => {
+  test('uses its revoked ticket until the node is fenced', () => {
+    const cluster = site(APPS, 'apps');
+    loseUnfenced(cluster);
+    changeTicket(cluster, { granted: 'false' });
+    cluster.run(6000);
+    expect(cluster.status().tickets?.[0]?.usedBy).toEqual(['app']);
+    expect(cluster.resource('app')).toMatchObject({ nodes: [], mayRunOn: ['n3'] });
+    cluster.fenceWorks = true;
+    cluster.run(40_000);
+    expect([cluster.status().tickets?.[0]?.usedBy, cluster.where('app')]).toEqual([[], []]);
+  });
+
+  test('is not counted as stopped by unsafe-recovery, which does not stop it', () => {
+    const cluster = new CrmCluster(`property unsafe-recovery=true\n${APPS}`);
+    loseUnfenced(cluster);
+    cluster.run(10_000);
+    expect(cluster.resource('app')).toMatchObject({ mayRunOn: ['n3'], blocked: false });
+  });
+
+  test.each([
+    ['without fencing', ''],
+    ['even if the policy engine need not wait for fencing', `${FENCING}\nrsc_defaults requires=quorum`],
+  ])('counts against clone-max %s', (_, rest) => {
+    const cluster = new CrmCluster(`${APPS} meta clone-max=2\nlocation l apps 100: n3\n${rest}`);
+    loseUnfenced(cluster);
+    cluster.run(10_000);
+    expect(cluster.where('app')).toHaveLength(2);
+  });
+
+  test('does not prevent the recovery of the other instances of an unlimited clone', () => {
+    const cluster = new CrmCluster(
+      `${service('app', 'op monitor interval=1s')}\nclone apps app meta clone-max=3`,
+    );
+    loseUnfenced(cluster);
+    cluster.host('n2').active.delete('app');
+    cluster.run(3000);
+    expect(cluster.where('app')).toEqual(NODES);
+  });
+});
+
+describe('a stop of the whole cluster', () => {
+  function stopAll(cluster: CrmCluster): string[] {
+    cluster.submit({ kind: 'stopAll', origin: 'test' });
+    cluster.run(50_000);
+    return cluster.logged('cluster-stopped').map((line) => line.split('cluster-stopped ')[1] ?? '');
+  }
+
+  test.each([DB, APPS])('names a lost node that cannot be fenced (%#)', (text) => {
+    const cluster = new CrmCluster(`${FENCING}\n${text}`);
+    loseUnfenced(cluster);
+    expect(stopAll(cluster)).toEqual(Array(2).fill(expect.stringContaining('may still be running on n3')));
+  });
+
+  test.each([FENCING, 'property fencing-watchdog-timeout=5s'])('waits for slow fencing (%#)', (fencing) => {
+    const cluster = new CrmCluster(`${fencing}\n${DB}`);
+    cluster.fenceMs = { power: 15_000, answer: 0 };
+    cluster.isolate('n3');
+    expect([stopAll(cluster), cluster.where('db')]).toEqual([Array(2).fill('the cluster has stopped'), []]);
+  });
+});
+
+describe('a resource that is deleted while the daemon of its node is stopped', () => {
+  function replacedBy(text: string): CrmCluster {
+    const cluster = new CrmCluster(`${FENCING}\n${DB}`);
+    cluster.load('node n3 attributes maintenance=true');
+    cluster.stopDaemon('n3');
+    const nodes = 'node n1\nnode n2\nnode n3 attributes maintenance=true';
+    cluster.edit((draft) => draft.replaceAll(parseStatements(`${nodes}\n${FENCING}\n${text}`)));
+    return cluster;
+  }
+
+  test.each([
+    ['a template', 'rsc_template base ocf:test:Dummy params at=/srv/db\nprimitive pg @base'],
+    ['the parameters of a group', 'primitive pg ocf:test:Dummy\ngroup g pg params at=/srv/db'],
+    ['another spelling of a parameter', 'primitive pg ocf:test:Dummy params at=/srv/db/'],
+    ['another agent', 'primitive pg ocf:test:Other params directory=/srv/db'],
+  ])('blocks a successor with %s until it has stopped', (_, text) => {
+    const cluster = replacedBy(text);
+    cluster.restartFromSnapshot(['n1', 'n2']);
+    expect(cluster.where('pg')).toEqual([]);
+    expect(cluster.resource('pg')?.reason).toContain('on n3 as db');
+    cluster.boot('n3');
+    cluster.load('node n3 attributes maintenance=false', 8000);
+    expect([cluster.where('db'), cluster.where('pg').length]).toEqual([[], 1]);
+  });
+
+  test('does not block an unrelated resource', () => {
+    expect(replacedBy('primitive web ocf:test:Other params at=/srv/web').where('web')).toHaveLength(1);
+  });
+});
