@@ -52,7 +52,9 @@ const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\
 
 // Vitest fails a file that contains no test.
 test.skipIf(reason)('the state archives of released versions exist', () =>
-  expect(formats).toEqual(expect.arrayContaining(['state-format-1.tar.gz', 'state-0.9.0.tar.gz'])),
+  expect(formats).toEqual(
+    expect.arrayContaining(['state-format-1.tar.gz', 'state-0.9.0.tar.gz', 'state-0.10.0.tar.gz']),
+  ),
 );
 
 describe.each(formats)('a cluster started from the state of a released version, %s', (archive) => {

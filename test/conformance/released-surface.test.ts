@@ -8,10 +8,10 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const RELEASED = join(ROOT, '../shared/released');
 
 /** The public interface consists of commands, flags, routes, exports, error and exit codes, and agent parameters. */
-test.skipIf(!existsSync(RELEASED))(
-  'the public interface of every released version is still available',
-  () => {
-    const program = [join(RELEASED, 'surface.mjs'), join(RELEASED, 'surface.json')];
+test.skipIf(!existsSync(RELEASED)).each(['surface.json', 'surface-0.9.0.json', 'surface-0.10.0.json'])(
+  'the public interface of a released version is still available: %s',
+  (surface) => {
+    const program = [join(RELEASED, 'surface.mjs'), join(RELEASED, surface)];
     const node = join(ROOT, 'node_modules/node/bin/node');
     let missing = '';
     try {

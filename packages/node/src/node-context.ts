@@ -42,6 +42,6 @@ export interface NodeContext {
   /** This node's state while it has no quorum. */
   readonly tie: TieState;
   nowMs: number;
-  /** Epoch milliseconds; used only for display and date rules. */
+  /** Epoch milliseconds; used for display, date rules, and the expiry of tickets, maintenance and drains. */
   wallMs: number;
 }

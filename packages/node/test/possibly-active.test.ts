@@ -156,8 +156,10 @@ describe('a resource that is deleted while the daemon of its node is stopped', (
     const cluster = new CrmCluster(`${FENCING}\n${DB}`);
     cluster.load('node n3 attributes maintenance=true');
     cluster.stopDaemon('n3');
-    const nodes = 'node n1\nnode n2\nnode n3 attributes maintenance=true';
-    cluster.edit((draft) => draft.replaceAll(parseStatements(`${nodes}\n${FENCING}\n${text}`)));
+    cluster.edit((draft) => {
+      draft.delete('db');
+      draft.update(parseStatements(text));
+    });
     return cluster;
   }
 
