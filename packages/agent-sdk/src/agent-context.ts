@@ -1,16 +1,8 @@
-import { execFile } from 'node:child_process';
 import { expandVariables } from '@holdfast/model';
 import { AgentError } from './exit-code.ts';
 import type { Parameters, ParameterValues } from './parameter.ts';
 import { asIdentity } from './process/identity.ts';
-
-/** Result of a command. */
-export interface CommandResult {
-  /** Exit code; 127 if the command was not found, 128 if it was killed by a signal or timed out. */
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+import { type CommandResult, runCommand } from './process/run-command.ts';
 
 /** Options for running a command. */
 export interface CommandOptions {
@@ -28,7 +20,6 @@ export interface CommandOptions {
 }
 
 const COMMAND_TIMEOUT_MS = 10_000;
-const COMMAND_MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 /** The parameters, OCF environment and helper methods available to an agent's action. */
@@ -113,23 +104,7 @@ export class AgentContext<P extends Parameters = Parameters> {
   run(command: string, args: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     const { timeoutMs = COMMAND_TIMEOUT_MS, env, cwd, input = '' } = options;
     const { command: file, args: all, ...ids } = asIdentity(command, args, options);
-    return new Promise((resolve) => {
-      const settings = {
-        ...(cwd === undefined ? {} : { cwd }),
-        ...ids,
-        env: { ...this.environment, ...env },
-        timeout: Math.max(1, Math.round(timeoutMs)),
-        killSignal: 'SIGKILL' as const,
-        maxBuffer: COMMAND_MAX_OUTPUT_BYTES,
-      };
-      const child = execFile(file, all, settings, (error, stdout, stderr) => {
-        const code = error === null ? 0 : typeof error.code === 'number' ? error.code : 128;
-        resolve({ code: error?.code === 'ENOENT' ? 127 : code, stdout, stderr });
-      });
-      // Ignore EPIPE: if the command exits without reading all its input, its exit code gives the result.
-      child.stdin?.on('error', () => undefined);
-      child.stdin?.end(input);
-    });
+    return runCommand(file, all, { ...ids, cwd, env: { ...this.environment, ...env }, timeoutMs, input });
   }
 
   /** Runs a command and returns its stdout. @throws AgentError with its last output line if it fails */

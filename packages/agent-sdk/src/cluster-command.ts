@@ -1,5 +1,6 @@
-import type { AgentContext, CommandOptions, CommandResult } from './agent-context.ts';
+import type { AgentContext, CommandOptions } from './agent-context.ts';
 import { AgentError } from './exit-code.ts';
+import type { CommandResult } from './process/run-command.ts';
 
 /** Exit codes of Pacemaker's command-line tools. */
 export const CLUSTER_EXIT = {

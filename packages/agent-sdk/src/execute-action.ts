@@ -3,6 +3,7 @@ import type { Agent, AgentState } from './define-agent.ts';
 import { AgentError, EXIT_CODE, NotConfiguredError, UnimplementedError } from './exit-code.ts';
 import { actionNames, metadataXml } from './metadata-xml.ts';
 import { type Parameters, readParameters } from './parameter.ts';
+import { SupervisedProcess } from './process/supervised-process.ts';
 
 /** Result of an action. */
 export interface ActionResult {
@@ -30,31 +31,57 @@ export async function executeAction<P extends Parameters>(
   agent: Agent<P>,
   options: ActionOptions,
 ): Promise<ActionResult> {
-  const { action, environment, log } = options;
+  const { action, log } = options;
   if (action === 'meta-data') return { code: EXIT_CODE.ok, output: metadataXml(agent) };
   if (action === undefined || action === 'usage' || action === 'help') {
     const output = `usage: ${agent.name} ${actionNames(agent).join('|')}\n`;
     return { code: action === undefined ? EXIT_CODE.arguments : EXIT_CODE.ok, output };
   }
   try {
-    const parameters = readParameters(agent.parameters, (name) => environment[`OCF_RESKEY_${name}`]);
-    const context = new AgentContext<P>({
-      parameters,
-      operation: action,
-      environment,
-      log,
-      pidFile: agent.pidFile,
-    });
-    return { code: await perform(agent, action, context) };
+    if (action === 'stop') return { code: await stopDespiteParameters(agent, options) };
+    return { code: await perform(agent, action, contextOf(agent, options)) };
   } catch (error) {
-    if (action === 'stop' && error instanceof NotConfiguredError) {
-      // The stop succeeds: a start rejects these parameters before doing anything, so nothing can be running with them.
-      log('info', `nothing to stop: ${error.message}`);
-      return { code: EXIT_CODE.ok };
-    }
     if (error instanceof AgentError) return { code: error.exitCode, reason: error.message };
     log('error', error instanceof Error ? (error.stack ?? error.message) : String(error));
     return { code: EXIT_CODE.generic, reason: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+function contextOf<P extends Parameters>(
+  { parameters: definitions, pidFile }: Pick<Agent<P>, 'parameters' | 'pidFile'>,
+  { action = '', environment, log }: ActionOptions,
+): AgentContext<P> {
+  const parameters = readParameters(definitions, (name) => environment[`OCF_RESKEY_${name}`]);
+  return new AgentContext<P>({ parameters, operation: action, environment, log, pidFile });
+}
+
+/**
+ * Stops a resource whose parameters may have become invalid while it ran. An invalid value is ignored, unless the
+ * parameter identifies the resource: its default could name another one.
+ */
+async function stopDespiteParameters<P extends Parameters>(
+  agent: Agent<P>,
+  options: ActionOptions,
+): Promise<number> {
+  const environment = { ...options.environment };
+  for (const [name, definition] of Object.entries(agent.parameters)) {
+    if (definition.options.required || definition.options.uniqueGroup !== undefined) continue;
+    try {
+      readParameters({ [name]: definition }, () => environment[`OCF_RESKEY_${name}`]);
+    } catch (error) {
+      options.log('warn', `ignoring ${(error as Error).message}`);
+      delete environment[`OCF_RESKEY_${name}`];
+    }
+  }
+  try {
+    return await stop(agent, contextOf(agent, { ...options, environment }));
+  } catch (error) {
+    if (!(error instanceof NotConfiguredError)) throw error;
+    const bare = contextOf({ ...agent, parameters: {} }, options);
+    if (agent.pidFile !== undefined && new SupervisedProcess(bare).strays().length > 0) throw error;
+    // These parameters name no resource, and a start rejects them before doing anything.
+    options.log('info', `nothing to stop: ${error.message}`);
+    return EXIT_CODE.ok;
   }
 }
 
@@ -72,8 +99,6 @@ async function perform<P extends Parameters>(
       return EXIT_CODE.ok;
     case 'start':
       return start(agent, context);
-    case 'stop':
-      return stop(agent, context);
     case 'promote':
       return promote(agent, context);
     case 'demote':
@@ -99,8 +124,16 @@ async function start<P extends Parameters>(agent: Agent<P>, context: AgentContex
 }
 
 async function stop<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<number> {
-  if ((await stateOrFailed(agent, context)) === 'stopped') return EXIT_CODE.ok;
-  await agent.stop(context);
+  const before = await stateOrFailed(agent, context);
+  if (before === 'stopped') return EXIT_CODE.ok;
+  try {
+    await agent.stop(context);
+  } catch (error) {
+    // If the monitor accepted the parameters, it has found something to stop.
+    throw error instanceof NotConfiguredError && before !== 'misconfigured'
+      ? new AgentError(error.message)
+      : error;
+  }
   const after = await stateOrFailed(agent, context);
   if (after !== 'stopped')
     throw new AgentError(
@@ -134,13 +167,13 @@ async function demote<P extends Parameters>(agent: Agent<P>, context: AgentConte
 async function stateOrFailed<P extends Parameters>(
   agent: Agent<P>,
   context: AgentContext<P>,
-): Promise<AgentState | 'failed'> {
+): Promise<AgentState | 'failed' | 'misconfigured'> {
   try {
     return await agent.monitor(context);
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     context.log('info', `the resource has failed: ${error.message}`);
-    return 'failed';
+    return error instanceof NotConfiguredError ? 'misconfigured' : 'failed';
   }
 }
 

@@ -6,7 +6,8 @@ export {
   poolStateName,
   poolStateToText,
 } from '@holdfast/model';
-export { AgentContext, type CommandOptions, type CommandResult } from './agent-context.ts';
+export { pathExists, unlessAbsent } from './absence.ts';
+export { AgentContext, type CommandOptions } from './agent-context.ts';
 export { Claim, type ClaimOwner } from './claim.ts';
 export { type ActionTimes, type Agent, type AgentState, defineAgent } from './define-agent.ts';
 export { defineFenceAgent, type FenceAgent, type FenceContext } from './define-fence-agent.ts';
@@ -18,6 +19,7 @@ export type { Parameter, ParameterOptions, Parameters, ParameterValues } from '.
 export * as parameter from './parameter.ts';
 export { type Identity, identityOfUser } from './process/identity.ts';
 export { findByEnvironment, findProcess, type HostProcess, listProcesses } from './process/list-processes.ts';
+export type { CommandResult } from './process/run-command.ts';
 export { type BackgroundCommand, SupervisedProcess } from './process/supervised-process.ts';
 export { ReplicationBoard } from './replication/replication-board.ts';
 export * as replication from './replication/rules.ts';

@@ -1,6 +1,6 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { ArgumentError } from '../exit-code.ts';
+import { AgentError, ArgumentError } from '../exit-code.ts';
+import { runCommand } from './run-command.ts';
 
 /** User and groups that a program runs as. */
 export interface Identity {
@@ -41,11 +41,10 @@ export function asIdentity(command: string, args: readonly string[], identity: I
   return { command: SETPRIV, args: [...idFlags, '--', command, ...args] };
 }
 
-function runId(flag: string, user: string): Promise<number[]> {
-  return new Promise((resolve, reject) => {
-    execFile('id', [flag, '--', user], { timeout: ID_TIMEOUT_MS }, (error, stdout) => {
-      if (error) reject(new ArgumentError(`user ${user} does not exist on this node`));
-      else resolve(stdout.trim().split(' ').map(Number));
-    });
-  });
+async function runId(flag: string, user: string): Promise<number[]> {
+  const { code, stdout } = await runCommand('id', [flag, '--', user], { timeoutMs: ID_TIMEOUT_MS });
+  if (code === 1) throw new ArgumentError(`user ${user} does not exist on this node`);
+  if (code !== 0 || !/^\d+( \d+)*$/.test(stdout.trim()))
+    throw new AgentError(`cannot look up the user ${user}: id gave no valid result (exit code ${code})`);
+  return stdout.trim().split(' ').map(Number);
 }

@@ -1,6 +1,17 @@
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { uptime } from 'node:os';
 import { dirname } from 'node:path';
+import { unlessAbsent } from '../absence.ts';
 import { AgentError } from '../exit-code.ts';
 import { asIdentity } from './identity.ts';
 import { findByEnvironment, findProcess, type HostProcess, listProcesses } from './list-processes.ts';
@@ -19,6 +30,12 @@ export interface BackgroundCommand {
   readonly groups?: readonly number[];
 }
 
+type Recorded = Pick<HostProcess, 'pid' | 'startedAt'>;
+
+/** The unit of a start time in /proc. */
+const TICK_MS = 10;
+/** Allows for the coarse clocks of files and processes. */
+const CLOCK_MARGIN_MS = 100;
 const MARK = 'HOLDFAST_PID_FILE';
 const POLL_MS = 20;
 const KILL_WAIT_MS = 5000;
@@ -36,7 +53,7 @@ export class SupervisedProcess {
     this.#pidFile = options.pidFile;
   }
 
-  /** Returns the main process, if it is alive. */
+  /** Returns the main process, if it is alive. @throws AgentError if that is unknown */
   find(): HostProcess | undefined {
     const recorded = this.#recorded();
     if (recorded !== undefined) {
@@ -44,7 +61,7 @@ export class SupervisedProcess {
       return found?.startedAt === recorded.startedAt ? found : undefined;
     }
     // The agent may have been killed before writing the pid file, so take the marked group leader as the main process.
-    const leader = this.#marked().find((each) => each.pid === each.groupId);
+    const leader = this.#markedLeader();
     if (leader !== undefined) this.#record(leader);
     return leader;
   }
@@ -91,10 +108,11 @@ export class SupervisedProcess {
   /** Stops the program and all its descendants. @throws AgentError if a process survives SIGKILL */
   async stop(options: { signal?: NodeJS.Signals; graceMs: number }): Promise<void> {
     const endMs = performance.now() + options.graceMs;
-    signalAll(this.#members(), options.signal ?? 'SIGTERM');
-    while (this.#members().length > 0 && performance.now() < endMs) await pause();
+    const recorded = this.#recorded();
+    signalAll(this.#members(recorded), options.signal ?? 'SIGTERM');
+    while (this.#members(recorded).length > 0 && performance.now() < endMs) await pause();
     const killEndMs = performance.now() + KILL_WAIT_MS;
-    for (let living = this.#members(); living.length > 0; living = this.#members()) {
+    for (let living = this.#members(recorded); living.length > 0; living = this.#members(recorded)) {
       if (performance.now() > killEndMs) throw new AgentError(`process ${living[0]} survived SIGKILL`);
       signalAll(living, 'SIGKILL');
       await pause();
@@ -103,12 +121,11 @@ export class SupervisedProcess {
   }
 
   /** Returns the pids of the main process, its session, its descendants and all marked processes. */
-  #members(): number[] {
-    const recorded = this.#recorded();
+  #members(recorded = this.#recorded()): number[] {
     const members = new Set(findByEnvironment(MARK, this.#pidFile));
     if (recorded === undefined && members.size === 0) return [];
     const all = listProcesses();
-    const holder = all.find((each) => each.pid === recorded?.pid);
+    const holder = recorded && findProcess(recorded.pid);
     if (holder !== undefined && holder.startedAt === recorded?.startedAt) members.add(holder.pid);
     // The kernel never reuses a live session's id, so the recorded session is ours unless another process has its pid.
     const ours = holder === undefined || members.has(holder.pid);
@@ -121,20 +138,21 @@ export class SupervisedProcess {
     return [...members];
   }
 
-  #marked(): HostProcess[] {
+  #markedLeader(): HostProcess | undefined {
     const marked = new Set(findByEnvironment(MARK, this.#pidFile));
     marked.delete(process.pid);
-    if (marked.size === 0) return [];
-    return listProcesses().filter((each) => marked.has(each.pid));
+    if (marked.size === 0) return undefined;
+    return listProcesses().find((each) => marked.has(each.pid) && each.pid === each.groupId);
   }
 
-  #recorded(): { pid: number; startedAt: string } | undefined {
+  /** Returns the recorded process. If the pid file gives no answer, only a marked process does. */
+  #recorded(): Recorded | undefined {
     try {
-      const [pid = '', ...startedAt] = readFileSync(this.#pidFile, 'utf8').trim().split('\n');
-      const recorded = { pid: Number(pid), startedAt: startedAt.join('\n') };
-      return recorded.pid > 1 && isOfThisBoot(recorded.startedAt) ? recorded : undefined;
-    } catch {
-      return undefined;
+      return unlessAbsent(() => readPidFile(this.#pidFile));
+    } catch (error) {
+      const leader = this.#markedLeader();
+      if (leader === undefined) throw error;
+      return leader;
     }
   }
 
@@ -143,6 +161,22 @@ export class SupervisedProcess {
     writeFileSync(temporary, `${found.pid}\n${found.startedAt}\n`);
     renameSync(temporary, this.#pidFile);
   }
+}
+
+/** Parses a pid file. A truncated or overwritten one counts as lost. @throws Error if its process may be alive */
+function readPidFile(path: string): Recorded | undefined {
+  const [, digits = '0', startedAt] = /^(\d+)\n(?:(.+)\n)?/.exec(readFileSync(path, 'utf8')) ?? [];
+  const pid = Number(digits);
+  if (pid <= 1) return undefined;
+  if (startedAt !== undefined) return isOfThisBoot(startedAt) ? { pid, startedAt } : undefined;
+  const found = findProcess(pid);
+  if (found === undefined) return undefined;
+  // A process that is younger than the file has reused the pid.
+  const startedAtMs = Date.now() - uptime() * 1000 + Number.parseInt(found.startedAt, 10) * TICK_MS;
+  if (startedAtMs > statSync(path).mtimeMs + CLOCK_MARGIN_MS) return undefined;
+  throw new AgentError(
+    `${path} names the running process ${pid}, but was truncated or written by another program`,
+  );
 }
 
 function pause(): Promise<void> {
