@@ -18,6 +18,7 @@ import {
   NotConfiguredError,
   PermissionError,
   parameter,
+  unlessAbsent,
 } from '@holdfast/agent-sdk';
 
 const PARAMETERS = {
@@ -93,8 +94,13 @@ export const dataDirectory = defineAgent({
 
   async stop(context) {
     const { directory } = context.parameters;
-    // Remove the claim only if it is ours, because another node may have taken over the directory.
-    if (isHeld(context)) rmSync(join(directory, CLAIM), { force: true });
+    try {
+      // Remove the claim only if it is ours, because another node may have taken over the directory.
+      if (isHeld(context)) rmSync(join(directory, CLAIM), { force: true });
+    } catch (error) {
+      // Without this node's copy, the claim on failed storage is void.
+      context.log('warn', `cannot remove the claim: ${(error as Error).message}`);
+    }
     rmSync(ownClaim(context), { force: true });
   },
 });
@@ -111,14 +117,10 @@ function ownClaim(context: Context): string {
 }
 
 function isHeld(context: Context): boolean {
-  const claim = readText(join(context.parameters.directory, CLAIM));
-  return claim !== undefined && claim === readText(ownClaim(context));
+  const claim = readText(ownClaim(context));
+  return claim !== undefined && claim === readText(join(context.parameters.directory, CLAIM));
 }
 
 function readText(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8').trim();
-  } catch {
-    return undefined;
-  }
+  return unlessAbsent(() => readFileSync(path, 'utf8').trim());
 }

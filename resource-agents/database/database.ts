@@ -10,7 +10,7 @@ import {
 } from '@holdfast/agent-sdk';
 import { directoryState, makeDatabase } from './new-database.ts';
 import { configurationFile, makeSocketDirectory, socketDirectory } from './server-paths.ts';
-import { postmasterPid, removeStaleLocks, serverProcesses } from './server-processes.ts';
+import { failWhileRunning, postmasterPid, removeStaleLocks, serverProcesses } from './server-processes.ts';
 import { allGroups, identityOf, lastLine, programDirectory, runAsServerUser } from './server-programs.ts';
 import { stopPostgres } from './stop-postgres.ts';
 
@@ -115,7 +115,7 @@ export const database = defineAgent({
         `the postmaster has exited, but server processes are still running: ${left.join(' ')}`,
       );
     }
-    const ready = await runPgIsReady(context);
+    const ready = await runPgIsReady(context).catch(failWhileRunning);
     if (ready.code === PG_ISREADY_REJECTING)
       throw new AgentError('the server is starting up, shutting down or in recovery');
     if (ready.code !== 0)

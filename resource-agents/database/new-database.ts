@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { AgentError } from '@holdfast/agent-sdk';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { identityOf, lastLine, runAsServerUser, type ServerContext } from './server-programs.ts';
 
 /** Staging subdirectory of the data directory in which initdb runs. It is renamed to `FINISHED` on success. */
@@ -17,7 +17,7 @@ const DATABASES_OF_INITDB = 3;
 /** State of a data directory. `unfinished` means an interrupted initdb, with no user data. */
 export type DirectoryState = 'empty' | 'unfinished' | 'database' | 'other';
 
-/** Classifies a data directory without modifying it. */
+/** Classifies a data directory without modifying it. @throws AgentError if it cannot be read */
 export function directoryState(pgdata: string): DirectoryState {
   const names = listOrNone(pgdata).filter((name) => name !== LOST_AND_FOUND);
   if (names.length === 0) return 'empty';
@@ -75,9 +75,5 @@ async function runInitdb(context: ServerContext, directory: string): Promise<voi
 }
 
 function listOrNone(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
+  return unlessAbsent(() => readdirSync(directory)) ?? [];
 }

@@ -1,6 +1,9 @@
-import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { findProcess } from '@holdfast/agent-sdk';
+import { readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { AgentError, findProcess, pathExists, unlessAbsent } from '@holdfast/agent-sdk';
+
+/** The errors of /proc for a process that this user may not inspect. */
+export const DENIED = ['EACCES', 'EPERM'];
 
 /** Returns the pid from the first line of postmaster.pid, if that server is alive. */
 export function postmasterPid(pgdata: string): number | undefined {
@@ -19,20 +22,25 @@ export function serverProcesses(pgdata: string): number[] {
   const servers = readdirSync('/proc')
     .map(Number)
     .filter((pid) => pid > 1 && isServer(pid));
-  const postmasters = new Set(servers.filter((pid) => dataDirectoryOf(pid) === pgdata));
+  const postmasters = new Set(servers.filter((pid) => dataDirectoryOf(pid) === resolve(pgdata)));
   const directories = new Set(
     [pgdata, ...[...postmasters].map(cwdOf)].map(fileId).filter((id) => id !== undefined),
   );
-  return servers.filter((pid) => postmasters.has(pid) || directories.has(fileId(cwdOf(pid)) ?? ''));
+  const isInside = (pid: number) => {
+    const id = fileId(cwdOf(pid));
+    if (id !== undefined) return directories.has(id);
+    // The link can still be read when the disk has failed.
+    return unlessAbsent(() => readlinkSync(`/proc/${pid}/cwd`), DENIED) === resolve(pgdata);
+  };
+  return servers.filter((pid) => postmasters.has(pid) || isInside(pid));
 }
 
 /**
- * Removes the lock files of a killed server, which would block a start if its pid was reused or is a zombie. The caller
- * must ensure that no server process uses this data directory. The socket lock may belong to another server, so its
- * holder is checked first.
+ * Removes the lock files of a killed server, which would block a start if its pid was reused or is a zombie. The socket
+ * lock may belong to another server, so its holder is checked first.
  */
 export function removeStaleLocks(pgdata: string, socketDirectory: string, port: number): void {
-  rmSync(join(pgdata, 'postmaster.pid'), { force: true });
+  if (serverProcesses(pgdata).length === 0) rmSync(join(pgdata, 'postmaster.pid'), { force: true });
   const lock = join(socketDirectory, `.s.PGSQL.${port}.lock`);
   const pid = lockHolder(lock);
   if (pid !== undefined && (findProcess(pid) === undefined || !runsServer(pid)))
@@ -42,6 +50,14 @@ export function removeStaleLocks(pgdata: string, socketDirectory: string, port: 
 /** Returns true if the process is alive and runs `postgres`. */
 export function isServer(pid: number): boolean {
   return runsServer(pid) && findProcess(pid) !== undefined;
+}
+
+/**
+ * Fails the monitor of a server whose process exists. The exit code is always the generic one, because the cluster
+ * takes a probe's "not installed" or "invalid parameter" for "stopped".
+ */
+export function failWhileRunning(error: unknown): never {
+  throw error instanceof AgentError ? new AgentError(error.message) : error;
 }
 
 /** Sends a signal to each of the processes. */
@@ -69,7 +85,7 @@ function isOfServer(pid: number, pgdata: string): boolean {
   if (!hasProc()) return true;
   if (!runsServer(pid)) return false;
   const own = fileId(pgdata);
-  return dataDirectoryOf(pid) === pgdata || (own !== undefined && fileId(cwdOf(pid)) === own);
+  return dataDirectoryOf(pid) === resolve(pgdata) || (own !== undefined && fileId(cwdOf(pid)) === own);
 }
 
 function cwdOf(pid: number): string {
@@ -87,26 +103,24 @@ function fileId(path: string): string | undefined {
 
 /** Returns the `-D` argument of a process. Among the server's processes, only the postmaster has one. */
 function dataDirectoryOf(pid: number): string | undefined {
-  try {
-    const args = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-    const at = args.indexOf('-D');
-    return at < 0 ? undefined : args[at + 1];
-  } catch {
-    return undefined;
-  }
+  const args = unlessAbsent(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.split('\0') ?? [];
+  const path = args.includes('-D') ? args[args.indexOf('-D') + 1] : undefined;
+  return path?.startsWith('/') ? resolve(path) : undefined;
 }
 
 /** Returns true if the process's executable is `postgres`, or if there is no /proc to check. */
 function runsServer(pid: number): boolean {
-  if (!hasProc()) return true;
-  try {
-    // The path ends with "(deleted)" if a package upgrade has replaced the executable.
-    return /\/postgres( \(deleted\))?$/.test(readlinkSync(`/proc/${pid}/exe`));
-  } catch {
-    return false;
-  }
+  return !hasProc() || programOf(pid) === 'postgres';
+}
+
+/** Returns the name of a process's executable, or its command name if this user may not inspect it. */
+export function programOf(pid: number): string | undefined {
+  const path = unlessAbsent(() => readlinkSync(`/proc/${pid}/exe`), DENIED);
+  // The path ends with "(deleted)" if a package upgrade has replaced the executable.
+  if (path !== undefined) return basename(path).replace(/ \(deleted\)$/, '');
+  return unlessAbsent(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim(), DENIED);
 }
 
 function hasProc(): boolean {
-  return existsSync('/proc/self/cwd');
+  return pathExists('/proc/self/cwd');
 }

@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { pathExists } from '@holdfast/agent-sdk';
 
 const DIRECTORY = '/proc/sys/net/ipv4/conf/all';
 /**
@@ -21,7 +22,7 @@ export function suppressArp(runDirectory: string, instance: string, ip: string):
   if (isIP(ip) === 6) return;
   const before = join(runDirectory, ORIGINAL_VALUES_FILE);
   writeFileSync(join(runDirectory, `${PREFIX}${instance}`), '');
-  if (!existsSync(before)) {
+  if (!pathExists(before)) {
     const values = Object.fromEntries(SETTINGS.map((name) => [name, currentValue(name)]));
     // Write atomically, because a truncated file would make every later stop fail.
     writeFileSync(`${before}.new`, JSON.stringify(values));
@@ -40,7 +41,7 @@ export function wrongSettings(ip: string): string[] {
 
 /** Returns true from just before a resource changes the ARP settings until they are restored. */
 export function isArpSuppressed(runDirectory: string, instance: string): boolean {
-  return existsSync(join(runDirectory, `${PREFIX}${instance}`));
+  return pathExists(join(runDirectory, `${PREFIX}${instance}`));
 }
 
 /** Restores the original ARP settings when the last resource that needs them stops. */
@@ -48,7 +49,7 @@ export function restoreSettings(runDirectory: string, instance: string): void {
   const own = `${PREFIX}${instance}`;
   const before = join(runDirectory, ORIGINAL_VALUES_FILE);
   const isLast = !readdirSync(runDirectory).some((name) => name.startsWith(PREFIX) && name !== own);
-  if (isLast && existsSync(before)) {
+  if (isLast && pathExists(before)) {
     const values = JSON.parse(readFileSync(before, 'utf8')) as Readonly<Record<Setting, number>>;
     for (const name of SETTINGS) {
       // Keep a value that an administrator has changed in the meantime.

@@ -1,12 +1,14 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type AgentContext,
   AgentError,
   defineAgent,
+  listProcesses,
   NotInstalledError,
+  pathExists,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
+import { programOf } from '../database/server-processes.ts';
 import { keeperState, startKeeper } from '../tracker/keeper-process.ts';
 import { CONFIGFS, listLockspaces } from './kernel-lockspaces.ts';
 
@@ -46,7 +48,7 @@ export const dlm = defineAgent({
   async start(context) {
     const socket = context.environment.HOLDFAST_SOCKET;
     if (socket === undefined) throw new NotInstalledError('this agent runs only under Holdfast');
-    if ((await context.run('pgrep', ['--exact', 'dlm_controld'])).code === 0)
+    if (listProcesses().some(({ pid }) => programOf(pid) === 'dlm_controld'))
       throw new AgentError(
         'dlm_controld is running: unmount its filesystems, then stop and disable dlm.service',
       );
@@ -62,7 +64,7 @@ export const dlm = defineAgent({
   async stop(context) {
     const keeper = new SupervisedProcess(context);
     // A controller that never became ready has no lockspaces: any that exist belong to another one.
-    if (existsSync(context.pidFile.replace(/\.pid$/, '.ready'))) {
+    if (pathExists(context.pidFile.replace(/\.pid$/, '.ready'))) {
       const isOver = () => listLockspaces().length === 0 || keeper.find() === undefined;
       await context.waitUntil(isOver, context.remainingMs - STOP_GRACE_MS);
       const names = listLockspaces().join(', ');
@@ -74,12 +76,12 @@ export const dlm = defineAgent({
 });
 
 async function loadModule(context: AgentContext): Promise<void> {
-  if (!existsSync('/sys/kernel/dlm')) {
+  if (!pathExists('/sys/kernel/dlm')) {
     const { code, stderr } = await context.run('modprobe', ['dlm'], { timeoutMs: context.remainingMs });
     if (code !== 0) throw new NotInstalledError(`cannot load the kernel module dlm: ${stderr.trim()}`);
   }
-  if (existsSync(join(CONFIGFS, 'dlm'))) return;
+  if (pathExists(join(CONFIGFS, 'dlm'))) return;
   // systemd mounts configfs when its module is loaded, so this mount may lose the race.
   const { stderr } = await context.run('mount', ['-t', 'configfs', 'configfs', CONFIGFS]);
-  if (!existsSync(join(CONFIGFS, 'dlm'))) throw new AgentError(`cannot mount configfs: ${stderr.trim()}`);
+  if (!pathExists(join(CONFIGFS, 'dlm'))) throw new AgentError(`cannot mount configfs: ${stderr.trim()}`);
 }

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
+import { pathExists } from '@holdfast/agent-sdk';
 import type { KernelAction } from '@holdfast/dlm';
 
 // The kernel's interface is in fs/dlm/config.c (configfs) and fs/dlm/lockspace.c (sysfs).
@@ -80,7 +81,7 @@ function createNode(parent: string, nodeId: number): string {
 function removeLockspace(name: string): void {
   const directory = join(CLUSTER, 'spaces', name);
   for (const nodeId of subdirectories(join(directory, 'nodes'))) rmdirSync(join(directory, 'nodes', nodeId));
-  if (existsSync(directory)) rmdirSync(directory);
+  if (pathExists(directory)) rmdirSync(directory);
 }
 
 /** libdlm, which lvmlockd uses, looks for its devices in /dev/misc. The udev rule for that ships with dlm_controld. */
@@ -112,7 +113,7 @@ export function socketAddress(address: string): Buffer {
 }
 
 function subdirectories(directory: string): string[] {
-  if (!existsSync(directory)) return [];
+  if (!pathExists(directory)) return [];
   return readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name);

@@ -18,6 +18,7 @@ import {
   NotConfiguredError,
   NotInstalledError,
   parameter,
+  pathExists,
 } from '@holdfast/agent-sdk';
 import { isNamed, listMounts, type Mount, mountPointOf, resolvePath, usersOf } from './mounts.ts';
 import { OtherMounts } from './other-mounts.ts';
@@ -63,6 +64,7 @@ const BY_TAG = /^-([UL])\s+(\S+)$/;
 const CLUSTER_FILESYSTEMS = ['gfs2', 'ocfs2'];
 /** Mount options of a file system that is no longer writable. Since Linux 6.15, ext4 keeps `rw` after an error. */
 const BROKEN = ['ro', 'emergency_ro', 'shutdown'] as const;
+const BLKID_NOT_FOUND = 2;
 const STATUS_DIRECTORY = '.holdfast-status';
 
 /** Resource agent that mounts a file system. */
@@ -121,8 +123,9 @@ export const filesystem = defineAgent({
       path,
     ];
     markMounted(context);
+    const before = mountsOn(path).length;
     const result = await context.run('mount', args, { timeoutMs: context.remainingMs });
-    if (result.code === 0) return;
+    if (result.code === 0) return undoUnrecognized(context, mountsOn(path)[before]);
     // Keep the marker, because the kernel may still complete the mount.
     if (result.code === 128) throw new AgentError(`timed out mounting ${device}: see the kernel log`);
     otherMounts(context).unmarkOwn();
@@ -146,6 +149,20 @@ export const filesystem = defineAgent({
     await releaseDevice(context);
   },
 });
+
+/** Undoes a new mount that a monitor or a stop would take for that of another device. @throws AgentError if so */
+async function undoUnrecognized(context: Context, added: Mount | undefined): Promise<void> {
+  if (added === undefined || (await findMount(context)) !== undefined) return;
+  await context.runChecked('umount', [added.directory], { timeoutMs: context.remainingMs });
+  throw new AgentError(
+    `parameter device: the kernel lists ${context.parameters.device} as ${added.source}; ` +
+      'use that name, -U UUID or -L LABEL',
+  );
+}
+
+function mountsOn(path: string): Mount[] {
+  return listMounts().filter((each) => each.directory === path);
+}
 
 /** Unmounts the device's other mounts in this namespace, and waits for those elsewhere to go. @throws AgentError */
 async function releaseDevice(context: Context): Promise<void> {
@@ -186,7 +203,7 @@ function otherMounts({ runFolder, parameters }: Context): OtherMounts {
  */
 async function findMount(context: Context): Promise<Mount | undefined> {
   const path = mountPointOf(context.parameters.directory);
-  const mounts = listMounts().filter((each) => each.directory === path);
+  const mounts = mountsOn(path);
   const topmost = mounts.at(-1);
   // For a bind mount the kernel shows the underlying device, so the source cannot be compared.
   if (topmost === undefined || isBind(context)) return topmost;
@@ -217,9 +234,22 @@ async function sourceNames(context: Context): Promise<string[] | undefined> {
     if (device.startsWith('/') && !existsSync(device)) return undefined;
     return [device, device.replace(/(?<=.)\/$/, ''), resolvePath(device)];
   }
-  const found = await context.run('blkid', [`-${byTag[1]}`, byTag[2]!]);
-  const path = found.stdout.trim();
-  return path === '' ? undefined : [path, resolvePath(path)];
+  const path = await findByTag(context, byTag[1]!, byTag[2]!);
+  return path === undefined ? undefined : [path, resolvePath(path)];
+}
+
+/** Finds a device by UUID (`U`) or label (`L`). If `blkid` fails, the links of udev decide. @throws AgentError */
+async function findByTag(context: Context, tag: string, value: string): Promise<string | undefined> {
+  const { code, stdout } = await context.run('blkid', [`-${tag}`, value]);
+  if (code === BLKID_NOT_FOUND) return undefined;
+  if (code === 0 && stdout.startsWith('/')) return stdout.trim();
+  const link = `/dev/disk/by-${tag === 'U' ? 'uuid' : 'label'}/${value}`;
+  if (pathExists(link)) return link;
+  // udev escapes other characters in the name of a link.
+  if (pathExists('/dev/disk/by-uuid') && /^[\w.-]+$/.test(value)) return undefined;
+  throw new AgentError(
+    `cannot look up the device -${tag} ${value}: blkid gave no result (exit code ${code})`,
+  );
 }
 
 function isImage(device: string): boolean {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { unlessAbsent } from '@holdfast/agent-sdk';
 
 /** A mounted filesystem, as /proc/self/mountinfo shows it (proc(5)). */
 export interface Mount {
@@ -34,18 +35,17 @@ export function otherNamespaces(): { readonly pid: number; readonly mounts: read
   const viewOf = (pid: number | 'self') =>
     `${readlinkSync(`/proc/${pid}/ns/mnt`)} ${readlinkSync(`/proc/${pid}/root`)}`;
   const seen = new Set([viewOf('self')]);
-  return listProcesses().flatMap((pid) => {
-    try {
-      const view = viewOf(pid);
-      if (seen.has(view)) return [];
-      const mounts = listMounts(readFileSync(`/proc/${pid}/mountinfo`, 'utf8'));
-      seen.add(view);
-      return [{ pid, mounts }];
-    } catch {
-      // The process has exited.
-      return [];
-    }
-  });
+  const inspect = (pid: number) => {
+    const view = viewOf(pid);
+    if (seen.has(view)) return [];
+    const mounts = listMounts(readFileSync(`/proc/${pid}/mountinfo`, 'utf8'));
+    seen.add(view);
+    return [{ pid, mounts }];
+  };
+  // The mount table of an exiting process gives EINVAL.
+  return listProcesses().flatMap(
+    (pid) => unlessAbsent(() => inspect(pid), ['EINVAL', 'EACCES', 'EPERM']) ?? [],
+  );
 }
 
 /** Decodes the octal escapes that the kernel uses for spaces, tabs, newlines and backslashes in paths. */
@@ -65,11 +65,8 @@ export function isNamed(source: string, names: readonly string[]): boolean {
 function backingFile(source: string): string | undefined {
   const name = /^\/dev\/(loop\d+)$/.exec(source)?.[1];
   if (name === undefined) return undefined;
-  try {
-    return readFileSync(`/sys/block/${name}/loop/backing_file`, 'utf8').trim();
-  } catch {
-    return undefined;
-  }
+  // A device that is being detached gives ENODEV.
+  return unlessAbsent(() => readFileSync(`/sys/block/${name}/loop/backing_file`, 'utf8').trim(), ['ENODEV']);
 }
 
 /**
@@ -84,9 +81,13 @@ export function mountPointOf(directory: string): string {
 /** Resolves symbolic links. Returns the path unchanged if it does not exist. */
 export function resolvePath(path: string): string {
   try {
-    return realpathSync(path);
+    return unlessAbsent(() => realpathSync(path)) ?? path;
   } catch {
-    return path;
+    // A failed filesystem cannot be examined, but the links that lead to its mount point can still be read.
+    if (dirname(path) === path) return path;
+    const parent = resolvePath(dirname(path));
+    const [target] = linkTarget(path);
+    return target === undefined ? join(parent, basename(path)) : resolvePath(resolve(parent, target));
   }
 }
 
@@ -105,17 +106,19 @@ function pathsUsedBy(pid: number): string[] {
   const links = [`${directory}/cwd`, `${directory}/root`, `${directory}/exe`];
   for (const name of listOrNone(`${directory}/fd`)) links.push(`${directory}/fd/${name}`);
   for (const name of listOrNone(`${directory}/map_files`)) links.push(`${directory}/map_files/${name}`);
-  return links.flatMap((link) => {
-    try {
-      return [readlinkSync(link)];
-    } catch {
-      return [];
-    }
-  });
+  return links.flatMap(linkTarget);
+}
+
+function linkTarget(link: string): string[] {
+  try {
+    return [readlinkSync(link)];
+  } catch {
+    return [];
+  }
 }
 
 /** Lists a directory. Returns no entries if it cannot be read. */
-export function listOrNone(directory: string): string[] {
+function listOrNone(directory: string): string[] {
   try {
     return readdirSync(directory);
   } catch {

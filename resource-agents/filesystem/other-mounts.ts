@@ -2,15 +2,16 @@ import { createHash } from 'node:crypto';
 import {
   closeSync,
   constants,
-  existsSync,
   mkdirSync,
   openSync,
+  readdirSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { isNamed, listMounts, listOrNone, type Mount, otherNamespaces, resolvePath } from './mounts.ts';
+import { AgentError, pathExists, unlessAbsent } from '@holdfast/agent-sdk';
+import { isNamed, listMounts, type Mount, otherNamespaces, resolvePath } from './mounts.ts';
 
 /**
  * Finds the mounts that keep a resource's device in use while the resource's own directory is unmounted. A marker file
@@ -55,7 +56,7 @@ export class OtherMounts {
     }
     // Open only a device that this node has mounted. Otherwise its holder could be a node in another container of this
     // host, and an open DRBD secondary can keep its peer from being promoted.
-    if (!existsSync(this.#markerOf(this.#directory)) || !devices.some(isHeld)) return undefined;
+    if (!pathExists(this.#markerOf(this.#directory)) || !devices.some(isHeld)) return undefined;
     return 'is still in use by the kernel, as after a lazy unmount';
   }
 
@@ -63,7 +64,7 @@ export class OtherMounts {
   #isShared(mounts: readonly Mount[]): boolean {
     return mounts.some(
       ({ directory }) =>
-        directory === '/' || (directory !== this.#directory && existsSync(this.#markerOf(directory))),
+        directory === '/' || (directory !== this.#directory && pathExists(this.#markerOf(directory))),
     );
   }
 
@@ -75,7 +76,7 @@ export class OtherMounts {
 
 /** Returns the block devices among the names, and the loop devices of the image files among them. */
 function blockDevices(names: readonly string[]): string[] {
-  const loops = listOrNone('/sys/block')
+  const loops = (unlessAbsent(() => readdirSync('/sys/block')) ?? [])
     .map((name) => `/dev/${name}`)
     .filter((device) => device.startsWith('/dev/loop') && isNamed(device, names));
   return [...names.filter(isBlockDevice).map(resolvePath), ...loops];
@@ -96,6 +97,9 @@ function isHeld(device: string): boolean {
     closeSync(openSync(device, constants.O_RDONLY | constants.O_EXCL));
     return false;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EBUSY';
+    const { code = '', message } = error as NodeJS.ErrnoException;
+    // These errors precede the kernel's check for a holder. Those of a failed device follow it.
+    if (['EMFILE', 'ENFILE', 'ENOMEM', 'EACCES', 'EPERM'].includes(code)) throw new AgentError(message);
+    return code === 'EBUSY';
   }
 }

@@ -2,6 +2,9 @@ import { networkInterfaces } from 'node:os';
 import { AgentError } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
+/** Exit codes of `attrd_updater` for an attribute that no node has. */
+const NOT_FOUND_CODES = [78, 105];
+
 /** The replication IP address of each node, published as a node attribute so that DNS is not needed. */
 export class Addresses {
   readonly #context: Context;
@@ -38,7 +41,9 @@ export class Addresses {
     // Unset this variable, or `attrd_updater` returns only the local node's value, even with `--all`.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const query = ['--name', this.#name, '--query', '--all'];
-    const { stdout } = await this.#context.run('attrd_updater', query, { env });
+    const { code, stdout } = await this.#context.run('attrd_updater', query, { env });
+    if (code !== 0 && !NOT_FOUND_CODES.includes(code))
+      throw new AgentError(`cannot query the replication addresses: attrd_updater exited with code ${code}`);
     const matches = [...stdout.matchAll(/host="([^"]*)" value="([^"]+)"/g)];
     this.#known = new Map(matches.map(([, node = '', address = '']) => [node, address]));
     return this.#known;

@@ -1,5 +1,6 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathExists } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
 /** Records whether the server is writable, for monitors that cannot get a free connection to query it. */
@@ -10,7 +11,7 @@ export function rememberWritable(context: Context, isWritable: boolean): void {
 
 /** Returns true if the server was writable when last checked, or has been made writable since. */
 export function wasWritable(context: Context): boolean {
-  return existsSync(marker(context));
+  return pathExists(marker(context));
 }
 
 function marker({ runFolder, instance }: Context): string {

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
+import { failWhileRunning } from '../database/server-processes.ts';
 import { setAside } from '../database/set-aside.ts';
 import { Addresses } from './addresses.ts';
 import { startSenders, stopSenders } from './backup-sender.ts';
@@ -101,7 +102,7 @@ export class MariadbInstance {
       // Report even if the monitor fails, or the stale report would count until the stop, which may take long.
       if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning));
       // The connection limit is not a failure: a failover would move the same clients to a server with the same limit.
-      if (!isFull) throw error;
+      if (!isFull) failWhileRunning(error);
       return wasWritable(context) ? 'promoted' : 'running';
     }
     rememberWritable(context, state.isWritable);
@@ -337,7 +338,10 @@ export class MariadbInstance {
       diskFullReason(context.parameters.datadir) ?? (upstream?.error ? upstream.problem : undefined);
     const isStalled = upstream !== undefined && !upstream.isApplying && (!isCut || hasUnapplied(state));
     const session = proofOf(context, state);
-    const pendingRestart = pendingOptions(context, await readConfigOptions(context));
+    const pendingRestart = await readConfigOptions(context).then(
+      (options) => pendingOptions(context, options),
+      () => [],
+    );
     await this.board.report({
       role,
       position,

@@ -77,6 +77,8 @@ export async function readReplicationState(sql: Sql): Promise<ReplicationState> 
 }
 
 function parseState(row: Readonly<Record<string, string>>): ReplicationState {
+  if (row.is_read_only !== '0' && row.is_read_only !== '1')
+    throw new AgentError('the server did not report whether it is read-only');
   const { binlog_state: binlogState = '', binlog_end = '', applied = '' } = row;
   const gtid = newestOf(binlog_end, applied);
   const { io_thread: io = 'NULL', sql_thread: sql = 'NULL' } = row;

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { AgentError, listProcesses, SupervisedProcess } from '@holdfast/agent-sdk';
+import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
 import { diskFullReason, freeBytes } from '../database/disk-space.ts';
+import { DENIED, programOf } from '../database/server-processes.ts';
 import { deleteProof } from './completeness.ts';
 import { findProgram, identityOf, logFile, makeDirectory } from './data-directory.ts';
 import { rememberWritable } from './last-role.ts';
@@ -87,14 +88,10 @@ export function refuseForeignServer(datadir: string): void {
 export function serverOn(datadir: string): number | undefined {
   const own = statSync(datadir, { throwIfNoEntry: false });
   const isThere = (pid: number) => {
-    try {
-      // Compare inodes, because containers can have different directories at the same path.
-      const { dev, ino } = statSync(`/proc/${pid}/cwd/.`);
-      const program = basename(readlinkSync(`/proc/${pid}/exe`));
-      return dev === own?.dev && ino === own.ino && /^(mariadbd|mysqld)\b/.test(program);
-    } catch {
-      return false;
-    }
+    if (!/^(mariadbd|mysqld)\b/.test(programOf(pid) ?? '')) return false;
+    // Compare inodes, because containers can have different directories at the same path.
+    const cwd = unlessAbsent(() => statSync(`/proc/${pid}/cwd/.`), DENIED);
+    return cwd !== undefined && cwd.dev === own?.dev && cwd.ino === own.ino;
   };
   return listProcesses().find(({ pid }) => isThere(pid))?.pid;
 }
@@ -199,11 +196,11 @@ function defaultsOption({ parameters }: Context): string {
   return config === undefined ? '--no-defaults' : `--defaults-file=${config}`;
 }
 
-/** Returns the options in the configuration file, one per line. */
+/** Returns the options in the configuration file, one per line. @throws AgentError */
 export async function readConfigOptions(context: Context): Promise<string> {
   const defaults = defaultsOption(context);
   if (defaults === '--no-defaults') return '';
-  const { stdout } = await context.run(findProgram(context, 'my_print_defaults'), [defaults, '--mysqld']);
+  const stdout = await context.runChecked(findProgram(context, 'my_print_defaults'), [defaults, '--mysqld']);
   return stdout.replaceAll('_', '-');
 }
 

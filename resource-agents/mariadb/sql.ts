@@ -78,6 +78,9 @@ export class Sql {
       throw ACCESS_DENIED.test(lastLine) ? new RefusedError(message) : new AgentError(message);
     }
     const columns = stdout.split('\n').map((line) => /^ *(\w+): (.*)$/.exec(line));
+    // Every SELECT of the agent returns a row.
+    if (/^\s*select/.test(statements) && !columns.some(Boolean))
+      throw new AgentError(`query on ${this.#address ?? 'the local server'} returned no result`);
     return Object.fromEntries(columns.flatMap((column) => (column ? [[column[1], column[2]]] : [])));
   }
 }

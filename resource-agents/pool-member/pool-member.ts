@@ -105,12 +105,15 @@ export const poolMember = defineAgent({
     const { port = context.parameters.port } = own;
     const drainTimeoutMs = Math.min(context.parameters.drain_timeout, context.remainingMs);
     const isIdle = await context.waitUntil(async () => {
-      if (openConnections(port) > 0) return false;
+      if (openConnections(port) !== 0) return false;
       await new Promise((resolve) => setTimeout(resolve, IN_FLIGHT_MS));
       return openConnections(port) === 0;
     }, drainTimeoutMs);
     if (!isIdle)
-      context.log('warn', `connections still open after ${drainTimeoutMs} ms: ${openConnections(port)}`);
+      context.log(
+        'warn',
+        `connections still open after ${drainTimeoutMs} ms: ${openConnections(port) ?? 'unknown'}`,
+      );
   },
 });
 

@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { AgentContext, AgentError, type CommandResult } from '@holdfast/agent-sdk';
 import type { PoolServer } from '@holdfast/model';
 import type { PoolSettings } from './pool-settings.ts';
 import type { Share } from './server-shares.ts';
@@ -51,7 +51,7 @@ export interface Balancer {
   connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined>;
   /** Stops accepting new connections because another backend has taken over. Keeps existing ones if possible. */
   retire(): Promise<void>;
-  /** Returns true if the backend has any state on this node; false also if it is not installed. */
+  /** Returns true if the backend has any state on this node. @throws AgentError if that is unknown */
   isPresent(): Promise<boolean>;
   /** Removes all of the backend's state and connections. Idempotent. */
   remove(): Promise<void>;
@@ -59,14 +59,26 @@ export interface Balancer {
 
 const TIMEOUT_MS = 5000;
 
-/** Runs a program with the given stdin. @returns its stdout @throws Error with its first line of stderr */
-export function runTool(command: string, args: readonly string[], input = ''): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = execFile(command, [...args], { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
-      if (error) reject(new Error(`${command}: ${stderr.trim().split('\n')[0] || error.message}`));
-      else resolve(stdout);
-    });
-    child.stdin?.on('error', () => undefined);
-    child.stdin?.end(input);
+/** A program has failed. */
+export class ToolError extends AgentError {
+  readonly code: number;
+
+  constructor(command: string, { code, stderr }: CommandResult) {
+    super(`${command}: ${stderr.trim().split('\n')[0] || `failed with code ${code}`}`);
+    this.code = code;
+  }
+}
+
+/** Runs a program with the given stdin. @returns its stdout @throws ToolError with its first line of stderr */
+export async function runTool(command: string, args: readonly string[], input = ''): Promise<string> {
+  // The controller process runs no action, and so has no context of its own.
+  const context = new AgentContext({
+    parameters: {},
+    operation: '',
+    environment: process.env,
+    log: () => undefined,
   });
+  const result = await context.run(command, args, { timeoutMs: TIMEOUT_MS, input });
+  if (result.code !== 0) throw new ToolError(command, result);
+  return result.stdout;
 }

@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { pathExists } from '@holdfast/agent-sdk';
 import { type PoolServer, serverKey } from '@holdfast/model';
 import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
 import { IpvsHostSettings, RULES } from './ipvs-host-settings.ts';
@@ -68,11 +69,11 @@ export class IpvsBalancer implements Balancer {
   }
 
   async isPresent(): Promise<boolean> {
-    return existsSync(this.#rulesFile);
+    return pathExists(this.#rulesFile);
   }
 
   async remove(): Promise<void> {
-    if (!existsSync(this.#rulesFile)) return;
+    if (!pathExists(this.#rulesFile)) return;
     const own = readTable(readFileSync(this.#rulesFile, 'utf8'));
     const present = await readKernelTable();
     const gone = [...own.keys()].filter((service) => present.has(service));

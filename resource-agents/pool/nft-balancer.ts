@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { unlessAbsent } from '@holdfast/agent-sdk';
 import { type PoolServer, serverKey } from '@holdfast/model';
 import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
 import { countTrackedConnections, deleteUdpFlows } from './conntrack.ts';
@@ -12,6 +14,7 @@ import {
 
 /** Pause after a failure to delete stale UDP flows. */
 const RETRY_MS = 10_000;
+const NO_TABLE = /Error: .*(No such file or directory|does not exist)/;
 
 /** Backend that uses nftables destination NAT. */
 export class NftBalancer implements Balancer {
@@ -61,11 +64,20 @@ export class NftBalancer implements Balancer {
   }
 
   async isPresent(): Promise<boolean> {
-    return (await this.#read()) !== '';
+    try {
+      await this.#list();
+      return true;
+    } catch (error) {
+      if (NO_TABLE.test((error as Error).message)) return false;
+      // Other backends need no working `nft`. The settings file is written before the table and removed after it.
+      const settings = unlessAbsent(() => readFileSync(`${this.#identity.files}json`, 'utf8'));
+      if (settings === undefined || /"backend":"(?!nftables)/.test(settings)) return false;
+      throw error;
+    }
   }
 
   async remove(): Promise<void> {
-    if (!(await this.isPresent())) return;
+    if (!(await this.isPresent().catch(() => true))) return;
     const { pool, address } = this.#identity;
     await runTool('nft', ['-f', '-'], removalScript(pool, address));
   }
@@ -88,11 +100,16 @@ export class NftBalancer implements Balancer {
     }
   }
 
-  /** Lists the table without counters and set elements. Returns an empty string if it does not exist. */
-  async #read(): Promise<string> {
+  /** Returns an empty string if the table cannot be listed, so that it is written again. */
+  #read(): Promise<string> {
+    return this.#list().catch(() => '');
+  }
+
+  /** Lists the table without counters and set elements. */
+  #list(): Promise<string> {
     const { pool, address } = this.#identity;
     const list = ['-j', '-s', '-t', 'list', 'table', familyOf(address), tableName(pool)];
-    return runTool('nft', list).catch(() => '');
+    return runTool('nft', list);
   }
 }
 

@@ -1,12 +1,11 @@
-import { execFile } from 'node:child_process';
 import { type PoolState, poolStateFromText, poolStateName, poolStateToText } from '@holdfast/agent-sdk';
 import { type PoolServer, readServer, serverText } from '@holdfast/model';
+import { runTool, ToolError } from './balancer.ts';
 
 /** Runs a program and returns its output. Rejects if the program fails. */
 export type RunProgram = (command: string, args: readonly string[]) => Promise<string>;
 
 const NOT_FOUND_CODES = [78, 105];
-const TIMEOUT_MS = 5000;
 
 /**
  * A pool's members and balancer status, stored in private transient node attributes. Any node can read these
@@ -102,11 +101,8 @@ function valuesIn(text: string): { readonly node: string; readonly value: string
 }
 
 function runProgram(command: string, args: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    execFile(command, [...args], { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
-      const isAbsent = error !== null && NOT_FOUND_CODES.includes(error.code as number);
-      if (error && !isAbsent) reject(new Error(`${command}: ${stderr.trim() || error.message}`));
-      else resolve(stdout);
-    });
+  return runTool(command, args).catch((error: unknown) => {
+    if (error instanceof ToolError && NOT_FOUND_CODES.includes(error.code)) return '';
+    throw error;
   });
 }

@@ -8,6 +8,7 @@ import {
   findProcess,
   NotInstalledError,
   SupervisedProcess,
+  unlessAbsent,
 } from '@holdfast/agent-sdk';
 import { readPoolPorts } from '@holdfast/model';
 import type { Backend, Balancer, PoolIdentity } from './balancer.ts';
@@ -72,9 +73,10 @@ export const pool = defineAgent({
     const balancer = balancerOf(context);
     let problem: string | undefined;
     const isHealthy = async () => {
-      problem = (await balancer.isPresent())
-        ? reportedProblem(context)
-        : 'the load balancer is no longer active';
+      problem = await balancer
+        .isPresent()
+        .then((isPresent) => (isPresent ? reportedProblem(context) : 'the load balancer is no longer active'))
+        .catch((error: Error) => error.message);
       return problem === undefined;
     };
     if (!(await context.waitUntil(isHealthy, REPAIR_WAIT_MS))) throw new AgentError(problem!);
@@ -201,6 +203,8 @@ function balancerOf(context: Context): Balancer {
 
 /** Writes the controller's settings, which include whether IP forwarding must be restricted to pools. */
 async function writeSettings(context: Context): Promise<void> {
+  // Once the settings name nftables, a stop needs a working `nft`.
+  if (context.parameters.backend === 'nftables') await context.runChecked('nft', ['list', 'tables']);
   await withHostLock(context.runFolder, async () => {
     if (managesForwarding(context)) recordForwardingState(context);
     // Restrict the file's mode, because a check command may contain a password.
@@ -221,11 +225,7 @@ function fileOf(context: Context, suffix: string): string {
 }
 
 function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return unlessAbsent(() => readFileSync(path, 'utf8')) ?? '';
 }
 
 function lastLine(logFile: string): string {

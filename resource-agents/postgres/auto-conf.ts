@@ -1,5 +1,6 @@
-import { existsSync, lchownSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { lchownSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathExists } from '@holdfast/agent-sdk';
 import { postmasterPid, signalAll } from '../database/server-processes.ts';
 import type { Context } from './parameters.ts';
 
@@ -59,7 +60,7 @@ export function hasUpstreamInFile({ parameters }: Context): boolean {
 }
 
 function linesOf(path: string): string[] {
-  return existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
+  return pathExists(path) ? readFileSync(path, 'utf8').split('\n') : [];
 }
 
 function nameOf(line: string): string {

@@ -43,12 +43,15 @@ export async function readControl(
   };
 }
 
-/** Scans a stopped server's WAL from an LSN for its end and its number of commits. @throws AgentError on timeout */
+/**
+ * Scans a stopped server's WAL from an LSN for its end and its number of commits, which is undefined if `pg_waldump`
+ * is missing or was killed before it found one. @throws AgentError on timeout
+ */
 export async function scanWal(
   context: Context,
   { from, timeline, segment }: { readonly from: string; readonly timeline: number; readonly segment: string },
   timeoutMs = 10_000,
-): Promise<{ readonly end: bigint; readonly commits: number }> {
+): Promise<{ readonly end: bigint; readonly commits: number | undefined }> {
   const path = join(context.parameters.pgdata, 'pg_wal');
   const args = ['--path', path, '--timeline', String(timeline), '--start', from];
   const [all, transactions] = await Promise.all([
@@ -59,7 +62,10 @@ export async function scanWal(
   const begin = parseLsn(from);
   // If there is no record after the start position, the WAL ends there.
   const last = endOfWal(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ?? begin;
-  return { end: last > begin ? last : begin, commits: transactions.stdout.split('desc: COMMIT').length - 1 };
+  const commits = transactions.stdout.split('desc: COMMIT').length - 1;
+  // pg_waldump exits with 1 at the end of the WAL.
+  const isKnown = commits > 0 || transactions.code <= 1;
+  return { end: last > begin ? last : begin, commits: isKnown ? commits : undefined };
 }
 
 /** Returns an error message if the disk of the data directory or of pg_wal is full. */

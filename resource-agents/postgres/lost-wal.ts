@@ -36,7 +36,9 @@ export async function recordLostWal(context: Context, { board, node, primary }: 
     // Commits also count as confirmed if this server was promoted by hand, since it then waited for no standby.
     const wasConfirmed =
       note.lost === undefined || theirs?.branches.every(({ name }) => name !== String(timeline));
-    const lost = wasConfirmed && commits > 0 ? end - fork : 0n;
+    if (wasConfirmed && commits === undefined)
+      throw new AgentError('cannot check the WAL for lost commits: pg_waldump is missing or was killed');
+    const lost = wasConfirmed && commits !== 0 ? end - fork : 0n;
     if (lost > 0n && !isKept) saveWal(pgdata, kept, timeline);
     isKept = lost > 0n;
     const places = [note.keptIn, ...(isKept ? [`${node}:${kept}`] : [])].filter((each) => each !== undefined);

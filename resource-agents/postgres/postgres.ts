@@ -7,7 +7,7 @@ import {
   NotConfiguredError,
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
-import { postmasterPid, serverProcesses } from '../database/server-processes.ts';
+import { failWhileRunning, postmasterPid, serverProcesses } from '../database/server-processes.ts';
 import { identityOf, programDirectory } from '../database/server-programs.ts';
 import { stopPostgres } from '../database/stop-postgres.ts';
 import { changeSettings } from './auto-conf.ts';
@@ -172,7 +172,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | undefin
     }, context.remainingMs / 2);
   if (facts) return facts;
   if (isRecurring(context)) await reportServerDown(context, 'the server is not responding');
-  throw problem;
+  failWhileRunning(problem);
 }
 
 async function reconcile(context: Context, facts: ServerStatus): Promise<void> {

@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { pathExists } from '@holdfast/agent-sdk';
 import { siblingPath } from '../database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
@@ -14,7 +15,7 @@ export function markRestored(context: Context, primaryAt: bigint): void {
 
 /** Returns true from a restore until the replica has caught up. */
 export function isRestorePending(context: Context): boolean {
-  return existsSync(markOf(context));
+  return pathExists(markOf(context));
 }
 
 /** Clears the restore marker if the server has reached the recorded LSN. */

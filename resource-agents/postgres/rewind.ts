@@ -1,6 +1,6 @@
-import { existsSync, lchownSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { lchownSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
+import { AgentError, type CommandResult, pathExists } from '@holdfast/agent-sdk';
 import { directoryState } from '../database/new-database.ts';
 import { configurationFile } from '../database/server-paths.ts';
 import { removeStaleLocks } from '../database/server-processes.ts';
@@ -39,7 +39,7 @@ function rewindMark({ parameters }: Context): string {
 
 /** Returns true if a rewind failed or was interrupted after it may have modified the data. */
 export function isHalfRewound(context: Context): boolean {
-  return existsSync(rewindMark(context));
+  return pathExists(rewindMark(context));
 }
 
 /** Moves a partially rewound data directory aside, since it is unusable. @throws AgentError */
@@ -89,7 +89,7 @@ export async function rewindTo(context: Context, connection: string): Promise<bo
   const { pgdata } = context.parameters;
   const wasPrimary = !isStandby(context);
   if (!(await wasShutDownCleanly(context))) await recover(context);
-  const kept = LOCAL_CONFIG_FILES.filter((name) => existsSync(join(pgdata, name)));
+  const kept = LOCAL_CONFIG_FILES.filter((name) => pathExists(join(pgdata, name)));
   for (const name of kept) copyOver(join(pgdata, name), siblingPath(pgdata, name));
   const config = configurationFile(context);
   const args = ['-D', pgdata, '--progress', `--source-server=${connection} dbname=postgres`];

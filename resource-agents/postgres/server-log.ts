@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { unlessAbsent } from '@holdfast/agent-sdk';
 
 /** Only this much of the end of the log is read, since the cause of a failure is there. */
 const MAX_BYTES = 64 * 1024;
@@ -44,17 +45,14 @@ export function configErrorIn(output: string): string {
 }
 
 function readTail(path: string, from: number): string {
+  const file = unlessAbsent(() => openSync(path, 'r'));
+  if (file === undefined) return '';
   try {
-    const file = openSync(path, 'r');
-    try {
-      const { size } = fstatSync(file);
-      const start = Math.max(from, size - MAX_BYTES);
-      const bytes = Buffer.alloc(Math.max(0, size - start));
-      return bytes.toString('utf8', 0, readSync(file, bytes, 0, bytes.length, start));
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return '';
+    const { size } = fstatSync(file);
+    const start = Math.max(from, size - MAX_BYTES);
+    const bytes = Buffer.alloc(Math.max(0, size - start));
+    return bytes.toString('utf8', 0, readSync(file, bytes, 0, bytes.length, start));
+  } finally {
+    closeSync(file);
   }
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replication } from '@holdfast/agent-sdk';
+import { replication, unlessAbsent } from '@holdfast/agent-sdk';
 
 /** The system identifier and WAL segment size of a database. */
 export interface WalInfo {
@@ -104,12 +104,8 @@ export function timelineHistory(
   timeline: number,
 ): readonly replication.HistoryBranch[] | undefined {
   if (timeline === 1) return [{ name: '1', from: 0n }];
-  let text: string;
-  try {
-    text = readFileSync(join(pgdata, 'pg_wal', historyName(timeline)), 'utf8');
-  } catch {
-    return undefined;
-  }
+  const text = unlessAbsent(() => readFileSync(join(pgdata, 'pg_wal', historyName(timeline)), 'utf8'));
+  if (text === undefined) return undefined;
   const ends = [...text.matchAll(/^\s*(\d+)\s+([0-9A-F]+\/[0-9A-F]+)/gim)];
   const names = [...ends.map(([, parent = '']) => parent), String(timeline)];
   return names.map((each, index) => ({

@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import {
@@ -7,6 +7,7 @@ import {
   defineAgent,
   NotConfiguredError,
   parameter,
+  pathExists,
 } from '@holdfast/agent-sdk';
 import { recordHeld, replaceFile } from '../tracker/run-files.ts';
 
@@ -32,6 +33,8 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 /** An unassigned routing protocol number. It keeps a stop from deleting an equal route or rule of the host. */
 const PROTOCOL = '199';
+/** The messages of `ip` for an entry that does not exist, or whose interface, table or next hop does not. */
+const GONE = /answers: No such|Cannot find device|does not exist/;
 
 /** Resource agent that adds routes and routing rules. */
 export const routes = defineAgent({
@@ -56,7 +59,7 @@ export const routes = defineAgent({
   },
 
   async monitor(context) {
-    if (!existsSync(startedFile(context))) return 'stopped';
+    if (!pathExists(startedFile(context))) return 'stopped';
     if (context.intervalMs > 0) await addMissing(context);
     return 'running';
   },
@@ -69,10 +72,10 @@ export const routes = defineAgent({
   },
 
   async stop(context) {
-    // An entry that is gone or invalid cannot be deleted, so only a timeout or a lack of permission is a failure.
-    for (const entry of entriesOf(context).reverse()) {
+    const added = Number(readFileSync(startedFile(context), 'utf8') || Infinity);
+    for (const entry of entriesOf(context).slice(0, added).reverse()) {
       const { code, stderr } = await ip(context, entry, 'del');
-      if (code === 128 || /not permitted/.test(stderr)) throw failure('delete', entry, stderr);
+      if (code !== 0 && !GONE.test(stderr)) throw failure('delete', entry, stderr);
     }
     recordHeld(context.runFolder, context.parameters.name, false);
     rmSync(startedFile(context), { force: true });
@@ -95,9 +98,13 @@ function entriesOf({ parameters }: Context): Entry[] {
 
 /** Adds each entry that does not exist. A route goes before others to the same destination, as in keepalived. */
 async function addMissing(context: Context): Promise<void> {
-  for (const entry of entriesOf(context)) {
+  for (const [index, entry] of entriesOf(context).entries()) {
     const { code, stderr } = await ip(context, entry, entry.object === 'route' ? 'prepend' : 'add');
-    if (code !== 0 && !/File exists/.test(stderr)) throw failure('add', entry, stderr);
+    if (code === 0 || /File exists/.test(stderr)) continue;
+    // A stop could not delete an invalid entry either. A killed `ip` may have added its entry.
+    if (context.operation === 'start')
+      replaceFile(startedFile(context), String(code === 128 ? index + 1 : index));
+    throw failure('add', entry, stderr);
   }
 }
 
@@ -110,6 +117,7 @@ function failure(verb: string, { object, words }: Entry, stderr: string): AgentE
   return new AgentError(`cannot ${verb} the ${object} "${words.join(' ')}": ${stderr.trim() || 'ip failed'}`);
 }
 
+/** The file exists while the resource runs. After a failed start it holds the number of entries that were added. */
 function startedFile({ runFolder, parameters }: Context): string {
   return join(runFolder, `routes-${encodeURIComponent(parameters.name)}.started`);
 }

@@ -173,9 +173,9 @@ function warnOfImportedCheck({ parameters: { command, user, ready_command }, log
 function stopSignalOf(context: Context): NodeJS.Signals {
   const { stop_signal } = context.parameters;
   const found = STOP_SIGNALS.find((name) => name === stop_signal.replace(/^SIG/, ''));
-  if (found === undefined)
+  if (found === undefined && context.operation !== 'stop')
     throw new NotConfiguredError(`parameter stop_signal: unknown signal "${stop_signal}"`);
-  return `SIG${found}`;
+  return `SIG${found ?? 'TERM'}`;
 }
 
 function exitedMessage(context: Context): string {

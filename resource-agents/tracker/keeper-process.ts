@@ -1,6 +1,12 @@
-import { existsSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type AgentContext, AgentError, type AgentState, SupervisedProcess } from '@holdfast/agent-sdk';
+import {
+  type AgentContext,
+  AgentError,
+  type AgentState,
+  pathExists,
+  SupervisedProcess,
+} from '@holdfast/agent-sdk';
 import { readIfPresent } from './run-files.ts';
 
 const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warnings'];
@@ -26,7 +32,7 @@ export async function startKeeper(
   });
   const isReady = await context.waitUntil(() => {
     if (keeper.find() === undefined) throw failure(context, 'exited');
-    return existsSync(settings.readyFile);
+    return pathExists(settings.readyFile);
   });
   if (!isReady) throw failure(context, 'did not become ready in time');
 }
@@ -34,7 +40,7 @@ export async function startKeeper(
 /** Returns the state of the background process. A crash is a failure, so that a stop withdraws its last result. */
 export function keeperState(context: AgentContext): AgentState {
   if (new SupervisedProcess(context).find() !== undefined) return 'running';
-  if (context.operation === 'start' || !existsSync(context.pidFile)) return 'stopped';
+  if (context.operation === 'start' || !pathExists(context.pidFile)) return 'stopped';
   throw failure(context, 'has exited');
 }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AgentContext } from '@holdfast/agent-sdk';
+import { type AgentContext, unlessAbsent } from '@holdfast/agent-sdk';
 import { canonicalAddress, type InterfaceAddress } from './network.ts';
 
 /** Where Linux distributions configure a host's static addresses. Directories are read one level deep. */
@@ -26,6 +26,11 @@ export function recordAdded(context: AgentContext): void {
   writeFileSync(markerPath(context), bootId());
 }
 
+/** Whether this resource has added its address since the last boot. @throws AgentError if that is unknown */
+export function wasAdded(context: AgentContext): boolean {
+  return unlessAbsent(() => readFileSync(markerPath(context), 'utf8')) === bootId();
+}
+
 /** Clears the marker of `recordAdded`, so that an address added later is not attributed to this resource. */
 export function forgetAdded(context: AgentContext): void {
   rmSync(markerPath(context), { force: true });
@@ -39,7 +44,7 @@ export function hostAddressSource(
   context: AgentContext,
   { local, dynamic, secondary }: InterfaceAddress,
 ): string | undefined {
-  if (readText(markerPath(context)) === bootId()) return undefined;
+  if (wasAdded(context)) return undefined;
   // Virtual IPs never expire, so an address with a lifetime comes from DHCP or a router.
   if (dynamic) return 'assigned by DHCP or a router';
   const location = findInConfiguration(local);
@@ -109,5 +114,5 @@ function markerPath(context: AgentContext): string {
 
 /** Returns the boot id, which is needed because the run directory is not always cleared at boot. */
 function bootId(): string {
-  return readText('/proc/sys/kernel/random/boot_id').trim() || 'this boot';
+  return unlessAbsent(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) || 'this boot';
 }

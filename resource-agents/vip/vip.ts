@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import {
   type AgentContext,
   AgentError,
@@ -12,7 +13,7 @@ import {
 } from '@holdfast/agent-sdk';
 import { heldFile, recordHeld } from '../tracker/run-files.ts';
 import { ADDRESS_OPTIONS, addressArguments } from './address-options.ts';
-import { forgetAdded, hostAddressSource, recordAdded } from './host-address.ts';
+import { forgetAdded, hostAddressSource, recordAdded, wasAdded } from './host-address.ts';
 import {
   type AddressOnInterface,
   announce,
@@ -256,10 +257,20 @@ async function ip(context: Context, args: readonly string[]): Promise<string> {
   const result = await context.run('ip', args);
   if (result.code === 0) return result.stdout;
   const errorOutput = result.stderr.trim();
-  if (result.code === 127) throw new NotInstalledError('the ip command is not installed');
+  if (result.code === 127) {
+    // The cluster takes a probe's "not installed" for "stopped".
+    const message = 'the ip command is not installed';
+    throw mayHoldAddress(context) ? new AgentError(message) : new NotInstalledError(message);
+  }
   if (/Operation not permitted/.test(errorOutput))
     throw new PermissionError(`ip ${args.join(' ')}: ${errorOutput}`);
   throw new AgentError(`ip ${args.join(' ')}: ${errorOutput}`);
+}
+
+/** Looks for the address without `ip`. Node.js omits interfaces that have no carrier, so the marker counts too. */
+function mayHoldAddress(context: Context): boolean {
+  const all = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  return wasAdded(context) || all.some(({ address }) => canonicalAddress(address) === addressOf(context));
 }
 
 async function interfaces(context: Context): Promise<readonly NetworkInterface[]> {

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import {
@@ -9,6 +9,8 @@ import {
   findProcess,
   listProcesses,
   parameter,
+  pathExists,
+  unlessAbsent,
 } from '@holdfast/agent-sdk';
 
 const PARAMETERS = {
@@ -100,7 +102,7 @@ export const fenceDev = defineFenceAgent({
 
   async monitor(context) {
     const { directory } = context.parameters;
-    if (!existsSync(directory)) throw new AgentError(`${directory} does not exist`);
+    if (!pathExists(directory)) throw new AgentError(`${directory} does not exist`);
     // Fencing cannot be confirmed unless all processes can be listed.
     if (findProcess(process.pid) === undefined)
       throw new AgentError('cannot list the processes on this host');
@@ -141,7 +143,7 @@ function nodeDirectory(context: Context, node: string): string {
 
 /** Clears the agents' state, except logs, just as a power loss clears /run. */
 function clearAgentState(directory: string): void {
-  const names = existsSync(directory) ? readdirSync(directory) : [];
+  const names = pathExists(directory) ? readdirSync(directory) : [];
   for (const name of names) {
     if (!name.endsWith('.log')) rmSync(join(directory, name), { recursive: true, force: true });
   }
@@ -150,7 +152,7 @@ function clearAgentState(directory: string): void {
 /** Rejects unknown nodes, so that a misspelled name is not reported as powered off. */
 function requireNode(context: Context, node: string): void {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(node)) throw new AgentError(`invalid node name "${node}"`);
-  if (!existsSync(nodeDirectory(context, node))) {
+  if (!pathExists(nodeDirectory(context, node))) {
     throw new AgentError(`node ${node} not found in ${context.parameters.directory}`);
   }
 }
@@ -190,7 +192,7 @@ function daemonPid(path: string, marked: ReadonlySet<number>): number | undefine
 
 /** Returns the live pids from the agents' pid files, which include the start time to detect pid reuse. */
 function recordedPids(directory: string): number[] {
-  const names = existsSync(directory) ? readdirSync(directory) : [];
+  const names = pathExists(directory) ? readdirSync(directory) : [];
   const files = names.filter((name) => name.endsWith('.pid'));
   return files.flatMap((name) => {
     const [pid = '', ...startedAt] = readText(join(directory, name)).trim().split('\n');
@@ -200,11 +202,7 @@ function recordedPids(directory: string): number[] {
 }
 
 function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return unlessAbsent(() => readFileSync(path, 'utf8')) ?? '';
 }
 
 function send(pids: ReadonlySet<number>, signal: NodeJS.Signals): void {
