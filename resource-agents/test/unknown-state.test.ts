@@ -195,11 +195,8 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     });
 
     test('a start leaves no mount that a stop would not recognize', () => {
-      resource('filesystem', {
-        device: `LABEL=${mountLabelled()}`,
-        directory: `${directory}/mnt`,
-        fstype: 'ext4',
-      })('start', 1);
+      const run = resource('filesystem', { device: 'alias', directory: `${directory}/mnt`, fstype: 'tmpfs' });
+      run('start', 1, standIn('mount', 'exec /bin/mount -t tmpfs canonical "$4"'));
       expect(inside('cat /proc/mounts').stdout).not.toContain(`${directory}/mnt`);
     });
 
