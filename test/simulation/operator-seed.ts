@@ -1,4 +1,4 @@
-import { isUnheard } from '@holdfast/client';
+import { isTicketReleased } from '@holdfast/admin';
 import { type OperatorSeedOptions, runOperatorSeed, type SeedResult } from '@holdfast/simulator';
 import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
 import { computePolicy } from './compute-policy.ts';
@@ -13,13 +13,7 @@ export function operatorSeed(
     ...options,
     computePolicy,
     verdicts: {
-      isTicketReleased: (status, ticket) =>
-        status.quorate &&
-        !isUnheard(status) &&
-        status.nodes.every(({ state }) => state !== 'pending') &&
-        (status.tickets ?? []).some(
-          ({ id, granted, usedBy }) => id === ticket && !granted && usedBy.length === 0,
-        ),
+      isTicketReleased,
       hasClusterStopped: ({ event, fields }) =>
         event === 'cluster-stopped' && String(fields.unconfirmed) === '',
     },

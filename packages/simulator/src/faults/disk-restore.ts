@@ -64,6 +64,7 @@ export class DiskRestore {
     world.services.get(name)?.dynamicResources.storeLost();
     // Make the log checker forget this node's history, because its term and index have legitimately gone back.
     world.checkers.log.wiped(name);
+    world.checkers.losing.storeLost(name);
   }
 
   /** Returns true if every other voter is up and has persisted this incarnation and at least this term and index. */

@@ -71,6 +71,7 @@ export class WorldFaultTarget implements FaultTarget {
     const world = this.#world;
     world.host(name).replaceDisk();
     world.checkers.log.wiped(name);
+    world.checkers.losing.storeLost(name);
     this.rejoining.add(name);
     const others = this.hostNames.filter((each) => each !== name);
     const via = () => this.#random.pick(others);
