@@ -6,7 +6,6 @@ const ENGINE = join('packages', 'policy-engine', 'src');
 
 /** The policy engine's directories from the bottom up. Its README shows the stages from `unpack` on. */
 const ORDER = [
-  'rules',
   'state',
   'steps',
   'unpack',

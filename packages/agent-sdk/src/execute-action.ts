@@ -57,15 +57,18 @@ function contextOf<P extends Parameters>(
 
 /**
  * Stops a resource whose parameters may have become invalid while it ran. An invalid value is ignored, unless the
- * parameter identifies the resource: its default could name another one.
+ * parameter identifies the resource: its default could name another one. If the agent marks no parameter as
+ * identifying and has no pid file, any of them may be.
  */
 async function stopDespiteParameters<P extends Parameters>(
   agent: Agent<P>,
   options: ActionOptions,
 ): Promise<number> {
   const environment = { ...options.environment };
-  for (const [name, definition] of Object.entries(agent.parameters)) {
-    if (definition.options.required || definition.options.uniqueGroup !== undefined) continue;
+  const all = Object.entries(agent.parameters);
+  const others = all.filter(([, each]) => !each.options.required && each.options.uniqueGroup === undefined);
+  const isIdentified = others.length < all.length || agent.pidFile !== undefined;
+  for (const [name, definition] of isIdentified ? others : []) {
     try {
       readParameters({ [name]: definition }, () => environment[`OCF_RESKEY_${name}`]);
     } catch (error) {

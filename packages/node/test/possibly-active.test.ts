@@ -157,7 +157,7 @@ describe('a resource that is deleted while the daemon of its node is stopped', (
     cluster.load('node n3 attributes maintenance=true');
     cluster.stopDaemon('n3');
     cluster.edit((draft) => {
-      draft.delete('db');
+      draft.delete(['db']);
       draft.update(parseStatements(text));
     });
     return cluster;

@@ -7,24 +7,27 @@ const REPORTING_VERSION = '0.11.0';
 
 /**
  * Starts to listen for the result of a cluster shutdown. The exit of the daemon proves nothing, because it may also
- * have been killed or have given up. Once it has exited, the returned function says why the cluster may not have
- * stopped, or yields undefined if it has.
+ * have been killed or have given up. Once it has exited, the returned function throws STOP_UNCONFIRMED unless the
+ * cluster has stopped.
  */
 export async function expectStopConfirmation(
   client: Pick<ControlClient, 'daemon' | 'watch'>,
   signal: AbortSignal,
-): Promise<(outcome: ShutdownOutcome) => Promise<string | undefined>> {
+): Promise<(outcome: ShutdownOutcome) => Promise<void>> {
   if (compareVersions((await client.daemon()).version, REPORTING_VERSION) < 0)
-    return async ({ lost }) => unconfirmedProblem(lost);
+    return async ({ lost }) => requireNone(lost);
   const stream = client.watch({ signal });
   // The first item shows that the stream is open.
   await stream.next();
   const reported = readUnconfirmed(stream);
   return async ({ members, lost }) => {
     const unconfirmed = await reported;
-    if (unconfirmed) return unconfirmedProblem(unconfirmed);
+    if (unconfirmed) return requireNone(unconfirmed);
     const nodes = listed([...members, ...lost]) || 'all nodes';
-    return `the daemon on this node exited without confirming that the cluster has stopped: check ${nodes}`;
+    throw new HoldfastError('STOP_UNCONFIRMED', {
+      nodes,
+      problem: 'the daemon on this node exited without confirming that the cluster has stopped',
+    });
   };
 }
 
@@ -42,10 +45,8 @@ async function readUnconfirmed(
   return undefined;
 }
 
-function unconfirmedProblem(nodes: readonly string[]): string | undefined {
-  if (nodes.length === 0) return undefined;
-  return (
-    `resources may still be running on ${listed(nodes)}, which could not be reached or fenced: ` +
-    'stop them there, or cut the power. The other nodes have stopped.'
-  );
+function requireNone(unconfirmed: readonly string[]): void {
+  const problem = 'the other nodes have stopped without contact or a fencing confirmation';
+  if (unconfirmed.length > 0)
+    throw new HoldfastError('STOP_UNCONFIRMED', { nodes: listed(unconfirmed), problem });
 }

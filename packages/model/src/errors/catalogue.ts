@@ -263,6 +263,12 @@ export const CATALOGUE = {
     action: 'check the URL, the access key and its permissions',
     exitCode: EXIT.unavailable,
   },
+  STOP_UNCONFIRMED: {
+    what: 'resources may still be running on {nodes}',
+    why: '{problem}',
+    action: 'check those hosts, and stop the resources there or cut the power',
+    exitCode: EXIT.error,
+  },
   TICKET_EXPIRES: {
     what: '{resource} needs ticket {ticket}, which has an expiry time',
     why: 'an unmanaged resource is not stopped when its ticket expires, so two sites could run it',

@@ -67,7 +67,8 @@ export class QuorumLoss {
     }
     const { slots } = this.#operations;
     const hasLostTicket =
-      overdueTicket(replica.state, wallMs) !== undefined || usesWithdrawnTicket(replica.state, slots);
+      overdueTicket(replica.state, wallMs) !== undefined ||
+      usesWithdrawnTicket(replica.state, slots, (id) => autonomy.mayStop(id));
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     tie.resourceAction = this.#resourceAction(policy);
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;

@@ -26,7 +26,7 @@ export interface ResourceFacts {
   readonly held: ReadonlySet<string>;
   /** Resources that keep running on a node that left in maintenance. */
   readonly away: ReadonlySet<string>;
-  /** Per resource, the nodes on which it may be active although no report shows its state there. */
+  /** Per resource, the nodes on which it may be active although it is not reported as active there. */
   readonly unreported: ReadonlyMap<string, readonly string[]>;
   /** Starts that the start gate refused, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
@@ -63,7 +63,7 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
     found: leadership.reading.latest().instances,
     held: heldBy(replica.state, replica.facts, 'lost'),
     away: heldBy(replica.state, replica.facts, 'left'),
-    unreported: unreportedInstances(replica, leadership.reports),
+    unreported: unreportedInstances(replica, leadership),
     refused: new Map([...leadership.current.refused, ...renamed]),
     renamed: new Set(renamed.keys()),
     migrating: migratingInstances(replica.state, leadership.reports),
@@ -79,14 +79,16 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
 
 function unreportedInstances(
   { state, facts }: StatusView['replica'],
-  registry: LeaderView['reports'],
+  { reports, reading }: LeaderView,
 ): Map<string, string[]> {
+  const { instances } = reading.latest();
   const found = new Map<string, string[]>();
   for (const { name, status, incarnation } of state.members.values()) {
-    const entry = status === 'admitted' ? registry.current(name, incarnation) : undefined;
+    const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
     for (const holding of possiblyActiveOn(state, facts, name)) {
-      if (entry && assessOwnership(entry, holding) !== 'unknown') continue;
       const { resource } = holdingSubject(holding);
+      if (instances.get(resource)?.some(({ node }) => node === name)) continue;
+      if (entry && assessOwnership(entry, holding) === 'released') continue;
       const nodes = found.get(resource) ?? [];
       if (!nodes.includes(name)) found.set(resource, [...nodes, name]);
     }

@@ -23,20 +23,24 @@ export function overdueTicket(
 export function usesWithdrawnTicket(
   { siteTickets, configuration }: Pick<ReplicatedState, 'siteTickets' | 'configuration'>,
   slots: Pick<ResourceSlots, 'possiblyActive' | 'mayBePromoted'>,
+  mayStop: (instance: string) => boolean,
 ): boolean {
-  const withdrawn = siteTickets.list.filter(({ granted, standby }) => !isTrue(granted) || isTrue(standby));
-  if (withdrawn.length === 0) return false;
-  const needs = ticketNeeds(configuration.configuration);
-  return slots
-    .possiblyActive()
-    .some((instance) =>
-      needs
-        .get(holdingSubject(instance).resource)
-        ?.some(
-          ({ id, promotedOnly }) =>
-            withdrawn.some((each) => each.id === id) && (!promotedOnly || slots.mayBePromoted(instance)),
-        ),
+  const isWithdrawn = (ticket: string) =>
+    !siteTickets.list.some(
+      ({ id, granted, standby }) => id === ticket && isTrue(granted) && !isTrue(standby),
     );
+  if (
+    !configuration.configuration.constraints.some(
+      (each) => each.kind === 'ticket' && isWithdrawn(each.ticket),
+    )
+  )
+    return false;
+  const needs = ticketNeeds(configuration.configuration);
+  const usesOne = (instance: string) =>
+    (needs.get(holdingSubject(instance).resource) ?? []).some(
+      ({ id, promotedOnly }) => isWithdrawn(id) && (!promotedOnly || slots.mayBePromoted(instance)),
+    );
+  return slots.possiblyActive().some((instance) => usesOne(instance) && mayStop(instance));
 }
 
 const NEEDS = new WeakMap<Configuration, ReadonlyMap<string, readonly TicketNeed[]>>();

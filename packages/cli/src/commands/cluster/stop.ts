@@ -59,7 +59,7 @@ export class ClusterStop extends PreviewableCommand {
   async #stopAllAndWait(client: ControlClient, unmanaged: readonly string[]): Promise<ShutdownOutcome> {
     const listening = new AbortController();
     try {
-      const problemOf = await expectStopConfirmation(client, listening.signal);
+      const confirm = await expectStopConfirmation(client, listening.signal);
       await this.#stopAll(client);
       const outcome = await waitForShutdown(client, {
         withinMs: SHUTDOWN_TIMEOUT_MS,
@@ -67,10 +67,12 @@ export class ClusterStop extends PreviewableCommand {
       });
       if (!outcome.ended)
         this.error(`still running: ${[...outcome.members, ...outcome.active].join(', ')}`, { exit: 1 });
-      const problem = outcome.cutOff
-        ? 'this node lost contact with the cluster before the shutdown finished: check the other nodes'
-        : await problemOf(outcome);
-      if (problem !== undefined) this.error(problem, { exit: 1 });
+      if (outcome.cutOff)
+        this.error(
+          'this node lost contact with the cluster before the shutdown finished: check the other nodes',
+          { exit: 1 },
+        );
+      await confirm(outcome);
       const rest =
         unmanaged.length > 0 ? `; unmanaged resources are still running: ${unmanaged.join(', ')}` : '';
       this.printLines(`the cluster has stopped${rest}`);

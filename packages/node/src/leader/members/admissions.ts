@@ -205,10 +205,10 @@ export class Admissions {
   get #isStoppingAll(): boolean {
     const { replica, membership, options, incarnation: own } = this.#context;
     if (!replica.state.stopAll) return this.stopAllProposals > 0;
-    return [...replica.state.members.values()].some(({ name, incarnation }) =>
+    return [...replica.state.members.values()].some(({ name, status, incarnation }) =>
       name === options.name
         ? incarnation === own
-        : isPresent(this.#context, name) && membership.peer(name)?.incarnation === incarnation,
+        : status === 'admitted' && membership.peer(name)?.incarnation === incarnation,
     );
   }
 
