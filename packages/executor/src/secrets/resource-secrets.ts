@@ -63,8 +63,8 @@ export class ResourceSecrets {
 }
 
 /**
- * Returns whether the agent is run although a secret is unavailable. Most agents can stop without their password, and a
- * failed stop would have the node fenced. A probe may find a service that must not be overlooked.
+ * Returns whether the agent is run although a secret is unavailable. Most agents can stop without their password, which
+ * is worth trying on a node that has lost quorum. A probe may find a service that must not be overlooked.
  */
 export function runsWithoutSecret({ operation, intervalMs }: AgentRun): boolean {
   return operation === 'stop' || operation === 'demote' || (operation === 'monitor' && intervalMs === 0);
@@ -73,6 +73,9 @@ export function runsWithoutSecret({ operation, intervalMs }: AgentRun): boolean 
 /**
  * Returns the result of an operation whose secret is unavailable, given the agent's own result if it was run.
  *
+ * That result is no evidence, because the secret may be what identifies the service (rule 20). It gets the status
+ * `noSecrets`, with a generic error if the agent saw a sign of a service and "insufficient privileges" otherwise.
+ *
  * "Insufficient privileges" keeps the resource off this node only. Unlike "not installed" and "invalid parameter", the
  * policy engine does not read it as "stopped" in a probe; the leader does so only if the resource never ran here.
  */
@@ -80,11 +83,13 @@ export function outcomeWithoutSecret({ operation }: AgentRun, problem: string, o
   const failure = { rcCode: OCF.insufficientPrivileges, opStatus: OP_STATUS.error, exitReason: problem };
   if (own === undefined) return { ...failure, execTimeMs: 0, notExecuted: true };
   if (own.opStatus === OP_STATUS.cancelled || own.notExecuted) return own;
-  if (operation !== 'monitor') {
-    if (own.opStatus === OP_STATUS.done && own.rcCode === OCF.ok) return own;
-    // The agent may call its parameters invalid, which would stop the resource on all nodes.
-    return { ...own, rcCode: OCF.error, exitReason: problem };
-  }
-  const mayBeActive = own.opStatus !== OP_STATUS.done || !FOUND_NOTHING.has(own.rcCode);
-  return { ...own, ...failure, ...(mayBeActive ? { rcCode: OCF.error } : {}) };
+  const foundNothing =
+    own.opStatus === OP_STATUS.done &&
+    (operation === 'monitor' ? FOUND_NOTHING.has(own.rcCode) : own.rcCode === OCF.ok);
+  return {
+    ...own,
+    ...failure,
+    opStatus: OP_STATUS.noSecrets,
+    ...(foundNothing ? {} : { rcCode: OCF.error }),
+  };
 }

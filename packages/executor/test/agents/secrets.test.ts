@@ -148,8 +148,12 @@ describe('when the file is missing', () => {
     });
   });
 
-  test('a stop runs with a random value, and its failure concerns this node only', async () => {
-    expect(await run('gone', 'stop', { vault })).toMatchObject({ rcCode: OCF.ok, opStatus: OP_STATUS.done });
+  test('a stop runs with a random value, and its success is no evidence', async () => {
+    expect(await run('gone', 'stop', { vault })).toMatchObject({
+      rcCode: OCF.insufficientPrivileges,
+      opStatus: OP_STATUS.noSecrets,
+    });
+    expect(await run('gone', 'demote', { vault })).toMatchObject({ opStatus: OP_STATUS.noSecrets });
     expect(got('gone')).toMatch(/^unavailable-\w{24}$/);
     expect(await run('gone', 'stop', { vault, code: '6' })).toMatchObject({ rcCode: OCF.error });
   });
@@ -163,7 +167,7 @@ describe('when the file is missing', () => {
   ])('a probe whose agent exits with %i reports neither running nor stopped', async (code, rcCode) => {
     expect(await run('probed', 'monitor', { vault, code: String(code) })).toMatchObject({
       rcCode,
-      opStatus: OP_STATUS.error,
+      opStatus: OP_STATUS.noSecrets,
       exitReason: expect.stringContaining('unavailable on n1'),
     });
   });

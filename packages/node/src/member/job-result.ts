@@ -32,6 +32,15 @@ export function failIfStartStuck(slot: ResourceSlot, job: Job, result: AgentResu
   return slot.hasStuckStart && reportsStopped(job, result) ? { ...result, ...STUCK_START_RESULT } : result;
 }
 
+/** Converts the result of an agent that ran without its secret, on a node that has no instance to overlook. */
+export function withoutInstance({ operation }: Job, result: AgentResult): AgentResult {
+  if (result.opStatus !== OP_STATUS.noSecrets) return result;
+  const foundNothing = result.rcCode === OCF.insufficientPrivileges;
+  if (!foundNothing) return { ...result, opStatus: OP_STATUS.error };
+  // "Not installed" also releases a grant from before the host's last boot.
+  return { ...result, opStatus: OP_STATUS.done, rcCode: operation === 'monitor' ? OCF.notInstalled : OCF.ok };
+}
+
 /** Returns true if the leader is waiting for the first result of a recurring operation. */
 export function awaitsFirstResult(job: Job, recurring: Recurring): boolean {
   return job.token !== null && recurring.reported === undefined;

@@ -14,6 +14,7 @@ import {
   hasResultChanged,
   isProbe,
   reportsStopped,
+  withoutInstance,
   withTargetGone,
 } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
@@ -348,7 +349,8 @@ export class OperationExecutor {
       reported.opStatus === OP_STATUS.cancelled ? this.#cancelling.get(running.runId) : undefined;
     this.#cancelling.delete(running.runId);
     const lostAuthority = because === 'authority';
-    const result = because === 'target' ? withTargetGone(reported) : failIfStartStuck(slot, job, reported);
+    const own = this.#hasNoInstance(slot, job) ? withoutInstance(job, reported) : reported;
+    const result = because === 'target' ? withTargetGone(own) : failIfStartStuck(slot, job, own);
     if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
     // If the leader has sent this monitor again meanwhile, the lookup fails, so this job does not delay the new one.
     const recurring = slot.recurringOf(job);
@@ -430,6 +432,12 @@ export class OperationExecutor {
   /** Returns true if a resource was neither granted to this node nor found here, so it cannot be running. */
   #neverRan(slot: ResourceSlot): boolean {
     return slot.instance === undefined && !this.#mayHold(slot);
+  }
+
+  /** Like `#neverRan`, but ignores a grant from an earlier boot that the leader has renewed after a failed probe. */
+  #hasNoInstance(slot: ResourceSlot, { operation }: Job): boolean {
+    const isProbed = operation === 'stop' && slot.monitorTimeoutMs > 0;
+    return this.#neverRan(slot) || (isProbed && slot.activeSince === 0 && !this.slots.expected.has(slot.id));
   }
 
   #mayHold(slot: ResourceSlot): boolean {

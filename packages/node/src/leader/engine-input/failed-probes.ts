@@ -8,6 +8,8 @@ import { neverRan, unusableAgentFailure } from './never-ran.ts';
 import type { TrackedInstances } from './tracked-instances.ts';
 
 interface ProbeRetry {
+  /** Whether the resource may be running on the node, so that other actions must wait for the probe. */
+  readonly isBlocking: boolean;
   pauseMs: number;
   /** When the probe is next retried; undefined while a retry is in flight. */
   dueAtMs: number | undefined;
@@ -22,6 +24,8 @@ const MAX_BACKOFF_MS = 15 * 60_000;
  * multiply active and stops both instances, so a hanging agent on a node that has just rejoined would stop a healthy
  * service elsewhere. The log shows no second instance, so the resource counts as stopped on that node, and the probe is
  * retried until it gives a definite result.
+ *
+ * Also repeats the probe of a resource that is blocked because its secret is unavailable.
  */
 export class FailedProbes {
   readonly #context: NodeContext;
@@ -40,34 +44,38 @@ export class FailedProbes {
   readonly read = (member: MemberRecord, entry: ReportedState, history: ResourceHistory): ResourceHistory =>
     this.#isInconclusive(member, entry, history) ? asStopped(history) : history;
 
-  /** Returns true if the action is the retry of a failed probe. */
+  /** Returns true if the action is the retry of a failed probe that nothing needs to wait for. */
   isRetry(action: GraphAction): boolean {
     const { resource } = action;
     const member = executingNode(action);
     const incarnation = this.#context.replica.state.members.get(member)?.incarnation ?? 0;
     return (
-      resource !== undefined && isProbe(action) && this.#retries.has(nameOf(member, incarnation, resource.id))
+      resource !== undefined &&
+      isProbe(action) &&
+      this.#retries.get(nameOf(member, incarnation, resource.id))?.isBlocking === false
     );
   }
 
   /** Schedules a retry for each currently inconclusive probe, and drops the resolved ones. */
   scan(): void {
     const { nowMs, replica } = this.#context;
-    const unclear = new Set<string>();
+    const unclear = new Map<string, boolean>();
     for (const member of replica.state.members.values()) {
       const entry = this.#reports.current(member.name, member.incarnation);
       if (member.status !== 'admitted' || !entry) continue;
-      for (const history of entry.histories.values())
-        if (this.#isInconclusive(member, entry, history))
-          unclear.add(nameOf(member.name, member.incarnation, history.id));
+      for (const history of entry.histories.values()) {
+        const isBlocking = newestRecord(history)?.opStatus === OP_STATUS.noSecrets;
+        if (isBlocking || this.#isInconclusive(member, entry, history))
+          unclear.set(nameOf(member.name, member.incarnation, history.id), isBlocking);
+      }
     }
     for (const [key, { dueAtMs }] of this.#retries)
       if (!unclear.has(key) && (dueAtMs !== undefined || this.#hasResult(key))) this.#retries.delete(key);
-    for (const key of unclear) {
+    for (const [key, isBlocking] of unclear) {
       const known = this.#retries.get(key);
       if (known?.dueAtMs !== undefined) continue;
-      const pauseMs = known ? Math.min(MAX_BACKOFF_MS, 2 * known.pauseMs) : INITIAL_BACKOFF_MS;
-      this.#retries.set(key, { pauseMs, dueAtMs: nowMs + pauseMs });
+      const pauseMs = known && !isBlocking ? Math.min(MAX_BACKOFF_MS, 2 * known.pauseMs) : INITIAL_BACKOFF_MS;
+      this.#retries.set(key, { isBlocking, pauseMs, dueAtMs: nowMs + pauseMs });
     }
   }
 
