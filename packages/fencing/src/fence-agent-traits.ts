@@ -15,6 +15,17 @@ export interface FenceAgentTraits {
   readonly unfences: boolean;
   /** Whether the `on` action must run on the target itself (`on_target` in the metadata). */
   readonly onTarget: boolean;
+  /** The agent's parameters; absent until its metadata has been read. */
+  readonly parameters?: readonly ListedParameter[];
+  /** Whether the agent supports `list`; absent until its metadata has been read. */
+  readonly lists?: boolean;
+}
+
+/** A parameter as listed in the agent's metadata, with its earlier or later name. */
+export interface ListedParameter {
+  readonly name: string;
+  readonly obsoletes?: string;
+  readonly replacedWith?: string;
 }
 
 const POWER: FenceAgentTraits = {
@@ -64,12 +75,18 @@ export interface ListedAction {
  * Returns an agent's traits from its name and metadata. An agent that requires unfencing is treated as a fabric agent,
  * because a host that was really powered off would need no unfencing.
  */
-export function traitsByMetadata(agent: string, actions: readonly ListedAction[]): FenceAgentTraits {
-  const known = traitsByName(agent);
+export function traitsByMetadata(
+  agent: string,
+  actions: readonly ListedAction[],
+  parameters?: readonly ListedParameter[],
+): FenceAgentTraits {
+  const lists = actions.some(({ name }) => name === 'list');
+  const known = { ...traitsByName(agent), ...(parameters && { parameters, lists }) };
   if (actions.length === 0) return known;
   const on = actions.find(({ name }) => name === 'on');
   const unfences = on?.automatic ?? false;
   return {
+    ...known,
     effect: unfences && known.effect === 'power' ? 'fabric' : known.effect,
     reboots: actions.some(({ name }) => name === 'reboot'),
     switchesOn: on !== undefined && !unfences,

@@ -9,6 +9,7 @@ import {
   unconditionalBlocks,
 } from '@holdfast/model';
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
+import { withFixedTarget } from './fixed-target.ts';
 import { readHostList, readHostMap } from './pcmk-parameters.ts';
 
 /** A fencing action. */
@@ -35,6 +36,8 @@ export interface FenceDevice {
   readonly hostCheck: 'static-list' | 'dynamic-list' | 'status' | 'none';
   /** Name of the agent's target argument, or `none` if it takes none. Default: from the agent's metadata. */
   readonly targetArgument?: string;
+  /** Set if the device always acts on the same machine: that node's name in lower case, or null if it is unknown. */
+  readonly fixedTarget?: string | null;
   readonly delayBase?: string;
   readonly delayMaxMs: number;
   /** Maximum number of concurrent actions; -1 for no limit (`pcmk_action_limit`, default 1). */
@@ -55,6 +58,8 @@ export interface DeviceContext {
   readonly traitsOf?: (agent: string) => FenceAgentTraits;
   /** `fencing-timeout`, used for devices without their own timeout. Milliseconds, default 60,000. */
   readonly timeoutMs?: number;
+  /** The names of the members, which need not have an entry in the configuration. */
+  readonly members?: readonly string[];
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -62,7 +67,7 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 /** Returns all enabled fence devices, in configuration order. */
 export function fenceDevices(
   configuration: Configuration,
-  { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS }: DeviceContext = {},
+  { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS, members = [] }: DeviceContext = {},
 ): FenceDevice[] {
   const devices: FenceDevice[] = [];
   const blockById = resourceBlocks(configuration);
@@ -76,12 +81,20 @@ export function fenceDevices(
     const parameters = plainPairs([primitive.params, template?.params ?? []], blockById);
     devices.push(makeDevice(primitive.id, { agent: type, traits: traitsOf(type), parameters, timeoutMs }));
   }
-  return devices;
+  const names = [...members, ...configuration.nodes.map(({ name }) => name)];
+  const nodes = new Set(names.map((name) => name.toLowerCase()));
+  return devices.map((device) => withFixedTarget(device, { nodes, levels: configuration.fencingTopology }));
 }
 
 /** Returns whether the device's configuration allows it to fence the target. */
 export function canFence(device: FenceDevice, target: string): boolean {
-  return device.hostCheck !== 'static-list' || isNamed(device, target);
+  return (device.hostCheck !== 'static-list' || isNamed(device, target)) && canConfirm(device, target);
+}
+
+/** Returns false if the device's success would say nothing about the target, even in one of its fencing levels. */
+export function canConfirm(device: FenceDevice, target: string): boolean {
+  if (device.traits.lists === false && targetCheck(device, target) === 'list') return false;
+  return device.fixedTarget === undefined || device.fixedTarget === target.toLowerCase();
 }
 
 function isNamed({ hostMap, hostList }: FenceDevice, target: string): boolean {

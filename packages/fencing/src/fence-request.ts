@@ -49,7 +49,7 @@ export class FenceRequest {
   ) {
     this.order = order;
     this.lifecycle = lifecycle.send('begin');
-    this.#levels = order.action === 'on' ? levels : levels.filter(hasFencingEffect);
+    this.#levels = levels;
     this.#hostsOf = hostsOf;
     this.notBeforeMs = notBeforeMs;
     if (this.#levels.length === 0) {
@@ -147,9 +147,4 @@ export class FenceRequest {
     this.#at = 0;
     this.#rounds = new HostRotation();
   }
-}
-
-/** Returns whether a level really fences. A level that only checks or notifies confirms nothing. */
-function hasFencingEffect(level: DeviceLevel): boolean {
-  return level.some(({ traits }) => traits.effect !== 'nothing');
 }

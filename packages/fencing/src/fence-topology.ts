@@ -1,5 +1,5 @@
 import { type FencingLevel, isSameNodeName, Pattern } from '@holdfast/model';
-import { canFence, type FenceAction, type FenceDevice } from './fence-device.ts';
+import { canConfirm, canFence, type FenceAction, type FenceDevice } from './fence-device.ts';
 
 /** One fencing level. All of its devices must succeed, in order. */
 export type DeviceLevel = readonly FenceDevice[];
@@ -17,10 +17,19 @@ export interface TopologyQuery {
 
 /**
  * Returns the levels to try for a target, in order. If the fencing topology has levels for the target, only those are
- * used; otherwise each capable device forms its own level. Levels that name a missing device are skipped. Unfencing
- * ignores the topology and uses every device that unfences.
+ * used; otherwise each capable device forms its own level. A level is skipped if one of its devices is missing or
+ * cannot confirm the target. Unfencing ignores the topology and uses every device that unfences.
  */
 export function levelsFor(query: TopologyQuery): DeviceLevel[] {
+  return candidateLevels(query).filter((level) => query.action === 'on' || hasFencingEffect(level));
+}
+
+/** Returns whether a level really fences. A level that only checks or notifies confirms nothing. */
+function hasFencingEffect(level: DeviceLevel): boolean {
+  return level.some(({ traits }) => traits.effect !== 'nothing');
+}
+
+function candidateLevels(query: TopologyQuery): DeviceLevel[] {
   const able = query.devices.filter((device) => canFence(device, query.target));
   const unfencing = able.filter(({ traits }) => traits.unfences);
   if (query.action === 'on' && unfencing.length > 0) return [unfencing];
@@ -29,10 +38,11 @@ export function levelsFor(query: TopologyQuery): DeviceLevel[] {
     return able.sort((left, right) => right.priority - left.priority).map((device) => [device]);
   }
   const ordered = [...own].sort((left, right) => Number(left.index) - Number(right.index));
+  const usable = query.devices.filter((device) => canConfirm(device, query.target));
   const levels: DeviceLevel[] = [];
   for (const level of ordered) {
     const names = level.devices.split(',').map((name) => name.trim());
-    const devices = names.map((name) => query.devices.find(({ id }) => id === name));
+    const devices = names.map((name) => usable.find(({ id }) => id === name));
     if (devices.every((device) => device !== undefined)) levels.push(devices);
   }
   return levels;

@@ -21,7 +21,9 @@ export class FenceSetup {
   readonly #replica: Pick<Replica, 'state' | 'facts'>;
   readonly #agents: Pick<FenceMetadataCache, 'version' | 'traitsOf'>;
   #devices: readonly FenceDevice[] = [];
-  #readFrom: { readonly configuration: Configuration; readonly agents: number } | undefined;
+  #readFrom:
+    | { readonly configuration: Configuration; readonly agents: number; readonly memberVersion: number }
+    | undefined;
 
   constructor(
     replica: Pick<Replica, 'state' | 'facts'>,
@@ -35,13 +37,18 @@ export class FenceSetup {
   get devices(): readonly FenceDevice[] {
     const { configuration } = this.#replica.state.configuration;
     const { version, traitsOf } = this.#agents;
+    const { members, memberVersion } = this.#replica.state;
     const before = this.#readFrom;
-    if (before?.agents === version && hasSameDevices(before.configuration, configuration))
+    if (
+      before?.agents === version &&
+      before.memberVersion === memberVersion &&
+      hasSameDevices(before.configuration, configuration)
+    )
       return this.#devices;
-    this.#readFrom = { configuration, agents: version };
+    this.#readFrom = { configuration, agents: version, memberVersion };
     const timeoutMs =
       this.#replica.facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
-    this.#devices = fenceDevices(configuration, { traitsOf, timeoutMs });
+    this.#devices = fenceDevices(configuration, { traitsOf, timeoutMs, members: [...members.keys()] });
     return this.#devices;
   }
 
@@ -92,6 +99,8 @@ export class FenceSetup {
 function hasSameDevices(one: Configuration, other: Configuration): boolean {
   return (
     one.resources === other.resources &&
+    one.nodes === other.nodes &&
+    one.fencingTopology === other.fencingTopology &&
     one.templates === other.templates &&
     one.options === other.options &&
     one.resourceDefaults === other.resourceDefaults

@@ -26,7 +26,7 @@ export function fenceDevice(): Primitive {
     class: 'stonith',
     type: 'fence_test',
     meta: [],
-    params: [{ id: 'power-params', rules: [], pairs: [{ id: 'p', name: 'port', value: '1' }] }],
+    params: [{ id: 'power-params', rules: [], pairs: [{ id: 'p', name: 'ipport', value: '1' }] }],
     utilization: [],
     operations: [],
   };

@@ -79,7 +79,7 @@ describe('a node that does not monitor a fence device', () => {
     world.run(HOUR_MS);
     expect(checkers().sort()).toEqual(others);
     const [params] = fenceDevice().params;
-    const changed = { ...params!, pairs: [{ id: 'p', name: 'port', value: '2' }] };
+    const changed = { ...params!, pairs: [{ id: 'p', name: 'ipport', value: '2' }] };
     const power = { ...fenceDevice(), params: [changed], operations: primitive('power').operations };
     world.configure(watcher, { resources: [power, primitive('web')] });
     world.run(20_000);

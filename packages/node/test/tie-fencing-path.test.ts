@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { clusterWith, configure, service } from './crm-fixtures.ts';
 
-const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none plug=${id}`;
+const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none ip=${id}`;
 
 /** Returns the fence agent runs against n2, as `ACTION DEVICE`, caused by an operator's request or a cut link. */
 function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly string[]): string[] {
   const world = clusterWith(2, service('db', 'n1'), ...statements);
   const runs: string[] = [];
   world.onFence = (host, { action, nodeName, parameters }) => {
-    if (host === 'n1' && nodeName === 'n2') runs.push(`${action} ${parameters.plug}`);
+    if (host === 'n1' && nodeName === 'n2') runs.push(`${action} ${parameters.ip}`);
     if (runs.join() === 'off pdu-a,off pdu-b') world.kill('n2', true);
   };
   if (cause === 'tie') world.cut('n1', 'n2');

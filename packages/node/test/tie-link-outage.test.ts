@@ -4,7 +4,11 @@ import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 function deviceWithDelays(delays: Readonly<Record<string, string>>): Primitive {
-  const pairs = Object.entries({ port: '1', ...delays }).map(([name, value]) => ({ id: name, name, value }));
+  const pairs = Object.entries({ ipport: '1', ...delays }).map(([name, value]) => ({
+    id: name,
+    name,
+    value,
+  }));
   return { ...fenceDevice(), params: [{ id: 'power-params', rules: [], pairs }] };
 }
 

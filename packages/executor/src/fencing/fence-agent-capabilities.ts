@@ -23,5 +23,7 @@ export function capabilitiesOf({ name: agent, parameters, actions }: AgentMetada
 
 /** Returns true if the output of `list` includes the target. Each line is a port or name, then aliases. */
 export function listsTarget(output: string, target: string): boolean {
-  return output.split(/[\s,;]+/).includes(target);
+  // Truncated output may have the first or last part of a longer name next to the gap.
+  const complete = output.replace(/^.*\n\[\d+ bytes omitted\]\n.*$/m, '');
+  return complete.split(/[\s,;]+/).includes(target);
 }

@@ -26,7 +26,7 @@ export function fenceInput(
       const given = run.parameters[argument];
       // `nodename` gets the node name rather than the mapped port, unless it is the device's `pcmk_host_argument`.
       const value = argument === 'nodename' && targetArgument === undefined ? nodeName : target;
-      if (given === undefined || given === DYNAMIC) options.push([argument, value ?? target]);
+      if (!given || given === DYNAMIC) options.push([argument, value ?? target]);
     }
   }
   const bad = options.find(([name, value]) => /[\r\n\0]/.test(value) || /[\s=#]/.test(name));

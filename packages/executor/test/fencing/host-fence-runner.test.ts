@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { needsUnfencing, parseAgentMetadata } from '@holdfast/formats';
 import type { FenceResult, FenceRun } from '@holdfast/ports';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { listsTarget } from '../../src/fencing/fence-agent-capabilities.ts';
 import { fenceInput } from '../../src/fencing/fence-input.ts';
 import { createHostExecutor, type HostExecutor } from '../../src/index.ts';
 
@@ -259,6 +260,16 @@ esac`;
     setTimeout(() => executor.fenceRunner.cancel(runId), 200);
     expect(await result).toMatchObject({ timedOut: false, reason: 'cancelled' });
   });
+});
+
+test('a name that was cut where the list is truncated is not a target', () => {
+  const output = 'n0,\nn1\n[70 bytes omitted]\nn2,\nn3,\n';
+  expect(['n0', 'n1', '70', 'n2', 'n3'].filter((name) => listsTarget(output, name))).toEqual(['n0', 'n3']);
+});
+
+test('an empty port does not replace the target', () => {
+  const empty = { runId: 1, agent: 'x', action: 'off', timeoutMs: 1, target: 'n1', parameters: { port: '' } };
+  expect(fenceInput(empty, ['port'])).toMatch(/port=n1\n$/);
 });
 
 test('an option with a line break is rejected, because it could inject another option', async () => {

@@ -44,7 +44,7 @@ export class FenceMetadataCache {
     this.#inFlight.delete(runId);
     const read = rcCode === 0 ? parseAgentMetadata(output) : undefined;
     if (!read?.ok) return true;
-    this.#known.set(agent, traitsByMetadata(agent, read.metadata.actions));
+    this.#known.set(agent, traitsByMetadata(agent, read.metadata.actions, read.metadata.parameters));
     this.version++;
     return true;
   }

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { clusterWith, service } from './crm-fixtures.ts';
+
+const device = (node: string) => `primitive fence-${node} stonith:fence_test params port=${node}`;
+
+test.each([2, 3])('a lost one of %i nodes is fenced only by the device with its port', (size) => {
+  const world = clusterWith(size, service('db', 'n2'), ...['n1', 'n2', 'n3'].map(device));
+  const ports: unknown[] = [];
+  world.onFence = (_, { action, parameters }) => void (action === 'reboot' && ports.push(parameters.port));
+  world.kill('n2', true);
+  expect(world.run(60_000, () => world.where('db').length === 1)).toBe(true);
+  expect(ports).toEqual(['n2']);
+});
+
+test('a node without a device of its own is not confirmed as fenced', () => {
+  const world = clusterWith(3, service('db', 'n2'), device('n1'));
+  world.kill('n2', false);
+  world.run(20_000);
+  expect(world.fenceRuns).toEqual([]);
+  expect(world.where('db')).toEqual(['n2']);
+});
