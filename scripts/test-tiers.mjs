@@ -215,6 +215,12 @@ export function testTiers(seed) {
           HOLDFAST_OPERATION_MINUTES: '2',
         },
       },
+      {
+        name: 'monitors on an overloaded host',
+        paths: ['packages/executor/test/agents/unknown-state.test.ts'],
+        workers: 1,
+        env: { HOLDFAST_MONITORS: '10000' },
+      },
       { name: 'long clusters', paths: LONG_CLUSTERS, workers: 3, env: { HOLDFAST_EVENTS: 'all' } },
       { name: 'containers, virtual machines and sites', paths: GUESTS_AND_SITES, workers: 2 },
     ],

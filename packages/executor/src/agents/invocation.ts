@@ -91,9 +91,11 @@ function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
     file,
     args: [action],
     env: {},
-    exitCode: (code) => {
-      if (action === 'status') return LSB_STATUS[code] ?? OCF.error;
-      return code <= OCF.notRunning ? code : OCF.error;
+    exitCode: (code, { stdout, stderr }) => {
+      if (action !== 'status') return code <= OCF.notRunning ? code : OCF.error;
+      // 1 and 2 mean "dead", but are also the exit codes of a shell that aborts, which prints only an error.
+      const hasAborted = (code === 1 || code === 2) && stdout.trim() === '' && stderr.trim() !== '';
+      return hasAborted ? OCF.error : (LSB_STATUS[code] ?? OCF.error);
     },
   };
 }

@@ -16,9 +16,10 @@ export async function prepareRunDirectory(directory: string, bootIdFile = BOOT_I
   if (bootId === undefined) return;
   const stamp = await readFile(join(directory, STAMP), 'utf8').catch(() => undefined);
   if (stamp === bootId) return;
-  if (stamp !== undefined) {
+  // A full disk leaves an empty stamp. That shows no reboot, and without their state running services look stopped.
+  if (stamp) {
     for (const name of await readdir(directory))
       await rm(join(directory, name), { recursive: true, force: true });
   }
-  await writeFile(join(directory, STAMP), bootId);
+  await writeFile(join(directory, STAMP), bootId, { flush: true });
 }

@@ -53,7 +53,14 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   if (run.operation === 'start' || run.operation === 'stop') {
     const isStart = run.operation === 'start';
     const args = ['-c', isStart ? START : STOP, 'sh', systemctl, unit, unitDirectory, DROP_IN, dropIn(unit)];
-    return { file: '/bin/sh', args, env, explain, exitCode: isStart ? exitCode : stopCode };
+    // A `service` that systemd does not know may have been started by an init script that has been removed since.
+    return {
+      file: '/bin/sh',
+      args,
+      env,
+      explain,
+      exitCode: isStart || run.class === 'service' ? exitCode : stopCode,
+    };
   }
   const action = ACTIONS[run.operation];
   if (action === undefined)
@@ -100,8 +107,12 @@ function stateCode(code: number, output: string): number {
     // A unit that is being stopped is still running.
     case 'deactivating':
       return OCF.ok;
-    default:
+    case 'inactive':
+    case 'failed':
       // Check this last: a unit whose file was removed is "not-found" even while it is still running.
       return load === 'not-found' ? OCF.notInstalled : OCF.notRunning;
+    default:
+      // Missing output or an unknown state does not show that the unit has stopped.
+      return OCF.error;
   }
 }

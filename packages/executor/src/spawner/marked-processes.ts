@@ -15,27 +15,28 @@ export interface ProcessEntry {
   readonly uninterruptible: boolean;
 }
 
+/** Whether this system has /proc, so that a failure to read it leaves unknown which processes are alive. */
+export const HAS_PROC = process.platform === 'linux';
+
 const PREFIX = `${OPERATION_MARK}=`;
 
 /**
- * Lists all live processes with their group and operation mark, or returns undefined without /proc. Zombies are
- * excluded: they run no code, and in a container they may never be reaped.
+ * Lists all live processes with their group and operation mark, or returns undefined if /proc cannot be read.
+ * Zombies are excluded: they run no code, and in a container they may never be reaped.
  */
 export function listProcesses(procDirectory = '/proc'): ProcessEntry[] | undefined {
-  let names: string[];
   try {
-    names = readdirSync(procDirectory);
+    const pids = readdirSync(procDirectory).map(Number).filter(Number.isInteger);
+    return pids.flatMap((pid) => readEntry(procDirectory, pid) ?? []);
   } catch {
     return undefined;
   }
-  const entries: ProcessEntry[] = [];
-  for (const name of names) {
-    const pid = Number(name);
-    if (!Number.isInteger(pid)) continue;
-    const entry = readEntry(procDirectory, pid);
-    if (entry !== undefined) entries.push(entry);
-  }
-  return entries;
+}
+
+/** Rethrows an error unless it means that the process has exited or belongs to another user. */
+function ignoreIfGone(error: unknown): undefined {
+  if (!['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? ''))
+    throw error;
 }
 
 function readEntry(procDirectory: string, pid: number): ProcessEntry | undefined {
@@ -48,8 +49,8 @@ function readEntry(procDirectory: string, pid: number): ProcessEntry | undefined
     const mark = uninterruptible ? undefined : readMark(procDirectory, pid);
     const [, parentId, groupId, sessionId] = fields.map(Number) as [number, number, number, number];
     return { pid, parentId, groupId, sessionId, startedAt: fields[19] ?? '', mark, uninterruptible };
-  } catch {
-    return undefined;
+  } catch (error) {
+    return ignoreIfGone(error);
   }
 }
 
@@ -60,7 +61,7 @@ function readMark(procDirectory: string, pid: number): string | undefined {
     if (start === 0 && !environment.startsWith(PREFIX)) return undefined;
     const end = environment.indexOf('\0', start);
     return environment.slice(start + PREFIX.length, end < 0 ? undefined : end);
-  } catch {
-    return undefined;
+  } catch (error) {
+    return ignoreIfGone(error);
   }
 }

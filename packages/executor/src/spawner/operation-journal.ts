@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { logWarning } from './log-warning.ts';
-import { listProcesses } from './marked-processes.ts';
+import { HAS_PROC, listProcesses } from './marked-processes.ts';
 import { prestartMark } from './spawn-protocol.ts';
 
 /**
@@ -47,9 +47,10 @@ export class OperationJournal {
    * by a finished operation are services. If no pid was recorded, any process with the mark counts as the operation.
    */
   findOrphans(): string[] {
-    const all = listProcesses() ?? [];
-    const processes = new Map(all.map((entry) => [entry.pid, entry]));
     const marks = tryOrWarn('cannot check for orphaned operations', () => readdirSync(this.#directory)) ?? [];
+    const all = listProcesses() ?? (HAS_PROC ? undefined : []);
+    if (all === undefined) return marks;
+    const processes = new Map(all.map((entry) => [entry.pid, entry]));
     return marks.filter((mark) => {
       const note = () => readFileSync(join(this.#directory, mark), 'utf8');
       const pid = tryOrWarn(`cannot read the record of operation ${mark}`, note) ?? '';

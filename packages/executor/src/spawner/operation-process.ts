@@ -7,10 +7,12 @@ import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-pro
 /** Maximum `setTimeout` delay, about 24 days. A longer one fires immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Child processes may still write after the program exits. Output is complete after this much silence. */
+/** Child processes may still write after the program exits. They are waited for until this much silence. */
 const DRAIN_MS = 20;
-/** Maximum time to keep reading output after the program exits. */
+/** Maximum time to wait for the output of child processes after the program exits. */
 const DRAIN_LIMIT_MS = 200;
+/** Limits reading from a child process that never stops writing. One poll reads up to 2 MiB, ten times a pipe's size. */
+const MAX_FINAL_POLLS = 8;
 /** Interval between checks for processes that survived a signal. */
 const SURVIVOR_POLL_MS = 50;
 
@@ -34,6 +36,7 @@ export class OperationProcess {
   #timer: NodeJS.Timeout | undefined;
   #exit: { code: number | null; signal: string | null; atMs: number } | undefined;
   #openStreams = 2;
+  #chunks = 0;
   #timedOut = false;
   #cancelled = false;
   #killed = false;
@@ -118,6 +121,7 @@ export class OperationProcess {
 
   #collect(output: BoundedOutput, chunk: Buffer): void {
     output.push(chunk);
+    this.#chunks += 1;
     if (this.#exit !== undefined && performance.now() < this.#exit.atMs + DRAIN_LIMIT_MS)
       this.#timer?.refresh();
   }
@@ -133,8 +137,20 @@ export class OperationProcess {
       this.#finish();
       return;
     }
-    // A process that outlives the program is holding the output open, so wait only briefly for more.
-    this.#timer = setTimeout(() => this.#finish(), DRAIN_MS);
+    // A process that outlives the program may be holding the output open, so wait only briefly for more.
+    this.#timer = setTimeout(() => this.#finishWhenRead(MAX_FINAL_POLLS), DRAIN_MS);
+  }
+
+  /**
+   * Finishes once a poll of the event loop finds the pipes empty. They hold everything that the program wrote before it
+   * exited, but on a busy host a timer can expire before they are polled. An immediate runs after the next poll.
+   */
+  #finishWhenRead(polls: number): void {
+    const chunks = this.#chunks;
+    setImmediate(() => {
+      if (this.#chunks === chunks || polls === 1) this.#finish();
+      else this.#finishWhenRead(polls - 1);
+    });
   }
 
   #timeOut(): void {

@@ -47,7 +47,7 @@ export class PidFileWatcher {
     const forget = exitWatcher().watch(pid, () => {
       watched.isAlive = false;
       const isNamed = isLocalFile(pidFile) && readPidFile(pidFile)?.version === version;
-      onExited({ type: 'processEnded', resource, ...(isNamed ? { pid } : {}) });
+      onExited({ type: 'processEnded', resource, ...(isNamed && hasExited(pid) ? { pid } : {}) });
     });
     const watched: Watched = { pidFile, version, isAlive: true, forget };
     this.#watched.set(resource, watched);
@@ -56,6 +56,17 @@ export class PidFileWatcher {
   forget(resource: string): void {
     this.#watched.get(resource)?.forget();
     this.#watched.delete(resource);
+  }
+}
+
+/** Verifies an exit, because a watcher also calls back if it cannot watch, for example for lack of descriptors. */
+function hasExited(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    // A process whose first thread has exited is shown as a zombie while its other threads still run.
+    return /^State:\s+[ZX].*^Threads:\s+[01]$/ms.test(readFileSync(`/proc/${pid}/status`, 'latin1'));
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
   }
 }
 

@@ -1,4 +1,4 @@
-import { listProcesses, type ProcessEntry } from './marked-processes.ts';
+import { HAS_PROC, listProcesses, type ProcessEntry } from './marked-processes.ts';
 
 /**
  * The processes of one operation: its process group, processes with its mark, and their descendants. Descendants are
@@ -28,7 +28,7 @@ export interface ProcessControl {
 export const hostProcesses: ProcessControl = {
   members(scope) {
     const all = listProcesses();
-    if (all === undefined) return groupExists(scope.groupId) ? [scope.groupId] : [];
+    if (all === undefined) return HAS_PROC || groupExists(scope.groupId) ? [scope.groupId] : [];
     return membersAmong(all, scope).map(({ pid }) => pid);
   },
   signal(scope, signal) {
@@ -42,9 +42,10 @@ export const hostProcesses: ProcessControl = {
   },
 };
 
-/** Kills all processes with one of the marks, and their descendants. Returns how many were found alive. */
+/** Kills all processes with one of the marks, and their descendants. Returns how many were alive, or 1 if unknown. */
 export function killMarked(marks: readonly string[]): number {
-  const all = listProcesses() ?? [];
+  const all = listProcesses();
+  if (all === undefined) return HAS_PROC ? 1 : 0;
   // A group id of -1 matches no process.
   const scopes = marks.map((mark) => ({ groupId: -1, mark, known: new Map<number, string>() }));
   const living = new Set(scopes.flatMap((scope) => membersAmong(all, scope).map(({ pid }) => pid)));

@@ -88,7 +88,7 @@ export type FromSpawner =
 export interface ProcessExit {
   readonly type: 'processEnded';
   readonly resource: string;
-  /** The pid, if the pid file still names it. Absent if the process was replaced or the file was not read. */
+  /** The pid, if the pid file still names it. Absent if the process was replaced, or its exit is unverified. */
   readonly pid?: number;
 }
 

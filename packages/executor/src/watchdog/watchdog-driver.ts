@@ -61,7 +61,12 @@ function ipmiDriver(parameters: string): WatchdogDriver {
   return {
     name: 'ipmi_watchdog',
     timeoutMs: milliseconds(read(parameters, 'timeout')),
-    problem: action === 'none' ? 'does not reset the host (module parameter action=none)' : undefined,
+    problem:
+      action === 'none'
+        ? 'does not reset the host (module parameter action=none)'
+        : action
+          ? undefined
+          : 'does not report its action',
     isNowayout: /^[1Y]/.test(read(parameters, 'nowayout') ?? ''),
   };
 }
@@ -74,7 +79,8 @@ function milliseconds(seconds: string | undefined): number | undefined {
 function read(directory: string, name: string): string | undefined {
   try {
     return readFileSync(join(directory, name), 'utf8').trim();
-  } catch {
-    return undefined;
+  } catch (error) {
+    // Only a file that this kernel does not have may be replaced by a default.
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : '';
   }
 }

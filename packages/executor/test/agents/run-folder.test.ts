@@ -28,3 +28,11 @@ test('a directory that was in use before Holdfast is not emptied', async () => {
   await prepareRunDirectory(directory, '/no/boot/id');
   rmSync(directory, { recursive: true, force: true });
 });
+
+test('a stamp that could not be written is not taken for a reboot', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'run-folder-'));
+  for (const name of ['.boot-id', 'state']) writeFileSync(join(directory, name), '');
+  await prepareRunDirectory(directory);
+  expect(existsSync(join(directory, 'state'))).toBe(true);
+  rmSync(directory, { recursive: true, force: true });
+});

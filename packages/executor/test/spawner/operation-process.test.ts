@@ -1,11 +1,17 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { setImmediate as afterPoll } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { OperationProcess } from '../../src/spawner/operation-process.ts';
 import { hostProcesses, type ProcessControl } from '../../src/spawner/process-control.ts';
 import type { SpawnReport } from '../../src/spawner/spawn-protocol.ts';
 
-function run(script: string, control: ProcessControl, timeoutMs = 100): Promise<SpawnReport> {
+function run(
+  script: string,
+  control: ProcessControl,
+  timeoutMs = 100,
+  prestarted?: ChildProcess,
+): Promise<SpawnReport> {
   return new Promise((resolve) => {
     new OperationProcess({
       request: {
@@ -22,6 +28,7 @@ function run(script: string, control: ProcessControl, timeoutMs = 100): Promise<
       },
       baseEnvironment: { PATH: '/bin:/usr/bin' },
       control,
+      prestarted,
       onDone: resolve,
     });
   });
@@ -61,4 +68,28 @@ test('a timeout of a month does not expire immediately', async () => {
   const report = await run('sleep 0.2', hostProcesses, 30 * 86_400_000);
   expect(report.code).toBe(0);
   expect(report.timedOut).toBeUndefined();
+});
+
+test.each([
+  ['is closed', ''],
+  ['is held open by a service', 'sleep 60 &'],
+])('output that %s is read although the spawner stalls after the exit', async (_, service) => {
+  const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  await afterPoll();
+  const child = spawn('/bin/sh', ['-c', `${service} seq 20000; echo error >&2`], { detached: true });
+  const report = run('', hostProcesses, 60_000, child);
+  while (!readFileSync(`/proc/${child.pid}/stat`, 'utf8').includes(') Z ')) stall();
+  // Node reports an exit before it has polled the pipes if it finds the exit while it handles that of another child.
+  child.emit('exit', 0, null);
+  stall();
+  const { stdout, stderr } = await report;
+  hostProcesses.signalGroup(child.pid!, 'SIGKILL');
+  expect([stdout.slice(-6), stderr]).toEqual(['20000\n', 'error\n']);
+});
+
+test('a service that never stops writing does not hold up the result', async () => {
+  expect(await run('yes >&2 & echo started', hostProcesses, 60_000)).toMatchObject({
+    code: 0,
+    stdout: 'started\n',
+  });
 });

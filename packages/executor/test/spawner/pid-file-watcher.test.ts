@@ -54,12 +54,21 @@ test('a FIFO in place of a pid file is not opened', () => {
 
 test('an exit includes the pid only if the pid file still names it, since the process may have been replaced', () => {
   isAtHand = true;
-  writeFileSync(pidFile, '1001\n');
+  // These pids are above the kernel's limit, so no process has them.
+  writeFileSync(pidFile, '9999001\n');
   watcher.watch('db', pidFile);
   watched[0]?.end();
-  writeFileSync(pidFile, '1002\n');
+  writeFileSync(pidFile, '9999002\n');
   watcher.watch('db', pidFile);
-  writeFileSync(pidFile, '1003\n');
+  writeFileSync(pidFile, '9999003\n');
   watched[1]?.end();
-  expect(ended).toEqual(['db 1001', 'db undefined']);
+  expect(ended).toEqual(['db 9999001', 'db undefined']);
+});
+
+test('an exit does not include the pid of a live process that could not be watched', () => {
+  isAtHand = true;
+  writeFileSync(pidFile, `${process.pid}\n`);
+  watcher.watch('db', pidFile);
+  watched[0]?.end();
+  expect(ended).toEqual(['db undefined']);
 });
