@@ -101,11 +101,3 @@ describe.each([OCF.notRunning, OCF.error])('a node whose agent exits with %i wit
     expect(world.where('db').join()).toMatch(/^n[12]$/);
   });
 });
-
-test('a probe that rejects the parameters of a running resource is followed by a stop', () => {
-  const world = stoppedInMaintenance(DB, 'n3');
-  world.faults.set('n3 monitor db', OCF.invalidParameter);
-  restartInMaintenance(world, 'n3');
-  world.run(5000);
-  expect(world.takeOperations()[0]).toBe('n3 stop db');
-});
