@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { clusterWith, service } from './crm-fixtures.ts';
+import { clusterWith, configure, service } from './crm-fixtures.ts';
+import { forecastLoss } from './forecast-loss.ts';
 
 const device = (node: string) => `primitive fence-${node} stonith:fence_test params port=${node}`;
 
@@ -18,4 +19,13 @@ test('a node without a device of its own is not confirmed as fenced', () => {
   world.run(20_000);
   expect(world.fenceRuns).toEqual([]);
   expect(world.where('db')).toEqual(['n2']);
+});
+
+test('the forecast counts a device only for the node with its port', () => {
+  const world = clusterWith(3, service('db', 'n2'));
+  world.forecaster = forecastLoss;
+  configure(world, device('n1'));
+  world.run(10_000);
+  const forecast = world.leader()?.node?.status()?.forecast;
+  expect(forecast?.filter(({ proof }) => proof).map(({ member }) => member)).toEqual(['n1']);
 });
