@@ -1,12 +1,9 @@
 import {
-  type AttributeBlock,
-  type BlockById,
   type Configuration,
-  metaValues,
+  mergeTemplate,
   parseDurationMs,
   primitivesOf,
-  resourceBlocks,
-  unconditionalBlocks,
+  ResolvedResources,
 } from '@holdfast/model';
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
 import { withFixedTarget } from './fixed-target.ts';
@@ -70,15 +67,12 @@ export function fenceDevices(
   { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS, members = [] }: DeviceContext = {},
 ): FenceDevice[] {
   const devices: FenceDevice[] = [];
-  const blockById = resourceBlocks(configuration);
+  const resolved = ResolvedResources.of(configuration);
   for (const primitive of configuration.resources.flatMap(primitivesOf)) {
-    const template = configuration.templates.find(({ id }) => id === primitive.template);
-    const agentClass = primitive.class ?? template?.class;
-    const type = primitive.type ?? template?.type;
+    const { class: agentClass, type } = mergeTemplate(primitive, resolved.context);
     if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
-    // A device also inherits `target-role=Stopped` from its clone or group.
-    if (/^stopped$/i.test(metaValues(configuration)(primitive.id, 'target-role') ?? '')) continue;
-    const parameters = plainPairs([primitive.params, template?.params ?? []], blockById);
+    if (/^stopped$/i.test(resolved.meta(primitive.id).get('target-role') ?? '')) continue;
+    const parameters = resolved.params(primitive.id);
     devices.push(makeDevice(primitive.id, { agent: type, traits: traitsOf(type), parameters, timeoutMs }));
   }
   const names = [...members, ...configuration.nodes.map(({ name }) => name)];
@@ -88,7 +82,12 @@ export function fenceDevices(
 
 /** Returns whether the device's configuration allows it to fence the target. */
 export function canFence(device: FenceDevice, target: string): boolean {
-  return (device.hostCheck !== 'static-list' || isNamed(device, target)) && canConfirm(device, target);
+  return isMeantFor(device, target) && canConfirm(device, target);
+}
+
+/** Returns whether the device's host list admits the target. Unlike `canFence`, this depends on no agent metadata. */
+export function isMeantFor(device: FenceDevice, target: string): boolean {
+  return device.hostCheck !== 'static-list' || isNamed(device, target);
 }
 
 /** Returns false if the device's success would say nothing about the target, even in one of its fencing levels. */
@@ -182,18 +181,4 @@ function readAction(
 function readInteger(text: string | undefined, fallback: number): number {
   const value = Number(text ?? Number.NaN);
   return Number.isInteger(value) ? value : fallback;
-}
-
-/** Collects the unconditional name-value pairs. If a name is repeated, the earliest of `owners` wins. */
-function plainPairs(
-  owners: readonly (readonly AttributeBlock[])[],
-  blockById: BlockById,
-): Map<string, string> {
-  const pairs = new Map<string, string>();
-  for (const block of owners.flatMap((blocks) => unconditionalBlocks(blocks, { blockById }))) {
-    for (const { name, value } of block.pairs) {
-      if (name !== undefined && value !== undefined && !pairs.has(name)) pairs.set(name, value);
-    }
-  }
-  return pairs;
 }

@@ -21,6 +21,11 @@ test('a node without a device of its own is not confirmed as fenced', () => {
   expect(world.where('db')).toEqual(['n2']);
 });
 
+test('the status names a device whose port belongs to no node', () => {
+  const world = clusterWith(3, device('vm2'));
+  expect(world.leader()?.node?.status()?.warnings.join()).toContain('Fence device fence-vm2 is not used');
+});
+
 test('the forecast counts a device only for the node with its port', () => {
   const world = clusterWith(3, service('db', 'n2'));
   world.forecaster = forecastLoss;

@@ -256,7 +256,7 @@ function fencingOf(
     const text =
       `of ${name} is not possible with any device reachable from the other nodes, ` +
       'so its resources would not fail over';
-    const device = `add a fence device with ${name} in its pcmk_host_list`;
+    const device = `add a fence device with ${name} in its pcmk_host_list, alone if the device controls one machine`;
     return {
       level: 'problem',
       subject,

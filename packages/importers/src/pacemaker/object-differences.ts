@@ -141,14 +141,17 @@ function deviceDifferences(device: Primitive, { configuration, members }: Import
   const isSet = (name: string): boolean => parameter(device.id, name) !== undefined;
   const isRead = (name: string): boolean => DEVICE_PARAMETERS.some((pattern) => pattern.test(name));
   const ignored = names.filter((name) => name.startsWith('pcmk_') && !isRead(name));
-  const isIndirect = blocks.some(({ rules, pairs }) => rules.length > 0 || pairs.some(({ idRef }) => idRef));
+  const isIndirect = blocks.some(({ rules }) => rules.length > 0);
   const isDelayed = members.length === 2 && (isSet('pcmk_delay_base') || isSet('pcmk_delay_max'));
   return [
     ...ignored.map((name) => `${name} has no effect: remove it (docs/fencing.md)`),
     isSet('action') && 'the parameter action has no effect: use pcmk_reboot_action or fencing-action',
-    isIndirect && 'fencing ignores parameters that depend on a rule or refer to another pair: write them out',
+    isIndirect && 'fencing ignores parameters that depend on a rule: write them out',
     !TARGET_PARAMETERS.some(isSet) &&
       "it fences only the nodes that the agent's list action names: set pcmk_host_list or pcmk_host_map",
+    ['port', 'plug'].some(isSet) &&
+      /[\s,;]/.test(parameter(device.id, 'pcmk_host_list')?.trim() ?? ' ') &&
+      'with a fixed port it fences at most one node: name only that node in pcmk_host_list',
     isDelayed &&
       'in a tie of two nodes, pcmk_delay_base only influences which one wins, and pcmk_delay_max has no effect ' +
         '(docs/two-machines.md)',

@@ -1,6 +1,7 @@
 import { type Entity, entitiesOf, entityKey } from '../change/entity.ts';
 import { currentOptionName, OPTIONS_WITHOUT_EFFECT } from '../configuration/cluster-options.ts';
 import type { Configuration } from '../configuration/configuration.ts';
+import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive } from '../configuration/resource.ts';
 import { LIMITS } from '../limits.ts';
@@ -118,6 +119,7 @@ function optionWarnings({ options }: Configuration): Finding[] {
 }
 
 function fencingWarnings(configuration: Configuration): Finding[] {
+  if (new ConfigurationFacts(configuration).value('fencing-watchdog-timeout') > 0) return [];
   const { resources, templates } = configuration;
   const classOf = (each: Primitive): string | undefined =>
     each.class ?? templates.find(({ id }) => id === each.template)?.class;

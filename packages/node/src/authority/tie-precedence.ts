@@ -1,4 +1,4 @@
-import { canFence, type FenceDevice, readDelayByTarget } from '@holdfast/fencing';
+import { type FenceDevice, isMeantFor, readDelayByTarget } from '@holdfast/fencing';
 import { holdingSubject, ResolvedResources, scoreOr } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
 import { ALL_OWNERS_LEVEL, isLimited } from '../replicated/possibly-active.ts';
@@ -115,7 +115,7 @@ function comparePrecedence(
  * ignored: it is random and expresses no preference.
  */
 function headStartMs(devices: readonly FenceDevice[], target: string): number {
-  const able = devices.filter((device) => canFence(device, target));
+  const able = devices.filter((device) => isMeantFor(device, target));
   return Math.max(0, ...able.map(({ delayBase }) => readDelayByTarget(delayBase, target)));
 }
 

@@ -257,6 +257,14 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     warn('SHARED_ADDRESS', `${problem}.`);
   for (const { problem } of findUnsupported(state.configuration.configuration))
     warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
+  for (const { id, fixedTarget } of context.fenceSetup.devices)
+    if (fixedTarget === null)
+      warn(
+        'CONFIGURATION_IGNORED',
+        `Fence device ${id} is not used: it always switches the same machine, and its parameters do not identify one node. ` +
+          'Name only that node in its pcmk_host_list.',
+        { resources: [id] },
+      );
   if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
   for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
   return found;

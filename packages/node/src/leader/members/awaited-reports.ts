@@ -1,5 +1,7 @@
+import { ticketLapse } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
+import { isLimited } from '../../replicated/possibly-active.ts';
 import type { ReportRegistry } from './report-registry.ts';
 
 /** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
@@ -38,11 +40,15 @@ export class AwaitedReports {
     return Math.min(...dueMs.filter((each) => each > nowMs));
   }
 
-  /** Returns true if an awaited node owns an instance. Only its report can show whether that still runs. */
+  /** Returns true if an awaited node owns a limited instance. Only its report can show whether that still runs. */
   #awaitsOwner(): boolean {
-    const awaited = new Set([...this.#sinceMs.keys()].map((key) => key.slice(0, key.lastIndexOf('#'))));
-    return [...this.#context.replica.state.holders.values()].some((all) =>
-      all.some(({ node }) => awaited.has(node)),
+    const { state, facts } = this.#context.replica;
+    // Another site takes over without waiting, so the stops must not wait either. The start gate still guards starts.
+    if (state.siteTickets.list.some((each) => ticketLapse(each) === 'expiry')) return false;
+    return [...this.#sinceMs.keys()].some((key) =>
+      [...state.holdings.heldAt(key.slice(0, key.lastIndexOf('#')))].some((each) =>
+        isLimited(state, facts, each),
+      ),
     );
   }
 }
