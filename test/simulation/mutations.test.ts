@@ -167,8 +167,10 @@ describe('the checkers catch a node that breaks a rule', () => {
     expectCaught({ by: ['S10-proof'], seeds: 4, faults: ['partition', 'isolate'], design, wide: true });
   });
 
-  it('S2: promotions are not recorded in the log', LONG, () => {
-    replace(ConfigurationFacts.prototype, 'promotedRole', () => undefined);
+  it('S2: the start gate does not limit promotions', LONG, () => {
+    vi.spyOn(ConfigurationFacts.prototype, 'limitOf').mockImplementation((holding) =>
+      holding.startsWith('db') ? Number.POSITIVE_INFINITY : 1,
+    );
     const design = { shape: 'plain', noQuorumPolicy: 'freeze', fencing: false } as const;
     const faults = ['partition', 'isolate', 'killDaemon'] as const;
     expectCaught({ by: ['S2-fence-before-recover'], seeds: 6, faults, design, wide: true });

@@ -14,7 +14,7 @@ export class ExclusiveChecker {
     this.#report = report;
   }
 
-  started(host: string, resource: string, nowMs: number, limit: number): void {
+  started(host: string, resource: string, nowMs: number, limit = 1): void {
     this.#hostSet(resource).add(host);
     const known = this.hostsOf(resource).filter((other) => {
       const foundMs = this.#foundMs.get(`${resource}@${other}`) ?? Number.NEGATIVE_INFINITY;
