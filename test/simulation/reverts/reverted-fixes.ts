@@ -61,7 +61,13 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 38,
   },
   'maintenance-quorum-loss': {
-    patches: [expression(QUORUM_LOSS, 'autonomy.mayStop(id)', 'true')],
+    patches: [
+      expression(
+        AUTONOMY,
+        '!this.#maintenance.coversInstance(instance, this.#replica.consensus.self)',
+        'true',
+      ),
+    ],
     finding: /^L6-stop-cause: .* which is unmanaged/,
     seed: 5,
   },

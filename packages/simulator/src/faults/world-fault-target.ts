@@ -167,7 +167,11 @@ export class WorldFaultTarget implements FaultTarget {
     if (this.rejoining.size > 0 || this.#restoring || this.#leaving > 0) return false;
     const wanted = [...this.#world.design.roles.values()].filter(({ voter }) => voter).length;
     const leader = this.#leader();
-    return leader?.voters.length === wanted && leader.votersCommitted;
+    // Until a node knows that the third voter is committed, its campaign needs both voters of the previous list.
+    const isKnown =
+      wanted > 3 ||
+      [...this.#world.hosts.values()].every(({ node }) => node?.inspect().votersCommitted !== false);
+    return leader?.voters.length === wanted && leader.votersCommitted && isKnown;
   }
 
   /** Returns true if a node's daemon has exited and its removal from the voters is committed. */
