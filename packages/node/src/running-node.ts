@@ -54,6 +54,7 @@ import type { ReadSnapshot } from './replicated/snapshot-data.ts';
 import { ShutdownController } from './shutdown-controller.ts';
 import { NewestReport } from './status/newest-report.ts';
 import { STATUS_TOPIC, StatusPublisher } from './status/status-publisher.ts';
+import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
 import { soonestMs, type TimedPart } from './timed-part.ts';
 import { deriveTiming } from './timing.ts';
 
@@ -228,6 +229,7 @@ export class RunningNode {
     this.#roles = [
       new Founder(context),
       members,
+      new ExpiryEnforcer(context, member),
       member,
       tieBreak,
       new ObjectStoreMonitor(context, member.operations.attributes),

@@ -10,10 +10,16 @@ function changeTicket(cluster: CrmCluster, change: Record<string, string>): void
   cluster.run(1000);
 }
 
-function site(text: string, resource: string): CrmCluster {
-  const cluster = new CrmCluster(`${FENCING}\n${text}\nrsc_ticket needs main: ${resource} loss-policy=stop`);
+function site(text: string, resource: string, policy = 'stop'): CrmCluster {
+  const cluster = new CrmCluster(
+    `${FENCING}\n${text}\nrsc_ticket needs main: ${resource} loss-policy=${policy}`,
+  );
   changeTicket(cluster, { granted: 'true' });
   return cluster;
+}
+
+function expireIn(cluster: CrmCluster, seconds: number): void {
+  changeTicket(cluster, { expires: String(1_900_000_000 + seconds + Math.floor(cluster.nowMs / 1000)) });
 }
 
 function restartWithoutQuorum(cluster: CrmCluster): void {
@@ -34,7 +40,7 @@ describe('a daemon that restarts without quorum', () => {
     ['app', APPS, 'apps'],
   ])('knows of %s, and stops it when its ticket expires', (id, text, top) => {
     const cluster = site(text, top);
-    changeTicket(cluster, { expires: String(1_900_000_020 + Math.floor(cluster.nowMs / 1000)) });
+    expireIn(cluster, 20);
     restartWithoutQuorum(cluster);
     cluster.run(15_000);
     expect(cluster.where(id)).toContain('n3');
@@ -54,6 +60,15 @@ describe('a daemon that restarts without quorum', () => {
     restartWithoutQuorum(cluster);
     cluster.run(15_000);
     expect(cluster.where('db')).toEqual([]);
+  });
+
+  test('keeps a replica whose promotion would need a ticket that the site lacks', () => {
+    const cluster = new CrmCluster(
+      `${FENCING}\n${APPS} meta promotable=true\nrsc_ticket t main: apps:Promoted`,
+    );
+    restartWithoutQuorum(cluster);
+    cluster.run(15_000);
+    expect(cluster.where('app')).toEqual(NODES);
   });
 
   test('applies no-quorum-policy in the reverse order of the starts, with their parameters', () => {
@@ -89,6 +104,44 @@ describe('a daemon that restarts without quorum', () => {
   });
 });
 
+test('a node with quorum stops the service of an expired ticket while the leader waits for fencing', () => {
+  const cluster = site(`${DB}\n${APPS}`, 'db', 'fence');
+  cluster.fenceWorks = false;
+  expireIn(cluster, 5);
+  cluster.run(11_000);
+  expect([cluster.where('db'), cluster.where('app')]).toEqual([[], NODES]);
+});
+
+test('a deleted resource uses its ticket until it has stopped', () => {
+  const cluster = site(DB, 'db');
+  cluster.slow.set('n3 stop db', 10_000);
+  cluster.edit((draft) => draft.delete(['db']));
+  changeTicket(cluster, { granted: 'false' });
+  expect(cluster.status().tickets?.[0]?.usedBy).toEqual(['db']);
+  cluster.run(10_000);
+  expect(cluster.status().tickets?.[0]?.usedBy).toEqual([]);
+});
+
+test('an anonymous instance of a limited clone moves by a stop and a start, despite allow-migrate', () => {
+  const cluster = new CrmCluster(
+    `${FENCING}\n${APPS} meta clone-max=2 allow-migrate=true\nlocation l apps rule 10: #uname ne n3`,
+  );
+  cluster.takeOperations();
+  cluster.load('location ban apps -inf: n1');
+  expect(cluster.takeOperations()).toEqual(['n1 stop app', 'n3 start app']);
+});
+
+test('no instance of a unique clone is promoted while a lost node may have several promoted ones', () => {
+  const cluster = new CrmCluster(`${FENCING}\nrsc_defaults requires=quorum
+    ${APPS} meta promotable=true clone-max=6 clone-node-max=2 promoted-max=3 promoted-node-max=2
+    location any apps rule $role=Promoted 10: defined #uname\nlocation home apps role=Promoted 100: n3`);
+  const promotions = () => cluster.takeOperations().filter((line) => line.includes(' promote '));
+  expect(promotions()).toHaveLength(3);
+  loseUnfenced(cluster);
+  cluster.run(20_000);
+  expect(promotions()).toEqual([]);
+});
+
 describe('an anonymous instance on a lost node', () => {
   test('uses its revoked ticket until the node is fenced', () => {
     const cluster = site(APPS, 'apps');
@@ -119,14 +172,14 @@ describe('an anonymous instance on a lost node', () => {
     expect(cluster.where('app')).toHaveLength(2);
   });
 
-  test('does not prevent the recovery of the other instances of an unlimited clone', () => {
+  test.each([2, 3])('does not prevent the recovery of the other instances (clone-max=%i)', (max) => {
     const cluster = new CrmCluster(
-      `${service('app', 'op monitor interval=1s')}\nclone apps app meta clone-max=3`,
+      `${service('app', 'op monitor interval=1s')}\nclone apps app meta clone-max=${max}\nlocation l apps rule 10: #uname ne n1`,
     );
     loseUnfenced(cluster);
     cluster.host('n2').active.delete('app');
     cluster.run(3000);
-    expect(cluster.where('app')).toEqual(NODES);
+    expect([cluster.where('app'), cluster.logged('start-refused')]).toEqual([NODES.slice(-max), []]);
   });
 });
 

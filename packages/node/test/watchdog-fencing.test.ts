@@ -92,6 +92,14 @@ test('unsafe-recovery waits for the longer lease of the lost node', () => {
   expect(peakOver(cluster, 40_000)).toBe(1);
 });
 
+test('a date rule for maintenance does not keep a node from stopping under unsafe-recovery', () => {
+  const cluster = new CrmCluster(`property unsafe-recovery=true\n${on('db', 'n3')}`);
+  cluster.load('property window: rule date gt 2020-01-01 maintenance-mode=true');
+  cluster.isolate('n3');
+  cluster.edit((draft) => draft.delete(['window']), 0);
+  expect(peakOver(cluster, 20_000)).toBe(1);
+});
+
 test.each([[[30_000, 30_000, 30_000]], [[1000, 1000, 30_000]]])(
   'an election that outlasts the watchdog timeout resets no node (%j)',
   (timeouts) => {
@@ -153,16 +161,20 @@ describe('a reachable node that must be fenced', () => {
     expect([cluster.answers.get(id)?.ok, resets(cluster)]).toEqual([true, ['n2']]);
   });
 
-  test('is not reset while the others need it for quorum', () => {
-    const cluster = new CrmCluster(`${WATCHDOG}\n${on('db', 'n3', FATAL)}\n${on('web', 'n1')}`);
+  test('is not reset while the others need it for quorum, and does not hold up other recovery', () => {
+    const cluster = new CrmCluster(
+      `${WATCHDOG}\n${on('db', 'n3')}\n${on('web', 'n1', 'op monitor interval=1s')}`,
+    );
     cluster.kill('n2', true);
     cluster.run(15_000);
-    cluster.host('n3').active.delete('db');
+    cluster.faults.set('n3 stop db', 1);
+    cluster.load('location away db -inf: n3');
+    cluster.host('n1').active.delete('web');
     cluster.run(20_000);
-    expect([resets(cluster), cluster.where('web'), cluster.where('db')]).toEqual([['n2'], ['n1'], []]);
+    expect([resets(cluster), cluster.where('web'), cluster.where('db')]).toEqual([['n2'], ['n1'], ['n3']]);
     expect(cluster.status().fencing.history[0]?.error).toContain('would cost the cluster its quorum');
     cluster.boot('n2');
-    expect(cluster.run(40_000, () => cluster.where('db').length > 0)).toBe(true);
+    expect([peakOver(cluster, 40_000), resets(cluster)]).toEqual([1, ['n2', 'n3']]);
   });
 
   test('is not reset if it is one of two voters', () => {

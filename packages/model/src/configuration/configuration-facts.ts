@@ -127,13 +127,16 @@ export class ConfigurationFacts {
   /** Returns a cluster option by its current name. */
   option(name: string): string | undefined {
     const { options } = this.#configuration;
-    if (TIMELESS_OPTIONS.has(name))
-      return resolveOptions(
-        options.filter(({ rules }) => rules.length === 0),
-        ResolvedResources.of(this.#configuration).context,
-      ).get(name);
+    if (TIMELESS_OPTIONS.has(name)) return this.#literalOption(name);
     this.#named ??= resolveOptions(options, this.resolved.context);
     return this.#named.get(name);
+  }
+
+  /** Applying the log depends on these values, so every version reads them alike: without rules or references. */
+  #literalOption(name: string): string | undefined {
+    return unconditionalBlocks(this.#configuration.options, { firstId: 'cib-bootstrap-options' })
+      .flatMap(({ pairs }) => pairs)
+      .find((pair) => pair.name === name && pair.value !== undefined)?.value;
   }
 
   /**
@@ -141,7 +144,7 @@ export class ConfigurationFacts {
    * Null if recovery without fencing is off or the cluster is in maintenance mode.
    */
   get unsafeRecoverySettings(): string | null {
-    if (this.value('maintenance-mode')) return null;
+    if (optionValue('maintenance-mode', this.#literalOption('maintenance-mode'))) return null;
     return this.value('unsafe-recovery') ? `${this.value('no-quorum-delay') ?? 0}` : null;
   }
 

@@ -114,7 +114,7 @@ export class LocalMember implements MemberFacts {
   notGranted(action: GraphAction): string | null {
     const { facts, state } = this.#context.replica;
     const { operation, attributes } = action;
-    const instance = requiredHolding(action, facts);
+    const instance = requiredHolding(action);
     if (instance === undefined) return null;
     // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.
     const isCloned = facts.primitives.get(holdingSubject(instance).resource)?.exclusive === false;

@@ -2,7 +2,7 @@ import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
 import { isLimited } from '../replicated/possibly-active.ts';
-import { overdueTicket, usesWithdrawnTicket } from '../tickets/lost-tickets.ts';
+import { overdueTicket, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
@@ -68,7 +68,7 @@ export class QuorumLoss {
     const { slots } = this.#operations;
     const hasLostTicket =
       overdueTicket(replica.state, wallMs) !== undefined ||
-      usesWithdrawnTicket(replica.state, slots, (id) => autonomy.mayStop(id));
+      withdrawnTicketUses(this.#context, slots, { hasLease: false }).length > 0;
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     tie.resourceAction = this.#resourceAction(policy);
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
@@ -138,17 +138,18 @@ export class QuorumLoss {
   /**
    * Returns when resources are stopped. If other nodes need fencing to recover, the stop is not needed for safety. It
    * then waits out brief outages, and any time in which a majority is in contact and can elect a leader. With
-   * `unsafe-recovery` the stop must not wait, nor after a ticket has expired, because the other site does not fence.
+   * `unsafe-recovery` the stop must not wait. After a ticket has expired there is no delay either, because the other
+   * site does not fence; during an election, `ExpiryEnforcer` stops only what needs the ticket.
    */
   #stopAtMs(): number {
     const { replica, timing, wallMs } = this.#context;
-    if (overdueTicket(replica.state, wallMs) !== undefined)
-      return Math.max(this.#lease.untilMs, this.#firstLeaseMs);
     const unsafe = replica.facts.value('unsafe-recovery');
     const delayMs = replica.facts.value('no-quorum-delay') ?? (unsafe ? 0 : timing.detectionMs);
     const contactUntilMs = unsafe
       ? Number.NEGATIVE_INFINITY
       : majorityContactMs(this.#context) + timing.leaseMs;
+    if (overdueTicket(replica.state, wallMs) !== undefined)
+      return Math.max(this.#lease.untilMs, this.#firstLeaseMs, contactUntilMs);
     // A restarted daemon needs time to connect before it may give up the services of its predecessor.
     const connectMs = Number.isFinite(this.#lease.untilMs) ? 0 : timing.linksReturnMs;
     return Math.max(this.#lease.untilMs, this.#firstLeaseMs + connectMs, contactUntilMs) + delayMs;

@@ -1,5 +1,5 @@
-import { type ConfigurationFacts, promotedHolding } from '@holdfast/model';
-import type { MemberRecord } from './member-record.ts';
+import { type ConfigurationFacts, holdingSubject, promotedHolding } from '@holdfast/model';
+import { isMerelyExpired, type MemberRecord } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
 /** Lowest feature level at which every leader records the owner of every instance and promoted role. */
@@ -13,6 +13,8 @@ export function instanceLimit(
 ): number {
   const limit = facts.limitOf(holding);
   if (limit === 1 || !Number.isFinite(limit)) return limit;
+  // A node can have several promoted instances of a unique clone.
+  if (facts.primitives.get(holdingSubject(holding).resource)?.unique) return limit;
   const hosts = [...members.values()].filter(({ witness }) => !witness);
   return limit < hosts.length ? limit : Number.POSITIVE_INFINITY;
 }
@@ -31,18 +33,17 @@ export function isLimited(
  * These are its ownership records. If the records of a lost node may be incomplete, it may run whatever they omit.
  */
 export function possiblyActiveOn(
-  {
-    members,
-    holdings,
-    recovery,
-    featureLevel,
-  }: Pick<ReplicatedState, 'members' | 'holdings' | 'recovery' | 'featureLevel'>,
+  { members, holdings, recovery, proofs, featureLevel }: ReplicatedState,
   facts: ConfigurationFacts,
   node: string,
 ): string[] {
   const found = [...holdings.heldAt(node)];
   const member = members.get(node);
-  if (member?.status !== 'lost' || member.witness) return found;
+  if (member === undefined || member.witness) return found;
+  // An older daemon keeps its anonymous instances running beyond its watchdog timeout.
+  const outlastsWatchdog =
+    member.status === 'fenced' && member.featureLevel < ALL_OWNERS_LEVEL && isMerelyExpired(proofs.get(node));
+  if (member.status !== 'lost' && !outlastsWatchdog) return found;
   // A forced recovery may have discarded grants (rule 10). A node that has joined since then is not affected.
   const isBarred = recovery?.barred.includes(node) === true && (member.sinceMs ?? 0) <= recovery.atMs;
   if (!isBarred && featureLevel >= ALL_OWNERS_LEVEL) return found;

@@ -1,4 +1,10 @@
-import { bundleOfPart, type Configuration, type Definition, type Resource } from '@holdfast/model';
+import {
+  bundleOfPart,
+  type Configuration,
+  ConfigurationFacts,
+  type Definition,
+  type Resource,
+} from '@holdfast/model';
 import type { Holding } from './command.ts';
 import { isAbsent, type MemberRecord } from './member-record.ts';
 import type { Holdings } from './ownership-records.ts';
@@ -61,12 +67,15 @@ export class RetiredResources {
     const changed = after.resources.filter((each) => !old.has(each)).flatMap(definitionsOf);
     const named = new Map(changed.map((each) => [each.id, each]));
     const isAway = (definition: Definition) => absentHolders(definition, ownership).length > 0;
+    const facts = new ConfigurationFacts(before);
     // An absent owner cannot stop the instance first, so a mere resemblance blocks a new resource.
+    const blocksSimilar = (definition: Definition) =>
+      absentHolders(definition, ownership).some(({ instance }) => Number.isFinite(facts.limitOf(instance)));
     const deleted = withTops(before.resources.filter((top) => !present.has(top)))
       .filter(({ definition }) => !named.has(definition.id))
       .map((each) => ({
         ...each,
-        keys: (isAway(each.definition) ? serviceKeys : strongKeys)(before, each.definition.id),
+        keys: (blocksSimilar(each.definition) ? serviceKeys : strongKeys)(before, each.definition.id),
       }));
     // A template or a referenced block can redefine a resource whose own text is unchanged.
     const redefined = withTops(hasAbsentOwner(ownership) ? before.resources : [])

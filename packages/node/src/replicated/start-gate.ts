@@ -7,15 +7,10 @@ import { mayBeRenamedTo } from './retirement.ts';
 import { serviceKeys } from './service-identity.ts';
 
 /** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */
-export function requiredHolding(
-  { operation, resource }: GraphAction,
-  facts: ConfigurationFacts,
-): string | undefined {
+export function requiredHolding({ operation, resource }: GraphAction): string | undefined {
   // A fence device has no process.
   if (resource === undefined || resource.class === 'stonith') return undefined;
-  if (operation === 'promote') return promotedHolding(holdingSubject(resource.id).resource);
-  // The target of an anonymous instance becomes an owner with `migrate_from`.
-  return operation === 'migrate_to' && !facts.isExclusive(resource.id) ? undefined : resource.id;
+  return operation === 'promote' ? promotedHolding(holdingSubject(resource.id).resource) : resource.id;
 }
 
 /**
@@ -56,5 +51,7 @@ export function rivalsOf(
     const counts = ({ instance }: Holding) => !promotedRole || holdingSubject(instance).promotedRole;
     rivals.push(...(former.top.kind === 'clone' ? held.filter(counts) : held));
   }
-  return new Set(rivals.map(({ node }) => node)).size < limit ? [] : rivals;
+  if (new Set(rivals.map(({ node }) => node)).size >= limit) return rivals;
+  // The record of a role does not say how many instances of a unique clone an absent node has promoted.
+  return facts.primitives.get(resource)?.unique ? rivals.filter((each) => isAbsent(members, each)) : [];
 }

@@ -1,6 +1,7 @@
-import { type Configuration, holdingSubject, isGrantOverdue, isTrue } from '@holdfast/model';
+import { type Configuration, holdingSubject, isGrantOverdue, isTrue, promotedHolding } from '@holdfast/model';
 import { readCluster, type TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceSlots } from '../member/resource-slots.ts';
+import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
 /**
@@ -16,31 +17,39 @@ export function overdueTicket(
   return siteTickets.list.find((each) => isGrantOverdue(each, wallMs) && isNeeded(each.id))?.id;
 }
 
-/**
- * Returns true if an instance on this node needs a ticket that the site has given up. The leader then had no time to
- * apply the loss policy before the node lost its quorum.
- */
-export function usesWithdrawnTicket(
-  { siteTickets, configuration }: Pick<ReplicatedState, 'siteTickets' | 'configuration'>,
+/** An instance on this node that is active in a role for which the site lacks the ticket. */
+export interface TicketUse extends TicketNeed {
+  readonly instance: string;
+}
+
+/** Returns the managed instances here that need a ticket which the site has given up, most recently started first. */
+export function withdrawnTicketUses(
+  { replica, autonomy, options, wallMs }: NodeContext,
   slots: Pick<ResourceSlots, 'possiblyActive' | 'mayBePromoted'>,
-  mayStop: (instance: string) => boolean,
-): boolean {
-  const isWithdrawn = (ticket: string) =>
-    !siteTickets.list.some(
-      ({ id, granted, standby }) => id === ticket && isTrue(granted) && !isTrue(standby),
-    );
-  if (
-    !configuration.configuration.constraints.some(
-      (each) => each.kind === 'ticket' && isWithdrawn(each.ticket),
-    )
-  )
-    return false;
-  const needs = ticketNeeds(configuration.configuration);
-  const usesOne = (instance: string) =>
-    (needs.get(holdingSubject(instance).resource) ?? []).some(
-      ({ id, promotedOnly }) => isWithdrawn(id) && (!promotedOnly || slots.mayBePromoted(instance)),
-    );
-  return slots.possiblyActive().some((instance) => usesOne(instance) && mayStop(instance));
+  { hasLease }: { readonly hasLease: boolean },
+): TicketUse[] {
+  const { siteTickets, holders } = replica.state;
+  const { configuration } = replica.state.configuration;
+  // While there is a leader, only its clock decides that a grant has expired.
+  const usable = siteTickets.list.filter(
+    (each) => isTrue(each.granted) && !isTrue(each.standby) && (hasLease || !isGrantOverdue(each, wallMs)),
+  );
+  const isWithdrawn = (ticket: string) => !usable.some(({ id }) => id === ticket);
+  if (!configuration.constraints.some((each) => each.kind === 'ticket' && isWithdrawn(each.ticket)))
+    return [];
+  return slots.possiblyActive().flatMap((instance) => {
+    const { resource } = holdingSubject(instance);
+    // The grant of the role precedes the withdrawal in the log, so a node that knows of the one knows of the other.
+    const mayBePromoted = () =>
+      holders.get(promotedHolding(resource))?.some(({ node }) => node === options.name) &&
+      slots.mayBePromoted(instance);
+    return (ticketNeeds(configuration).get(resource) ?? [])
+      .filter(
+        ({ id, promotedOnly }) =>
+          isWithdrawn(id) && (!promotedOnly || mayBePromoted()) && autonomy.mayStop(instance),
+      )
+      .map((need) => ({ ...need, instance }));
+  });
 }
 
 const NEEDS = new WeakMap<Configuration, ReadonlyMap<string, readonly TicketNeed[]>>();

@@ -63,11 +63,11 @@ function ticketUsers(
   for (const [resource, instances] of found)
     for (const need of needsOf(resource))
       if (instances.some((instance) => isInRole(instance, need))) add(need.id, resource);
-  for (const { name, status } of state.members.values())
+  for (const { name } of state.members.values())
     for (const holding of possiblyActiveOn(state, facts, name)) {
       const { resource, promotedRole } = holdingSubject(holding);
-      // The constraints of a deleted resource are gone, so one that an absent node cannot stop may need any ticket.
-      if (status !== 'admitted' && facts.definitionOf(resource) === undefined)
+      // The constraints of a deleted resource are gone, so it may need any ticket.
+      if (facts.definitionOf(resource) === undefined)
         for (const { id } of state.siteTickets.list) add(id, resource);
       for (const { id, promotedOnly } of needsOf(resource))
         if (promotedRole || !promotedOnly) add(id, resource);

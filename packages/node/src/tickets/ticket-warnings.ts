@@ -46,7 +46,9 @@ function lapseWarning({ id, lapsed, managedBy, usedBy }: TicketReport): StatusWa
 function unreleasedWarning(ticket: TicketReport, resources: readonly ResourceReport[]): StatusWarning[] {
   if (isUsable(ticket) || ticket.usedBy.length === 0) return [];
   const users = new Set(ticket.usedBy);
-  const left = resources.filter(({ id, managed }) => users.has(id) && !managed).map(({ id }) => id);
+  const left = resources
+    .filter(({ id, managed, removed }) => users.has(id) && !managed && !removed)
+    .map(({ id }) => id);
   const [first] = left;
   if (first === undefined) return [];
   const subject = left.length === 1 ? `${first} is` : `${first} and ${left.length - 1} more are`;

@@ -1,5 +1,6 @@
 import {
   type AttributeBlock,
+  type Clone,
   type ClusterInformation,
   type Configuration,
   type ConfigurationFacts,
@@ -11,13 +12,17 @@ import {
   isPrivateAttribute,
   isReinitRequest,
   isReplicationReport,
+  isTrue,
   type NodeState,
   type Primitive,
+  primitivesOf,
+  promotedHolding,
   RENAMED_OPTIONS,
+  type Resource,
   type ResourceHistory,
 } from '@holdfast/model';
 import type { MemberRecord } from '../../replicated/member-record.ts';
-import { isLimited } from '../../replicated/possibly-active.ts';
+import { instanceLimit, isLimited } from '../../replicated/possibly-active.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { withAgentMissingFailures } from './agent-missing-probes.ts';
@@ -113,24 +118,49 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
   ]);
   const unmanageIfBlocked = <T extends Definition>(each: T) =>
     blocked.has(each.id) ? override(each, 'is-managed') : each;
-  const restrictMigration = (each: Primitive) => (liveMigration ? each : withoutLiveMigration(each));
-  const changes = blocked.size > 0 || !liveMigration;
+  const isShared = ({ id }: Primitive) => !facts.isExclusive(id) && isLimited(state, facts, id);
+  const restrictMigration = (each: Primitive) =>
+    liveMigration && !isShared(each) ? each : withoutLiveMigration(each);
+  const changesAll = blocked.size > 0 || !liveMigration;
+  const hasUnfenceable = !fencing && [...state.members.values()].some(({ status }) => status === 'lost');
+  const migratesShared = (each: Primitive) =>
+    isShared(each) && isTrue(facts.resolved.meta(each.id).get('allow-migrate'));
+  const changes = (each: Resource) =>
+    changesAll || (each.kind === 'clone' && (hasUnfenceable || primitivesOf(each).some(migratesShared)));
+  const adjusted = (each: Resource): Resource => {
+    if (each.kind === 'bundle') return unmanageIfBlocked(each);
+    const top = each.kind === 'clone' && hasUnfenceable ? withoutLostInstances(each, state, facts) : each;
+    return mapPrimitives(top, (one) => unmanageIfBlocked(restrictMigration(one)));
+  };
   return {
     ...configuration,
     nodes,
     options: overrides.size > 0 ? overrideOptions(configuration.options, overrides) : configuration.options,
-    resources: changes
-      ? configuration.resources.map((each) =>
-          each.kind === 'bundle'
-            ? unmanageIfBlocked(each)
-            : mapPrimitives(each, (one) => unmanageIfBlocked(restrictMigration(one))),
-        )
+    resources: configuration.resources.some(changes)
+      ? configuration.resources.map((each) => (changes(each) ? adjusted(each) : each))
       : configuration.resources,
   };
 }
 
+/** Lowers the limits of a clone by what lost nodes may run, so that its other instances can stay managed. */
+function withoutLostInstances(clone: Clone, state: ViewedState, facts: ConfigurationFacts): Clone {
+  const ids = primitivesOf(clone).map(({ id }) => id);
+  let lowered = clone;
+  for (const [name, holdings] of [
+    ['clone-max', ids],
+    ['promoted-max', ids.map(promotedHolding)],
+  ] as const) {
+    const limit = instanceLimit(state, facts, holdings[0] ?? '');
+    const owners = new Set(holdings.flatMap((each) => state.holders.get(each) ?? []).map(({ node }) => node));
+    const lost = [...owners].filter((node) => state.members.get(node)?.status === 'lost').length;
+    if (lost > 0 && limit > 1 && Number.isFinite(limit))
+      lowered = override(lowered, name, String(Math.max(0, limit - lost)));
+  }
+  return lowered;
+}
+
 /**
- * Returns the instances that absent nodes keep from starting elsewhere: the limited ones on `lost` nodes that are not
+ * Returns the instances that absent nodes keep from starting elsewhere: the exclusive ones on `lost` nodes that are not
  * fenced yet, or all that nodes have `left` running in maintenance.
  */
 export function heldBy(
@@ -141,7 +171,7 @@ export function heldBy(
   const held = new Set<string>();
   for (const { name, status } of state.members.values()) {
     for (const instance of status === absence ? state.holdings.heldAt(name) : []) {
-      if (absence === 'lost' && !isLimited(state, facts, instance)) continue;
+      if (absence === 'lost' && !facts.isExclusive(instance)) continue;
       held.add(instance);
       // The policy engine manages a clone as a whole, so one instance or role on an absent node makes all of it
       // unmanaged.
@@ -253,15 +283,15 @@ function overrideOptions(
 /**
  * Disables live migration, so that the resource is stopped and started instead. With `unsafe-recovery` a lost node must
  * stop its resources by a deadline, which it cannot meet for an instance that arrives after the node's lease has
- * expired.
+ * expired. An anonymous instance would count twice against `clone-max` while it migrates.
  */
 function withoutLiveMigration(primitive: Primitive): Primitive {
   return override(primitive, 'allow-migrate');
 }
 
-/** Returns the resource with a meta attribute forced to false, overriding the configuration. */
-export function override<T extends Definition>(primitive: T, name: 'is-managed' | 'allow-migrate'): T {
-  const id = `${primitive.id}-holdfast-${name}`;
-  const block: AttributeBlock = { id, score: 'INFINITY', rules: [], pairs: [{ id, name, value: 'false' }] };
-  return { ...primitive, meta: [block, ...primitive.meta] };
+/** Returns the resource with a meta attribute forced to a value, overriding the configuration. */
+export function override<T extends Resource>(resource: T, name: string, value = 'false'): T {
+  const id = `${resource.id}-holdfast-${name}`;
+  const block: AttributeBlock = { id, score: 'INFINITY', rules: [], pairs: [{ id, name, value }] };
+  return { ...resource, meta: [block, ...resource.meta] };
 }

@@ -162,7 +162,9 @@ export class FenceCoordinator {
       if (!isOwn || record.watchdogMs === null || (hasDevice && !this.watchdogs.has(target))) return false;
     } else {
       const needsDevice = (hasDevice && !this.#isRetry(order)) || (!isOwn && action === 'off');
-      if (needsDevice || this.watchdogs.obstacle(target) !== null) return false;
+      const obstacle = this.watchdogs.obstacle(target);
+      if (isOwn && obstacle) this.watchdogs.withheld.add(target);
+      if (needsDevice || obstacle !== null) return false;
       this.#logStart({ ...order, action: 'reboot' });
     }
     this.watchdogs.request({ ...order, action: 'reboot' }, (isConfirmed, reason) => {

@@ -26,6 +26,8 @@ interface Request {
  * cannot cross a readmission.
  */
 export class WatchdogFencing {
+  /** The nodes that a transition wanted to have fenced, for as long as there is an `obstacle`. */
+  readonly withheld = new Set<string>();
   readonly #context: NodeContext;
   readonly #onReset: (order: FenceOrder) => void;
   readonly #requests = new Map<string, Request>();
@@ -38,14 +40,14 @@ export class WatchdogFencing {
   }
 
   /**
-   * Returns true if the policy engine may count on fencing without a fence device. It must not while a node without a
-   * watchdog is lost, because all starts would wait for a fencing that cannot happen.
+   * Returns true if the policy engine may count on fencing without a fence device. It must not while a node needs a
+   * fencing that its watchdog cannot provide, because all starts, and the stops on that node, would wait for it.
    */
   replacesDevices(
     facts = this.#context.replica.facts,
     members = this.#context.replica.state.members,
   ): boolean {
-    if (!isConfigured(facts)) return false;
+    if (!isConfigured(facts) || this.withheld.size > 0) return false;
     const list = this.#context.replica.consensus.members.members;
     const hosts = [...members.values()].filter(({ witness }) => !witness);
     const counts = ({ name, watchdogMs }: MemberRecord) =>
@@ -101,6 +103,7 @@ export class WatchdogFencing {
   next(record: MemberRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | number {
     const { replica, nowMs, wallMs, timing } = this.#context;
     const { name, status, incarnation, watchdogMs } = record;
+    if (this.withheld.has(name) && !this.obstacle(name)) this.withheld.delete(name);
     const request = this.#requests.get(name);
     if (request?.needsReset) {
       request.needsReset = false;

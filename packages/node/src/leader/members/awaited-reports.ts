@@ -1,4 +1,3 @@
-import { ticketLapse } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { isLimited } from '../../replicated/possibly-active.ts';
@@ -43,8 +42,6 @@ export class AwaitedReports {
   /** Returns true if an awaited node owns a limited instance. Only its report can show whether that still runs. */
   #awaitsOwner(): boolean {
     const { state, facts } = this.#context.replica;
-    // Another site takes over without waiting, so the stops must not wait either. The start gate still guards starts.
-    if (state.siteTickets.list.some((each) => ticketLapse(each) === 'expiry')) return false;
     return [...this.#sinceMs.keys()].some((key) =>
       [...state.holdings.heldAt(key.slice(0, key.lastIndexOf('#')))].some((each) =>
         isLimited(state, facts, each),

@@ -175,7 +175,7 @@ export class ActionDispatcher {
   /** Sends an action at once, except that `migrate_to` waits until its target has applied the grant. */
   #sendAnnounced(walker: GraphWalker, each: Dispatched): void {
     const { action, holding } = each;
-    const waits = action.operation === 'migrate_to' && holding;
+    const waits = action.operation === 'migrate_to' && holding?.arriving;
     const announced = waits ? this.#ownership.arrivals.isAnnounced(holding) : true;
     if (announced === undefined) this.#fail(walker, action, 'the migration target is no longer available');
     else if (announced) this.#send(walker, each);

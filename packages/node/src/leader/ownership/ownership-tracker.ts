@@ -2,7 +2,7 @@ import { type GraphAction, holdingSubject, type ResourceHistory } from '@holdfas
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
-import { isLimited } from '../../replicated/possibly-active.ts';
+import { ALL_OWNERS_LEVEL, isLimited } from '../../replicated/possibly-active.ts';
 import { mayBeRenamedTo } from '../../replicated/retirement.ts';
 import { serviceKeys, withAgentOf } from '../../replicated/service-identity.ts';
 import { requiredHolding, rivalsOf } from '../../replicated/start-gate.ts';
@@ -83,17 +83,23 @@ export class OwnershipTracker {
   /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */
   holdingFor(action: GraphAction, node: string): Holding | undefined {
     if (!NEEDS_GRANT.has(action.operation)) return undefined;
-    const { facts } = this.#context.replica;
-    const instance = requiredHolding(action, facts);
+    const { facts, state } = this.#context.replica;
+    const { members, featureLevel } = state;
+    // An older node does not recognize a fence device whose agent comes from a template, and demands a grant for it.
+    const primitive =
+      featureLevel < ALL_OWNERS_LEVEL
+        ? facts.primitives.get(action.resource?.id ?? '')?.primitive
+        : undefined;
+    const instance =
+      requiredHolding(action) ?? (primitive?.template === undefined ? undefined : primitive.id);
     if (instance === undefined) return undefined;
     const holder =
       action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
-    const { members, featureLevel } = this.#context.replica.state;
     const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
     const from =
       action.operation === 'migrate_to' && featureLevel >= MIGRATION_SOURCE_LEVEL ? { from: on(node) } : {};
     const isArriving = MIGRATING.has(action.operation) && facts.isExclusive(instance);
-    return { instance, ...on(holder), ...(isArriving ? ARRIVING : {}), ...from };
+    return { instance, ...on(holder), ...(isArriving ? { ...ARRIVING, ...from } : {}) };
   }
 
   isGranted(holding: Holding): boolean {

@@ -1,0 +1,74 @@
+import { ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { LocalMember } from '../member/local-member.ts';
+import type { OperationExecutor } from '../member/operation-executor.ts';
+import { stopOrDemoteTimeoutMs } from '../member/stop-timeout.ts';
+import type { NodeContext } from '../node-context.ts';
+import { withdrawnTicketUses } from './lost-tickets.ts';
+
+/** How long the leader may leave this node without a stop or demotion before the node acts by itself. */
+const LEADER_GRACE_MS = 5000;
+const POLL_MS = 500;
+
+/**
+ * Stops the local instances of an expired or lapsed ticket if the leader does not (rule 27). Its transition may be
+ * waiting for a fencing, a report or a blocked resource, but the other site waits for none of them.
+ */
+export class ExpiryEnforcer {
+  readonly #context: NodeContext;
+  readonly #operations: OperationExecutor;
+  readonly #lease: LocalMember['lease'];
+  /** The operations that this node has run by itself, such as `stop web`. Each is tried once. */
+  readonly #tried = new Set<string>();
+  #actAtMs = NEVER;
+  #pollAtMs = NEVER;
+
+  constructor(context: NodeContext, { operations, lease }: Pick<LocalMember, 'operations' | 'lease'>) {
+    this.#lease = lease;
+    this.#context = context;
+    this.#operations = operations;
+  }
+
+  advance(): void {
+    const { replica, outbox, nowMs, wallMs } = this.#context;
+    const { slots } = this.#operations;
+    const expiries = new Map<string, number>();
+    for (const ticket of replica.state.siteTickets.list) {
+      const expiryMs = ticketLapse(ticket) ? wallMs : ticketExpiryMs(ticket);
+      if (expiryMs !== undefined) expiries.set(ticket.id, expiryMs);
+    }
+    const uses =
+      expiries.size > 0
+        ? withdrawnTicketUses(this.#context, slots, { hasLease: this.#lease.holds(nowMs) })
+        : [];
+    this.#pollAtMs = uses.length > 0 ? nowMs + POLL_MS : NEVER;
+    const overdue = uses.filter(({ id }) => (expiries.get(id) ?? NEVER) <= wallMs);
+    if (overdue.length === 0) {
+      this.#actAtMs = NEVER;
+      this.#tried.clear();
+      return;
+    }
+    const isStopping = [...slots.all()].some(({ running }) =>
+      /^(stop|demote)$/.test(running?.job.operation ?? ''),
+    );
+    if (this.#actAtMs === NEVER || (isStopping && this.#tried.size === 0))
+      this.#actAtMs = nowMs + LEADER_GRACE_MS;
+    const next = overdue.find(({ instance }) => !this.#tried.has(`stop ${instance}`));
+    if (!next || isStopping || nowMs < this.#actAtMs || slots.isBusy(next.instance)) return;
+    const { instance: resource, id: ticket, promotedOnly } = next;
+    const operation = promotedOnly && !this.#tried.has(`demote ${resource}`) ? 'demote' : 'stop';
+    this.#tried.add(`${operation} ${resource}`);
+    const text = `${operation === 'stop' ? 'stopping' : 'demoting'} ${resource}: ticket ${ticket} has expired`;
+    outbox.log('warn', 'ticket-enforced', text, { resource, ticket });
+    this.#operations.runLocally(
+      resource,
+      operation,
+      stopOrDemoteTimeoutMs(this.#context, resource, operation),
+      wallMs,
+    );
+  }
+
+  nextDeadlineMs(): number {
+    return this.#pollAtMs;
+  }
+}
