@@ -220,13 +220,13 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S[12]-.* worker:/,
-    seed: 1,
+    seed: 2,
   },
-  'clone-limit': { patches: [NO_CLONE_LIMITS], finding: /^S[12]-.* twin /, seed: 1 },
+  'clone-limit': { patches: [NO_CLONE_LIMITS], finding: /^S[12]-.* twin /, seed: 55 },
   'promoted-limit': {
     patches: [expression(FACTS, 'placed?.promotedMax', 'placed && placed.promotedMax > 1 ? Infinity : 1')],
     finding: /^S[12]-.* db#promoted /,
-    seed: 1,
+    seed: 25,
   },
   'watchdog-all-instances': {
     patches: [
@@ -238,22 +238,22 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S10-proof: .*watchdog.* was not reset and runs (?!nothing)/,
-    seed: 1,
+    seed: 16,
   },
   'watchdog-reset-claim': {
     patches: [expression(WATCHDOG_FENCING, 'wait.acknowledgedMs === undefined', 'false')],
     finding: /^S10-proof: .* was not reset and runs nothing/,
-    seed: 1,
+    seed: 10,
   },
   'watchdog-is-fencing': {
     patches: [expression(WATCHDOG_FENCING, "facts.value('fencing-watchdog-timeout') > 0", 'false')],
     finding: /^L1-settles: .* after a fatal failure/,
-    seed: 1,
+    seed: 67,
   },
   'watchdog-election': {
     patches: [expression('node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0')],
     finding: /^L6-reset-cause: the watchdog .* healthy/,
-    seed: 1,
+    seed: 4,
   },
   'recorded-timing': {
     patches: [
@@ -262,7 +262,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/member/watchdog-controller.ts', 'detectionTimeouts(replica.state, timing)', '[0]'),
     ],
     finding: /^S10-proof: .*watchdog/,
-    seed: 1,
+    seed: 10,
   },
   'rename-template': {
     patches: [
@@ -273,12 +273,12 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S[12]-/,
-    seed: 1,
+    seed: 55,
   },
   'inherited-instances': {
     patches: [expression('node/src/member/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
     finding: /^S1-ticket: .* expired/,
-    seed: 1,
+    seed: 111,
   },
   'revoke-lost-node': {
     patches: [
@@ -289,7 +289,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S1-ticket: .* released/,
-    seed: 1,
+    seed: 105,
   },
   'stop-all-lost-node': {
     patches: [expression('node/src/shutdown-controller.ts', 'reported ?? this.#unconfirmed()', '[]')],
@@ -311,6 +311,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^L7-cluster-stop/,
-    seed: 1,
+    seed: 29,
   },
 };

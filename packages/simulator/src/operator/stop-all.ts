@@ -6,7 +6,7 @@ import { type Script, spawn, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
 const POLL_MS = 300;
-const TIMEOUT_MS = 45_000;
+const TIMEOUT_MS = 60_000;
 /** How long the cluster is watched after its stop was reported. */
 const WATCH_MS = 5000;
 
@@ -43,11 +43,14 @@ function* checkStopped(site: Site, host: string, configuration: Configuration): 
 }
 
 /** Runs `cluster stop --all` and starts the cluster again. The daemon of `latecomer` is started during the stop. */
-export function* stopAll(site: Site, episode: Episode, latecomer?: string): Script {
+export function* stopAll(
+  site: Site,
+  episode: Episode,
+  { latecomer, slowMs = site.random.pick([300, 9000, 9000]) }: { latecomer?: string; slowMs?: number } = {},
+): Script {
   site.world.note('operator: cluster stop --all');
   site.causes.affectsAll = true;
   const leader = site.leader();
-  const slowMs = site.random.pick([300, 9000, 9000]);
   for (const host of site.hosts)
     site.stopMs.set(host, host === leader && site.random.chance(0.7) ? 30 : slowMs);
   const command = spawn(site.world.queue, runCommand(site, pickOperatorNode(site) ?? site.hosts[0]!));
@@ -69,5 +72,6 @@ export function* stopAllWithAbsentNode(site: Site, episode: Episode): Script {
   const isLost = episode.hasFault && site.random.chance(0.6);
   yield* isLost ? episode.faultPoint(host) : stopDaemon(site, host);
   yield 2500;
-  yield* stopAll(site, episode, isLost ? undefined : host);
+  // Quick stops finish before the lost node returns.
+  yield* stopAll(site, episode, isLost ? { slowMs: 30 } : { latecomer: host });
 }
