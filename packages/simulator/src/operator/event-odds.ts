@@ -34,7 +34,7 @@ export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
   },
   'ticket expiry': { weight: 3, needs: 'ticket', worstFault: 'restart without quorum' },
   'stop --all': { weight: 2, worstFeature: '3 nodes', worstFault: 'switch restart' },
-  'stop --all, node absent': { weight: 2, worstFault: 'fencing outage' },
+  'stop --all, node absent': { weight: 2 },
   'stop one by one': { weight: 2 },
   'node fence': { weight: 1 },
   'bad deployment': { weight: 2, needs: 'group' },

@@ -1,5 +1,6 @@
 import type { Configuration } from '@holdfast/model';
 import type { LogRecord } from '@holdfast/ports';
+import { HEALTHY_FENCING } from '../world/fence-device.ts';
 import { ORIGIN, pickOperatorNode, sendRequest, startNode, stopDaemon } from './commands.ts';
 import type { Episode } from './episode.ts';
 import { type Script, spawn, waitFor } from './script.ts';
@@ -43,14 +44,11 @@ function* checkStopped(site: Site, host: string, configuration: Configuration): 
 }
 
 /** Runs `cluster stop --all` and starts the cluster again. The daemon of `latecomer` is started during the stop. */
-export function* stopAll(
-  site: Site,
-  episode: Episode,
-  { latecomer, slowMs = site.random.pick([300, 9000, 9000]) }: { latecomer?: string; slowMs?: number } = {},
-): Script {
+export function* stopAll(site: Site, episode: Episode, latecomer?: string): Script {
   site.world.note('operator: cluster stop --all');
   site.causes.affectsAll = true;
   const leader = site.leader();
+  const slowMs = site.random.pick([300, 9000, 9000]);
   for (const host of site.hosts)
     site.stopMs.set(host, host === leader && site.random.chance(0.7) ? 30 : slowMs);
   const command = spawn(site.world.queue, runCommand(site, pickOperatorNode(site) ?? site.hosts[0]!));
@@ -66,12 +64,18 @@ export function* stopAll(
   }
 }
 
-/** Stops the cluster while one node is absent: lost to the episode's fault, or else stopped and about to return. */
+/** Stops the cluster while one node is absent: lost and impossible to fence, or stopped and about to return. */
 export function* stopAllWithAbsentNode(site: Site, episode: Episode): Script {
+  const { world } = site;
   const host = site.random.pick(site.hosts);
-  const isLost = episode.hasFault && site.random.chance(0.6);
-  yield* isLost ? episode.faultPoint(host) : stopDaemon(site, host);
+  const isLost = site.hosts.length > 2 && site.random.chance(0.6);
+  if (isLost) {
+    site.noteFailure(host);
+    site.causes.arbiterFailed = true;
+    world.fencing.faults = { ...HEALTHY_FENCING, failure: 1 };
+    world.host(host).terminateDaemon('killed', false);
+    site.observe();
+  } else yield* stopDaemon(site, host);
   yield 2500;
-  // Quick stops finish before the lost node returns.
-  yield* stopAll(site, episode, isLost ? { slowMs: 30 } : { latecomer: host });
+  yield* stopAll(site, episode, isLost ? undefined : host);
 }
