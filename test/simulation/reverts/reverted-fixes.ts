@@ -28,7 +28,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: RUNS_TWICE,
-    seed: 12,
+    seed: 8,
   },
   'maintenance-dependents': {
     patches: [expression('node/src/leader/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
@@ -294,7 +294,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'stop-all-lost-node': {
     patches: [expression('node/src/shutdown-controller.ts', 'reported ?? this.#unconfirmed()', '[]')],
     finding: /^L7-cluster-stop/,
-    seed: 1,
+    seed: 69,
   },
   'stop-all-late-daemon': {
     patches: [

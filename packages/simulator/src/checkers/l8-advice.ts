@@ -142,10 +142,11 @@ export class AdviceChecker {
         return yield* change((draft) => setNodeSwitch(draft, name, 'maintenance', false));
       case 'maintenance off':
         return yield* change(load('property maintenance-mode=false'));
+      // A command for a deleted resource changes nothing, and is a finding if the status goes on suggesting it.
       case 'resource manage':
-        return yield* change((draft) => setManaged(draft, name, true));
+        return yield* change((draft) => draft.find(name) && setManaged(draft, name, true));
       case 'resource maintenance':
-        return yield* change((draft) => setResourceMaintenance(draft, name, false));
+        return yield* change((draft) => draft.find(name) && setResourceMaintenance(draft, name, false));
       default:
         site.world.checkers.report('L8-advice', `the simulated operator does not know "${command}"`);
         return undefined;
