@@ -33,7 +33,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'maintenance-dependents': {
     patches: [expression('node/src/leader/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
-    seed: 15,
+    seed: 23,
   },
   'maintenance-clone': {
     patches: [
@@ -45,7 +45,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: /^S[12]-.* single /,
-    seed: 15,
+    seed: 20,
   },
   'maintenance-watchdog': {
     patches: [
@@ -53,12 +53,12 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
     ],
     finding: /^L6-reset-cause: the watchdog .* code 0/,
-    seed: 17,
+    seed: 3,
   },
   'maintenance-tie': {
     patches: [expression(AUTONOMY, '!this.isFencingSuspended', 'true')],
     finding: /^L6-reset-cause: .* fences .* in cluster maintenance/,
-    seed: 38,
+    seed: 8,
   },
   'maintenance-quorum-loss': {
     patches: [
@@ -69,7 +69,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^L6-stop-cause: .* which is unmanaged/,
-    seed: 5,
+    seed: 2,
   },
   'rename-promoted': {
     patches: [
@@ -80,16 +80,16 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S[12]-.* db#promoted /,
-    seed: 92,
+    seed: 57,
   },
-  'rename-snapshot': { patches: [NO_RETIRED_IN_SNAPSHOT], finding: /^S[12]-/, seed: 34 },
+  'rename-snapshot': { patches: [NO_RETIRED_IN_SNAPSHOT], finding: /^S[12]-/, seed: 3 },
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
       expression('node/src/authority/tie-precedence.ts', 'leaves(peer) - leaves(options.name)', '0'),
     ],
     finding: /^L6-reset-cause: .* is shutting down/,
-    seed: 22,
+    seed: 12,
   },
   'endless-holding': {
     patches: [
@@ -102,7 +102,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: /^L6-reset-cause: .* runs nothing, and its shutdown failed/,
-    seed: 195,
+    seed: 75,
   },
   'stop-all': {
     patches: [
@@ -114,7 +114,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
     ],
     finding: /^L6-reset-cause: .* fences .* code 0/,
-    seed: 13,
+    seed: 9,
   },
   'witness-not-atomic': {
     patches: [
@@ -131,7 +131,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: RUNS_TWICE,
-    seed: 243,
+    seed: 185,
   },
   'witness-deleted': {
     patches: [
@@ -143,7 +143,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression(WITNESS, 'stored.every((body) => body !== undefined && body !== OPEN)', 'true'),
     ],
     finding: RUNS_TWICE,
-    seed: 62,
+    seed: 113,
   },
   'stale-ticket': {
     patches: [expression('node/src/tickets/ticket-revoker.ts', '!isVouchedFor', 'false')],
@@ -156,7 +156,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
     ],
     finding: /^L6-stop-cause: the ticket has lapsed/,
-    seed: 6,
+    seed: 14,
   },
   'remote-node': {
     patches: [
@@ -173,7 +173,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^L6-reset-cause: .* not a member/,
-    seed: 6,
+    seed: 9,
   },
   'start-retries': {
     patches: [
@@ -184,7 +184,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^L6-stop-cause: .* stop of vip.* without a cause/,
-    seed: 3,
+    seed: 14,
   },
   'interrupted-migration': {
     patches: [
@@ -196,7 +196,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'failed-migration': {
     patches: [expression('node/src/member/operation-executor.ts', 'check.needsCheck(running, own)', 'false')],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
-    seed: 11,
+    seed: 7,
   },
   'unfinished-migration': {
     patches: [
@@ -204,12 +204,12 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/leader/transitions/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
     ],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
-    seed: 49,
+    seed: 294,
   },
   'refused-advice': {
     patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
-    seed: 60,
+    seed: 30,
   },
   'implied-unique': {
     patches: [
@@ -238,7 +238,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S10-proof: .*watchdog.* was not reset and runs (?!nothing)/,
-    seed: 16,
+    seed: 20,
   },
   'watchdog-reset-claim': {
     patches: [expression(WATCHDOG_FENCING, 'wait.acknowledgedMs === undefined', 'false')],
