@@ -168,7 +168,7 @@ describe('the checkers catch a node that breaks a rule', () => {
   });
 
   it('S2: the start gate does not limit promotions', LONG, () => {
-    vi.spyOn(ConfigurationFacts.prototype, 'limitOf').mockImplementation((holding) =>
+    replace(ConfigurationFacts.prototype, 'limitOf', (holding: string) =>
       holding.startsWith('db') ? Number.POSITIVE_INFINITY : 1,
     );
     const design = { shape: 'plain', noQuorumPolicy: 'freeze', fencing: false } as const;
