@@ -1,4 +1,5 @@
 import type { Configuration } from '@holdfast/model';
+import type { ClusterNode } from '@holdfast/node';
 import type { LogRecord } from '@holdfast/ports';
 import { HEALTHY_FENCING } from '../world/fence-device.ts';
 import { ORIGIN, pickOperatorNode, sendRequest, startNode, stopDaemon } from './commands.ts';
@@ -15,25 +16,33 @@ const WATCH_MS = 5000;
 function* runCommand(site: Site, host: string): Script {
   const { world } = site;
   const { generation } = world.host(host);
-  let stoppedWith: Configuration | undefined;
+  let check: Script | undefined;
   const listener = (from: string, record: LogRecord) => {
-    if (from === host && site.verdicts.hasClusterStopped(record)) stoppedWith = site.configuration();
+    if (from === host && site.verdicts.hasClusterStopped(record))
+      check = checkStopped(site, host, site.configuration(), daemonsOf(site));
   };
   world.logListeners.add(listener);
   const response = yield* sendRequest(site, { kind: 'stopAll', origin: ORIGIN }, host);
   if (response?.ok) yield* waitFor(() => world.host(host).generation !== generation, TIMEOUT_MS);
   world.logListeners.delete(listener);
-  if (stoppedWith) yield* checkStopped(site, host, stoppedWith);
+  if (check) yield* check;
+}
+
+function daemonsOf({ hosts, world }: Site): ClusterNode[] {
+  return hosts.flatMap((host) => world.host(host).node ?? []);
 }
 
 /** L7: once the cluster is reported as stopped, no managed service runs until a daemon is started. */
-function* checkStopped(site: Site, host: string, configuration: Configuration): Script {
+function* checkStopped(
+  site: Site,
+  host: string,
+  configuration: Configuration | undefined,
+  remaining: readonly ClusterNode[],
+): Script {
   const { world } = site;
   world.note(`operator on ${host}: the cluster has stopped`);
-  const daemons = () => site.hosts.flatMap((each) => world.host(each).node ?? []);
-  const remaining = daemons();
   for (let waitedMs = 0; waitedMs < WATCH_MS; waitedMs += POLL_MS) {
-    if (daemons().some((each) => !remaining.includes(each))) return;
+    if (daemonsOf(site).some((each) => !remaining.includes(each))) return;
     for (const each of site.hosts) {
       const running = site.managedServicesOn(each, configuration);
       const text = `${each} ${waitedMs > 0 ? 'starts' : 'runs'} ${running.join()} after ${host} reported that the cluster has stopped`;
