@@ -86,6 +86,8 @@ export class RandomLog {
       unsafeKnown: () => ({ index: state.unsafeSince }),
       probed: () => member,
       watchdog: () => ({ ...member, timeoutMs: flag ? 5000 : null }),
+      timing: () => ({ ...member, detectionMs: flag ? 1000 : 4000 }),
+      reset: () => member,
       lost: () => ({ ...member, unsafe: flag && id === 'a', atMs }),
       leaving: () => ({ ...member, demote: flag }),
       addresses: () => ({ node, addresses: [id], ...author }),

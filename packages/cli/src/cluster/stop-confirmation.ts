@@ -20,10 +20,10 @@ export async function expectStopConfirmation(
   // The first item shows that the stream is open.
   await stream.next();
   const reported = readUnconfirmed(stream);
-  return async ({ members, lost }) => {
+  return async ({ activeOn, lost }) => {
     const unconfirmed = await reported;
     if (unconfirmed) return requireNone(unconfirmed);
-    const nodes = listed([...members, ...lost]) || 'all nodes';
+    const nodes = listed([...new Set([...activeOn, ...lost])]) || 'any node';
     throw new HoldfastError('STOP_UNCONFIRMED', {
       nodes,
       problem: 'the daemon on this node exited without confirming that the cluster has stopped',

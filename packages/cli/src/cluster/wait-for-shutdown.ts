@@ -16,6 +16,8 @@ export interface ShutdownOutcome {
   readonly active: readonly string[];
   readonly members: readonly string[];
   readonly lost: readonly string[];
+  /** The nodes of the active resources. */
+  readonly activeOn: readonly string[];
 }
 
 /** Waits until the local daemon exits in a cluster shutdown. Logs the active resources whenever they change. */
@@ -24,7 +26,7 @@ export async function waitForShutdown(
   options: { readonly withinMs: number; readonly log: (line: string) => void },
 ): Promise<ShutdownOutcome> {
   const untilMs = performance.now() + options.withinMs;
-  let last: Omit<ShutdownOutcome, 'ended'> = { active: [], members: [], lost: [] };
+  let last: Omit<ShutdownOutcome, 'ended'> = { active: [], members: [], lost: [], activeOn: [] };
   let lastLogged = '';
   let leaderSeenAtMs = performance.now();
   while (performance.now() < untilMs) {
@@ -49,6 +51,7 @@ export async function waitForShutdown(
 function stillActive({ resources, nodes }: StatusReport): Omit<ShutdownOutcome, 'ended'> {
   return {
     active: resources.filter(({ role }) => role !== 'Stopped').map(({ id }) => id),
+    activeOn: [...new Set(resources.flatMap((each) => [...each.nodes, ...(each.mayRunOn ?? [])]))],
     members: nodes.filter(({ state }) => state === 'online').map(({ name }) => name),
     lost: nodes.filter(({ state, witness }) => state === 'unclean' && !witness).map(({ name }) => name),
   };

@@ -26,8 +26,8 @@ export interface ResourceFacts {
   readonly held: ReadonlySet<string>;
   /** Resources that keep running on a node that left in maintenance. */
   readonly away: ReadonlySet<string>;
-  /** Per resource, the nodes on which it may be active although it is not reported as active there. */
-  readonly unreported: ReadonlyMap<string, readonly string[]>;
+  /** Per resource, the nodes on which it may be active although it is not reported as active there. @default none */
+  readonly unreported?: ReadonlyMap<string, readonly string[]>;
   /** Starts that the start gate refused, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
   /** Resources that an absent node may run under another name. @default none */
@@ -196,7 +196,7 @@ function whyStillThere({ managed }: ResourceReport): string {
 function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
   const { id, role } = report;
   const { held, away, refused } = facts;
-  const mayRunOn = facts.unreported.get(id)?.filter((node) => !report.nodes.includes(node)) ?? [];
+  const mayRunOn = facts.unreported?.get(id)?.filter((node) => !report.nodes.includes(node)) ?? [];
   const isHeld = held.has(id);
   const isRenamed = facts.renamed?.has(id) === true;
   const isAway = away.has(id) && !isRenamed;

@@ -1,5 +1,5 @@
 import { withEverythingStopped, withoutNode } from '@holdfast/admin';
-import type { ControlClient } from '@holdfast/client';
+import type { ControlClient, ResourceReport } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
 import { type ShutdownOutcome, waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
@@ -38,13 +38,7 @@ export class ClusterStop extends PreviewableCommand {
       flags.all ? withEverythingStopped(now) : withoutNode(now, answeredBy),
     );
     if (!proceeds) return undefined;
-    if (flags.all)
-      return flags.wait
-        ? this.#stopAllAndWait(
-            client,
-            unmanaged.map(({ id }) => id),
-          )
-        : this.#stopAll(client);
+    if (flags.all) return flags.wait ? this.#stopAllAndWait(client, unmanaged) : this.#stopAll(client);
     const answer = await client.leave({ timeoutMs: flags.within * 1000 });
     this.printLines('moving resources off this node; the daemon will then exit');
     return answer;
@@ -56,7 +50,10 @@ export class ClusterStop extends PreviewableCommand {
     return answer;
   }
 
-  async #stopAllAndWait(client: ControlClient, unmanaged: readonly string[]): Promise<ShutdownOutcome> {
+  async #stopAllAndWait(
+    client: ControlClient,
+    unmanaged: readonly ResourceReport[],
+  ): Promise<ShutdownOutcome> {
     const listening = new AbortController();
     try {
       const confirm = await expectStopConfirmation(client, listening.signal);
@@ -73,10 +70,11 @@ export class ClusterStop extends PreviewableCommand {
           { exit: 1 },
         );
       await confirm(outcome);
-      const rest =
-        unmanaged.length > 0 ? `; unmanaged resources are still running: ${unmanaged.join(', ')}` : '';
-      this.printLines(`the cluster has stopped${rest}`);
-      return outcome;
+      const active = unmanaged.map(({ id }) => id);
+      const activeOn = [...new Set(unmanaged.flatMap(({ nodes }) => nodes))];
+      const rest = `; unmanaged resources are still running: ${active.join(', ')} (on ${activeOn.join(', ')})`;
+      this.printLines(`the cluster has stopped${active.length > 0 ? rest : ''}`);
+      return { ...outcome, active, activeOn };
     } finally {
       listening.abort();
     }
