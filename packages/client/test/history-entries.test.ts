@@ -26,6 +26,14 @@ const done = (atMs: number, operation: string, node: string, resource = 'web') =
   });
 
 describe('grouping history events into entries', () => {
+  test('a reset by a watchdog is listed, although no fence agent ran', () => {
+    const [story] = storiesOf([
+      event(1000, 'member-lost', { node: 'n2', incarnation: 1, unsafe: false }),
+      event(9000, 'fenced', { target: 'n2', targetIncarnation: 1, device: 'watchdog', action: 'reboot' }),
+    ]);
+    expect(story?.effects.join()).toContain('n2 was fenced by watchdog');
+  });
+
   test('the loss of a leader is the cause, and the recovery steps are the effects', () => {
     const [story, ...others] = storiesOf([
       event(1000, 'leader-changed', { leader: 'n3', term: 4 }),

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { bootCluster } from './cluster-fixtures.ts';
 import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
-import { clusterWith, resets } from './crm-fixtures.ts';
+import { clusterWith, configure, resets } from './crm-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';
 const on = (id: string, node: string, rest = '') =>
@@ -183,4 +185,22 @@ describe('a reachable node that must be fenced', () => {
     world.run(20_000);
     expect(resets(world)).toEqual([]);
   });
+});
+
+test('timing and resets enter the log only once every node supports feature level 8', () => {
+  const world = new InMemoryWorld();
+  world.featureLevels.set('n2', 7);
+  bootCluster(world, NODES);
+  configure(world, WATCHDOG, on('db', 'n3'));
+  world.run(4000);
+  world.faults.set('n3 stop db', 1);
+  configure(world, 'location away db -inf: n3');
+  world.run(20_000);
+  const newKinds = () => new Set(JSON.stringify(world.host('n1').entries).match(/"kind":"(timing|reset)"/g));
+  expect([newKinds().size, resets(world), world.where('db')]).toEqual([0, [], ['n3']]);
+  world.kill('n2', false);
+  world.featureLevels.delete('n2');
+  world.boot('n2');
+  world.run(30_000);
+  expect([newKinds().size, resets(world), world.where('db').length]).toEqual([2, ['n3'], 1]);
 });

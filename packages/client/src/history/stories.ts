@@ -175,6 +175,12 @@ function effectOf(event: HistoryEvent, quorum: QuorumLosses): Line[] {
   if (typed?.event === 'quorum-reached' && quorum.beginningOf(event)) return linesOf([event], quorum);
   if (typed?.event === 'fencing-failed')
     return [lineOf(event, `fencing of ${typed.fields.target} FAILED: ${typed.fields.reason}`)];
+  // A watchdog has no agent run that would show the fencing.
+  if (
+    typed?.event === 'watchdog-expired' ||
+    (typed?.event === 'fenced' && typed.fields.device === 'watchdog')
+  )
+    return linesOf([event], quorum);
   if (typed?.event !== 'fence-run-ended') return [];
   const { target, device, action, ok, tookMs, output } = typed.fields;
   const verb = action === 'on' ? 'unfence' : 'fence';

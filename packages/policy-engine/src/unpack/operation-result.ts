@@ -127,7 +127,11 @@ const HARD_STATUSES: ReadonlySet<number> = new Set([
 
 function unpackFailure(context: UnpackContext, history: OperationHistory, failures: FailureState): void {
   const { resource } = history;
-  if (history.status === OP_STATUS.noSecrets && !context.state.pacemakerCompatible) {
+  if (
+    history.status === OP_STATUS.noSecrets &&
+    history.task !== 'start' &&
+    !context.state.pacemakerCompatible
+  ) {
     // The resource may be healthy, and without its secret no stop can be confirmed (rule 20).
     recordFailure(context, history, 'block', Role.started, failures);
     return;
