@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { CLUSTER_OPTIONS, currentOptionName, OCF, OP_STATUS, RESOURCE_META } from '@holdfast/model';
 
 const ENGINE = join(import.meta.dirname, '../../../../packages/policy-engine/src');
+/** The part of the model with which the policy engine reads clones and templates. */
+const RESOLUTION = '../../model/src/configuration/resolution.ts';
 
 /** Names, each with the values to count separately. An empty list counts only the name. */
 type Names = Readonly<Record<string, readonly string[]>>;
@@ -212,6 +214,7 @@ function engineSource(): string {
   return readdirSync(ENGINE, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts'))
     .sort()
+    .concat(RESOLUTION)
     .map((path) => readFileSync(join(ENGINE, path), 'utf8'))
     .join('\n');
 }

@@ -119,7 +119,8 @@ export class WatchdogFencing {
     const wait = this.#waits.get(name) ?? { sinceMs: nowMs };
     this.#waits.set(name, wait);
     const leaseEndMs = wait.sinceMs + leaseOf(replica.state, name, timing);
-    const dueMs = Math.max(leaseEndMs, wait.acknowledgedMs ?? leaseEndMs) + 2 * watchdogMs;
+    // A node that has acknowledged the order stops feeding whatever its lease.
+    const dueMs = (wait.acknowledgedMs ?? leaseEndMs) + 2 * watchdogMs;
     if (nowMs < dueMs) return dueMs;
     const proof = { target: name, targetIncarnation: incarnation, device: 'watchdog', atMs: wallMs };
     return {
