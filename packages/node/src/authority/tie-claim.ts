@@ -1,6 +1,7 @@
 import type { SoleVoterNeeds } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
+import { detectionTimeouts } from '../timing.ts';
 import { type TiePeer, tieTurn } from './tie-precedence.ts';
 import { RETRY_MS } from './witness-objects.ts';
 
@@ -20,9 +21,11 @@ export class TieClaim {
 
   /** Advances the claim. Returns true once this node owns all the witness objects. */
   advance({ objects }: SoleVoterNeeds, peer: TiePeer, attributes: Readonly<Record<string, string>>): boolean {
-    const { nowMs, tie, outbox, witnessObjects } = this.#context;
+    const { nowMs, tie, outbox, witnessObjects, replica, timing } = this.#context;
     if (this.#turnAtMs === undefined) {
-      const delayMs = TURN_MS * tieTurn(this.#context, peer, attributes);
+      // A peer with a longer detection timeout notices the tie later.
+      const lagMs = Math.max(...detectionTimeouts(replica.state, timing)) - timing.detectionMs;
+      const delayMs = (TURN_MS + lagMs) * tieTurn(this.#context, peer, attributes);
       this.#turnAtMs = nowMs + delayMs;
       const text = `${peer.peer} is unreachable: the S3 tiebreaker decides which node continues`;
       outbox.log('warn', 'tie', text, { target: peer.peer, delayMs });
