@@ -262,6 +262,14 @@ describe('regression seeds of the operator mode', () => {
     [25766, 'a leader left with its vote while its only peer had just reconnected'],
     [41905, 'an instance of a deleted clone kept running on a node that was fenced without a reboot'],
     [51581, 'a leader exited before its peer had learned that its removal was committed, and was fenced'],
+    [
+      700831,
+      'a node that was shutting down won the S3 tiebreaker, because its detection timeout was shorter',
+    ],
+    [
+      701242,
+      'a lost node became one of two voters and kept feeding its watchdog, whose timeout still counted',
+    ],
   ])('%i: %s', (seed) => {
     expect(operatorSeed(seed).findings).toEqual([]);
   });

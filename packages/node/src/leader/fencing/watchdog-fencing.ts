@@ -1,4 +1,4 @@
-import { findVoter, isMajority } from '@holdfast/consensus';
+import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
@@ -48,12 +48,21 @@ export class WatchdogFencing {
     members = this.#context.replica.state.members,
   ): boolean {
     if (!isConfigured(facts) || this.withheld.size > 0) return false;
-    const list = this.#context.replica.consensus.members.members;
     const hosts = [...members.values()].filter(({ witness }) => !witness);
-    const counts = ({ name, watchdogMs }: MemberRecord) =>
-      watchdogMs !== null && (list.voters.length > 2 || list.object !== undefined || !findVoter(list, name));
+    const counts = ({ name, watchdogMs }: MemberRecord) => watchdogMs !== null && this.#isDispensable(name);
     const running = hosts.filter(({ status }) => status === 'admitted' || status === 'lost');
     return running.some(counts) && running.every((each) => each.status !== 'lost' || counts(each));
+  }
+
+  /** A node without which there is no quorum keeps feeding its watchdog, even without a lease. */
+  #isDispensable(node: string): boolean {
+    const { voters, object } = this.#context.replica.consensus.members.members;
+    return object !== undefined || isMajority(voters, (name) => name !== node);
+  }
+
+  /** Returns true if the watchdog timeout of a lost node is running. */
+  isWaitingFor(node: string): boolean {
+    return this.#waits.has(node);
   }
 
   /** Returns why a node cannot be ordered to reset itself: null if it can, and undefined without watchdog fencing. */
@@ -112,7 +121,10 @@ export class WatchdogFencing {
     if (request && (status !== 'lost' || watchdogMs === null)) this.#finish(request, record);
     // A node that was only cut off from a fabric may still own instances or DLM locks (rules 18 and 26).
     const isInDoubt = status === 'lost' || (status === 'fenced' && replica.state.mayBeInUse(name));
-    if (watchdogMs === null || !isInDoubt) {
+    // The time counts only under a voter list that the target knows to make it dispensable.
+    const isListKnown =
+      this.#waits.has(name) || replica.consensus.members.index <= replica.consensus.commitIndex;
+    if (watchdogMs === null || !isInDoubt || !isListKnown || !this.#isDispensable(name)) {
       this.#waits.delete(name);
       return NEVER;
     }

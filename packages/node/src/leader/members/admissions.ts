@@ -156,7 +156,7 @@ export class Admissions {
     // Fencing in progress finishes first, and a node that came back during it must show that it was not reset. A lost
     // incarnation is readmitted only once its links are healthy again.
     if (
-      awaitsReset(record) ||
+      (awaitsReset(record) && this.#fencing.watchdogs.isWaitingFor(record.name)) ||
       this.#fencing.isFencing(record.name) ||
       this.#fencing.mayHaveReset(record.name, incarnation)
     ) {
