@@ -55,6 +55,9 @@ export class SiteAgents implements AgentBehavior {
     if (resource !== 'vm') return undefined;
     if (operation === 'migrate_to') return this.#migrateTo(attributes.CRM_meta_migrate_target ?? '');
     if (operation === 'migrate_from' && site.migrationFault === 'unconfirmed') return 1;
+    // A cancelled migration leaves the paused guest behind, so both hosts report the guest as running.
+    const isCancelled = operation === 'monitor' && site.migration?.source === this.#host;
+    if (isCancelled && this.#incoming.has(site.migration?.target ?? '')) site.causes.services.add('vm');
     if (operation === 'stop') this.#incoming.delete(this.#host);
     return this.#incoming.has(this.#host) && (operation === 'start' || operation === 'monitor')
       ? 0
