@@ -21,7 +21,7 @@ export class NftBalancer implements Balancer {
   readonly checkIntervalMs = 2000;
   readonly #identity: PoolIdentity;
   #wanted: DesiredService | undefined;
-  /** The table as the kernel printed it after the last change. */
+  /** The table as the kernel printed it after the last change, or undefined if that is unknown. */
   #printed: string | undefined;
   #script: string | undefined;
   /** Describes the servers for which stale UDP flows were last deleted. */
@@ -37,7 +37,7 @@ export class NftBalancer implements Balancer {
     if (script !== this.#script) {
       const present = this.#printed === undefined ? await this.#read() : this.#printed;
       await runTool('nft', ['-f', '-'], tableScript(wanted, partsOf(present)));
-      this.#printed = await this.#read();
+      this.#printed = (await this.#read()) || undefined;
       this.#script = script;
     }
     this.#wanted = wanted;

@@ -136,6 +136,18 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     }
   });
 
+  test('pool: a table that cannot be listed does not count as unchanged', { timeout: 60_000 }, async () => {
+    const nft = 'exec /usr/sbin/nft "$@"';
+    resource('pool', { ip: '192.0.2.9', port: '80' })('start', 0, standIn('nft', nft));
+    standIn('nft', `case "$*" in *list*) exit 1;; esac; ${nft}`);
+    for (let round = 0; round < 2; round++) {
+      inside('/usr/sbin/nft flush ruleset');
+      await expect
+        .poll(() => inside('/usr/sbin/nft list tables').stdout, { timeout: 15_000 })
+        .toContain('table');
+    }
+  });
+
   test('pool: a failing nft matters only if the pool may have a table', () => {
     const run = resource('pool', { ip: '192.0.2.9', port: '80' });
     run('monitor', 7, NO_PROGRAMS);
