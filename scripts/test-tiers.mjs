@@ -54,68 +54,68 @@ const SEEDS = 'test/simulation/seeds.test.ts';
 
 /** Database clusters that take five minutes each even without HOLDFAST_EVENTS. They run only in `test:soak`. */
 const SLOWEST_DATABASES = [
-  'test/cluster/replicated-databases-mariadb.test.ts',
-  'test/cluster/replicated-databases-others.test.ts',
-  'test/cluster/examples-databases.test.ts',
+  'test/cluster/databases/replicated-databases-mariadb.test.ts',
+  'test/cluster/databases/replicated-databases-others.test.ts',
+  'test/cluster/examples/examples-databases.test.ts',
 ];
 
 /** Clusters with podman, libvirt or booth, which take up to a quarter of an hour each. They run only in `test:soak`. */
 const GUESTS_AND_SITES = [
-  'test/cluster/containers.test.ts',
-  'test/cluster/two-sites.test.ts',
-  'test/cluster/virtual-machines.test.ts',
+  'test/cluster/guests/containers.test.ts',
+  'test/cluster/sites/two-sites.test.ts',
+  'test/cluster/guests/virtual-machines.test.ts',
 ];
 
 /** The real clusters of `npm test`: a failover with fencing, a clean shutdown and a daemon restart. They need no root. */
 const FIRST_CLUSTERS = [
-  'test/cluster/tour.test.ts',
-  'test/cluster/clean-stop.test.ts',
-  'test/cluster/daemon-restart.test.ts',
+  'test/cluster/examples/tour.test.ts',
+  'test/cluster/operations/clean-stop.test.ts',
+  'test/cluster/failover/daemon-restart.test.ts',
 ];
 
 /** Clusters that need the host for themselves: they load all CPUs, tolerate no stall, or build and install the package. */
 const EXCLUSIVE = [
-  'test/cluster/ansible-role.test.ts',
-  'test/cluster/copied-machine.test.ts',
-  'test/cluster/installed.test.ts',
-  'test/cluster/lost-leader.test.ts',
-  'test/cluster/moving-from-pacemaker.test.ts',
-  'test/cluster/package.test.ts',
+  'test/cluster/ansible/ansible-role.test.ts',
+  'test/cluster/membership/copied-machine.test.ts',
+  'test/cluster/packaging/installed.test.ts',
+  'test/cluster/failover/lost-leader.test.ts',
+  'test/cluster/migration/moving-from-pacemaker.test.ts',
+  'test/cluster/packaging/package.test.ts',
 ];
 
 /** Clusters under random faults. */
 const RANDOM_CLUSTERS = [
-  'test/cluster/random-databases.test.ts',
-  'test/cluster/random-faults.test.ts',
-  'test/cluster/random-operations.test.ts',
-  'test/cluster/restarted-switch.test.ts',
+  'test/cluster/databases/random-databases.test.ts',
+  'test/cluster/random/random-faults.test.ts',
+  'test/cluster/random/random-operations.test.ts',
+  'test/cluster/failover/restarted-switch.test.ts',
 ];
 
 /** Clusters that skip some or all of their cases unless HOLDFAST_EVENTS is `all`. */
 const LONG_CLUSTERS = [
-  'test/cluster/ansible-modules.test.ts',
-  'test/cluster/ansible-role.test.ts',
-  'test/cluster/database-commands.test.ts',
-  'test/cluster/drain-reboots.test.ts',
-  'test/cluster/examples.test.ts',
-  'test/cluster/mariadb-acknowledged.test.ts',
-  'test/cluster/mariadb-backup.test.ts',
-  'test/cluster/mariadb-failures.test.ts',
-  'test/cluster/mariadb-recovery.test.ts',
-  'test/cluster/mongodb.test.ts',
-  'test/cluster/non-voters.test.ts',
-  'test/cluster/pool.test.ts',
-  'test/cluster/postgres-connections.test.ts',
-  'test/cluster/postgres-failures.test.ts',
-  'test/cluster/postgres-operations.test.ts',
-  'test/cluster/postgres-settings.test.ts',
-  'test/cluster/renamed-database.test.ts',
-  'test/cluster/replicated-databases.test.ts',
-  'test/cluster/replicated-databases-all-machines.test.ts',
+  'test/cluster/ansible/ansible-modules.test.ts',
+  'test/cluster/ansible/ansible-role.test.ts',
+  'test/cluster/databases/database-commands.test.ts',
+  'test/cluster/operations/drain-reboots.test.ts',
+  'test/cluster/examples/examples.test.ts',
+  'test/cluster/databases/mariadb-acknowledged.test.ts',
+  'test/cluster/databases/mariadb-backup.test.ts',
+  'test/cluster/databases/mariadb-failures.test.ts',
+  'test/cluster/databases/mariadb-recovery.test.ts',
+  'test/cluster/databases/mongodb.test.ts',
+  'test/cluster/membership/non-voters.test.ts',
+  'test/cluster/balancing/pool.test.ts',
+  'test/cluster/databases/postgres-connections.test.ts',
+  'test/cluster/databases/postgres-failures.test.ts',
+  'test/cluster/databases/postgres-operations.test.ts',
+  'test/cluster/databases/postgres-settings.test.ts',
+  'test/cluster/databases/renamed-database.test.ts',
+  'test/cluster/databases/replicated-databases.test.ts',
+  'test/cluster/databases/replicated-databases-all-machines.test.ts',
   ...SLOWEST_DATABASES,
-  'test/cluster/replicated-databases-watchdog.test.ts',
-  'test/cluster/hung-probes.test.ts',
-  'test/cluster/two-machines-short-partition.test.ts',
+  'test/cluster/databases/replicated-databases-watchdog.test.ts',
+  'test/cluster/agents/hung-probes.test.ts',
+  'test/cluster/two-nodes/short-partition.test.ts',
 ];
 
 /** The slowest files. Starting them first keeps all workers busy to the end; CPU-bound and waiting ones alternate. */
@@ -125,25 +125,25 @@ export const LONGEST = [
   'resource-agents/test/postgres-failover.test.ts',
   'resource-agents/test/postgres-operations.test.ts',
   'packages/executor/test/agents/prestarted-agents.test.ts',
-  'test/cluster/two-machines-fence-device.test.ts',
-  'test/cluster/replicated-databases.test.ts',
-  'test/cluster/two-machines-witness.test.ts',
-  'test/cluster/two-machines-object.test.ts',
+  'test/cluster/two-nodes/fence-device.test.ts',
+  'test/cluster/databases/replicated-databases.test.ts',
+  'test/cluster/two-nodes/witness.test.ts',
+  'test/cluster/two-nodes/object.test.ts',
   ...SLOWEST_DATABASES,
-  'test/cluster/two-machines-no-fencing.test.ts',
-  'test/cluster/mongodb.test.ts',
-  'test/cluster/random-databases.test.ts',
-  'test/cluster/keepalived.test.ts',
-  'test/cluster/examples-others.test.ts',
-  'test/cluster/examples-pairs.test.ts',
-  'test/cluster/redis-outage.test.ts',
-  'test/cluster/changes-while-running.test.ts',
-  'test/cluster/random-faults.test.ts',
-  'test/cluster/incident-history.test.ts',
-  'test/cluster/large-change.test.ts',
-  'test/cluster/mixed-versions.test.ts',
-  'test/cluster/failures.test.ts',
-  'test/cluster/npm-packages.test.ts',
+  'test/cluster/two-nodes/no-fencing.test.ts',
+  'test/cluster/databases/mongodb.test.ts',
+  'test/cluster/databases/random-databases.test.ts',
+  'test/cluster/migration/keepalived.test.ts',
+  'test/cluster/examples/examples-others.test.ts',
+  'test/cluster/examples/examples-pairs.test.ts',
+  'test/cluster/databases/redis-outage.test.ts',
+  'test/cluster/configuration/changes-while-running.test.ts',
+  'test/cluster/random/random-faults.test.ts',
+  'test/cluster/monitoring/incident-history.test.ts',
+  'test/cluster/configuration/large-change.test.ts',
+  'test/cluster/upgrade/mixed-versions.test.ts',
+  'test/cluster/failover/failures.test.ts',
+  'test/cluster/packaging/npm-packages.test.ts',
 ];
 
 /** Returns the phases of each tier, in order. `seed` is the first seed of the soak tests; the others use fixed seeds. */
@@ -202,7 +202,7 @@ export function testTiers(seed) {
       },
       {
         name: 'random clusters',
-        paths: [...RANDOM_CLUSTERS, 'test/cluster/durable-writes.test.ts'],
+        paths: [...RANDOM_CLUSTERS, 'test/cluster/configuration/durable-writes.test.ts'],
         // Some of these files run several clusters at once.
         workers: 2,
         env: {

@@ -5,7 +5,7 @@ import { executeAction, SupervisedProcess } from '@holdfast/agent-sdk';
 import { replicaReportFromText } from '@holdfast/model';
 import { MongoClient } from 'mongodb';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
-import { OWN_PORT } from '../../test/cluster/loopback-addresses.ts';
+import { OWN_PORT } from '../../test/harness/loopback/loopback-addresses.ts';
 import { mongodb } from '../mongodb/mongodb.ts';
 import { isMissing } from './built-agents.ts';
 import { MONGODB_DIRECTORY } from './installed-mongodb.ts';

@@ -5,8 +5,8 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { killMember } from '../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../cluster/loopback-cluster.ts';
-import { until } from '../cluster/namespaces/run-command.ts';
+import { ROOT, startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
+import { until } from '../harness/run-command.ts';
 import { missingChromium } from './chromium.ts';
 import { openBrowser } from './open-browser.ts';
 

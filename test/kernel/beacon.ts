@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { type Guest, putFile, spawnClient } from './lab.ts';
+import { type Guest, putFile, spawnClient } from '../harness/qemu/lab.ts';
 
 const PORT = 7002;
 

@@ -20,7 +20,7 @@ import {
   snapshot,
   tryRun,
   waitFor,
-} from './lab.ts';
+} from '../harness/qemu/lab.ts';
 
 const KINDS = ['flock', 'fcntl'] as const;
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../cluster/loopback-cluster.ts';
+import { ROOT } from '../harness/loopback/loopback-cluster.ts';
 import {
   exampleConfiguration,
   fencedCluster,
@@ -12,7 +12,7 @@ import {
   runOnNodes,
   waitForStart,
 } from './cluster.ts';
-import { LAB, progress, putFile, run, snapshot, waitFor } from './lab.ts';
+import { LAB, progress, putFile, run, snapshot, waitFor } from '../harness/qemu/lab.ts';
 
 export const DATABASE_ADDRESS = '10.77.0.100';
 

@@ -16,7 +16,7 @@ import {
   setLink,
   tryRun,
   waitFor,
-} from './lab.ts';
+} from '../harness/qemu/lab.ts';
 
 /** Matches /proc/drbd on a primary that has no peer and has not suspended I/O. */
 const SERVES_ALONE = /ro:Primary\/Unknown ds:UpToDate\/\w+ C r/;

@@ -8,7 +8,7 @@ import {
   runOnNodes,
   waitForStart,
 } from './cluster.ts';
-import { power, run, runClient, scenario, spawnClient, waitFor } from './lab.ts';
+import { power, run, runClient, scenario, spawnClient, waitFor } from '../harness/qemu/lab.ts';
 
 const DIRECT = '10.77.0.102';
 const TUNNEL = '10.77.0.103';

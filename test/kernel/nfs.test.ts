@@ -8,7 +8,7 @@ import {
   runOnNodes,
   waitForStart,
 } from './cluster.ts';
-import { fencingRequests, power, progress, putFile, run, scenario, waitFor } from './lab.ts';
+import { fencingRequests, power, progress, putFile, run, scenario, waitFor } from '../harness/qemu/lab.ts';
 
 const ADDRESS = '10.77.0.101';
 /** The file that the client writes, as the server sees it. */

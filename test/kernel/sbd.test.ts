@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { BEACON, installBeacon, watchBeacon } from './beacon.ts';
 import { loadConfiguration, NODES, type Node, runOnNodes, unfencedCluster, waitForStart } from './cluster.ts';
-import { bootId, LAB, progress, run, scenario, setLink, snapshot, tryRun, waitFor } from './lab.ts';
+import { bootId, LAB, progress, run, scenario, setLink, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
 
 const DISK = '/dev/vdc';
 const MSGWAIT_SECONDS = 30;

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import type { Machine } from '../../cluster/namespaces/machine.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
 import type { Machines } from './machines.ts';
 
 /** Gives each network interface its own kernel thread for received packets (`napi/eth2-8193`). */

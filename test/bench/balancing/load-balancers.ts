@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Machine } from '../../cluster/namespaces/machine.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
 import { runAgent, SERVICE, serverAddress, startProgram, stopProgram } from './machines.ts';
 
 /** A load balancer under test, with its own port on the service address. */

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Machine } from '../../cluster/namespaces/machine.ts';
-import { addressOf, Switch } from '../../cluster/namespaces/switch.ts';
+import { Machine } from '../../harness/namespaces/machine.ts';
+import { addressOf, Switch } from '../../harness/rack/switch.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** Port on which the servers listen. */

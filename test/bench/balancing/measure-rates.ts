@@ -1,4 +1,4 @@
-import { pause } from '../../cluster/namespaces/run-command.ts';
+import { pause } from '../../harness/run-command.ts';
 import { CpuTime } from './cpu-time.ts';
 import type { LoadBalancer } from './load-balancers.ts';
 import { type Machines, SERVICE } from './machines.ts';

@@ -8,10 +8,10 @@
  */
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { DatabaseCluster } from '../../cluster/databases/database-cluster.ts';
-import { mariadb } from '../../cluster/databases/mariadb.ts';
-import { postgres } from '../../cluster/databases/postgres.ts';
-import type { ReplicatedDatabase } from '../../cluster/databases/replicated-database.ts';
+import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
+import { mariadb } from '../../cluster/databases/fixtures/mariadb.ts';
+import { postgres } from '../../cluster/databases/fixtures/postgres.ts';
+import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replicated-database.ts';
 import { PacemakerDatabaseCluster } from './pacemaker-cluster.ts';
 
 /** Both clusters declare a node lost after one second without heartbeats, which is Holdfast's default. */

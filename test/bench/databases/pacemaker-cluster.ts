@@ -1,13 +1,13 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
-import { DatabaseCluster } from '../../cluster/databases/database-cluster.ts';
-import type { ReplicatedDatabase } from '../../cluster/databases/replicated-database.ts';
-import { Machine } from '../../cluster/namespaces/machine.ts';
-import { NamespaceCluster } from '../../cluster/namespaces/namespace-cluster.ts';
-import { cibOf, corosyncConf } from '../../cluster/namespaces/pacemaker-machines.ts';
-import { until } from '../../cluster/namespaces/run-command.ts';
-import { addressOf } from '../../cluster/namespaces/switch.ts';
+import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
+import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replicated-database.ts';
+import { Machine } from '../../harness/namespaces/machine.ts';
+import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { cibOf, corosyncConf } from '../../harness/products/pacemaker-machines.ts';
+import { until } from '../../harness/run-command.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
 
 /** The cluster commands that the database fixtures call. They are linked to where Holdfast installs them. */
 const COMMANDS = ['crm_attribute', 'crm_resource'];
@@ -107,7 +107,7 @@ class PacemakerCluster extends NamespaceCluster {
         directory: join(this.directory, `m${index}`),
         addresses: [addressOf('link0', index), addressOf('link1', index)],
         root: '/',
-        fenceAgents: join(import.meta.dirname, '../../cluster/namespaces/agents'),
+        fenceAgents: join(import.meta.dirname, '../../harness/fence-agents'),
         hosts,
       });
       this.machines.push(machine);

@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { startDevCluster } from '../../../packages/lab/src/dev-cluster.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
-import { killService } from '../../cluster/kill-service.ts';
+import { killService } from '../../cluster/agents/kill-service.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 /** The monitor interval. Only a few exits per interval are detected at once, so kills are an interval apart. */

@@ -9,8 +9,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { killLeaders, startCpuLoad, writeExample } from '../../cluster/kill-leaders.ts';
-import { startLoopbackCluster } from '../../cluster/loopback-cluster.ts';
+import { killLeaders, startCpuLoad, writeExample } from '../../cluster/failover/kill-leaders.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '100' } } });
 const example = mkdtempSync(join(tmpdir(), 'holdfast-leaders-'));

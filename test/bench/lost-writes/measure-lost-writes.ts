@@ -7,12 +7,12 @@
  *     [--database postgres|own-postgres|mariadb|own-mariadb] [--kills 20]
  */
 import { parseArgs } from 'node:util';
-import { DatabaseCluster } from '../../cluster/databases/database-cluster.ts';
-import { holdfastMariadb } from '../../cluster/databases/holdfast-mariadb.ts';
-import { holdfastPostgres } from '../../cluster/databases/holdfast-postgres.ts';
-import { mariadb } from '../../cluster/databases/mariadb.ts';
-import { postgres } from '../../cluster/databases/postgres.ts';
-import { WriteObserver } from '../../cluster/databases/write-observer.ts';
+import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
+import { holdfastMariadb } from '../../cluster/databases/fixtures/holdfast-mariadb.ts';
+import { holdfastPostgres } from '../../cluster/databases/fixtures/holdfast-postgres.ts';
+import { mariadb } from '../../cluster/databases/fixtures/mariadb.ts';
+import { postgres } from '../../cluster/databases/fixtures/postgres.ts';
+import { WriteObserver } from '../../cluster/databases/fixtures/write-observer.ts';
 
 /** The `own-` entries use Holdfast's agents, and the others use Debian's unmodified ones. */
 const DATABASES = { postgres, 'own-postgres': holdfastPostgres, mariadb, 'own-mariadb': holdfastMariadb };

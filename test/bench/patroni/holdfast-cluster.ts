@@ -1,7 +1,7 @@
-import { DatabaseCluster } from '../../cluster/databases/database-cluster.ts';
-import { holdfastPostgres } from '../../cluster/databases/holdfast-postgres.ts';
-import type { Machine } from '../../cluster/namespaces/machine.ts';
-import { baseConfiguration } from '../../cluster/namespaces/namespace-cluster.ts';
+import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
+import { holdfastPostgres } from '../../cluster/databases/fixtures/holdfast-postgres.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { baseConfiguration } from '../../harness/namespaces/namespace-cluster.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 /** PostgreSQL under Holdfast, configured as in docs/databases.md, with fencing and without a virtual IP. */

@@ -1,5 +1,5 @@
-import type { Machine } from '../../cluster/namespaces/machine.ts';
-import type { Switch } from '../../cluster/namespaces/switch.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import type { Switch } from '../../harness/rack/switch.ts';
 
 /** Three PostgreSQL servers under one cluster manager, each with its data in /srv/pg/data. */
 export interface ManagedCluster {

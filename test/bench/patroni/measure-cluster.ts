@@ -1,9 +1,9 @@
 import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { postgres } from '../../cluster/databases/postgres.ts';
-import type { Machine } from '../../cluster/namespaces/machine.ts';
-import { pause, until } from '../../cluster/namespaces/run-command.ts';
-import { addressOf } from '../../cluster/namespaces/switch.ts';
+import { postgres } from '../../cluster/databases/fixtures/postgres.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { pause, until } from '../../harness/run-command.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 export const EVENTS = ['killed server', 'lost node', 'switchover'] as const;

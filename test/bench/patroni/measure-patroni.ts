@@ -7,8 +7,8 @@
  */
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { PROGRAMS } from '../../cluster/databases/postgres.ts';
-import { run } from '../../cluster/namespaces/run-command.ts';
+import { PROGRAMS } from '../../cluster/databases/fixtures/postgres.ts';
+import { run } from '../../harness/run-command.ts';
 import { HoldfastCluster } from './holdfast-cluster.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 import { EVENTS, type Event, type Measurements, measureCluster } from './measure-cluster.ts';

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PROGRAMS, SETTINGS } from '../../cluster/databases/postgres.ts';
-import { Machine } from '../../cluster/namespaces/machine.ts';
-import { addressOf, Switch } from '../../cluster/namespaces/switch.ts';
+import { PROGRAMS, SETTINGS } from '../../cluster/databases/fixtures/postgres.ts';
+import { Machine } from '../../harness/namespaces/machine.ts';
+import { addressOf, Switch } from '../../harness/rack/switch.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 /** The minimum of each setting in Patroni's manual, "Dynamic Configuration Settings". */

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Machine } from '../namespaces/machine.ts';
-import { until } from '../namespaces/run-command.ts';
-import { namespacesSkipReason } from '../namespaces/skip-reason.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const EMULATOR = '/usr/bin/qemu-system-x86_64';
 const BOOT_MARK = 0xff;

@@ -10,18 +10,18 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
-import { buildPackage } from '../built-package.ts';
-import { ROOT } from '../loopback-cluster.ts';
-import { AddressObserver } from '../namespaces/address-observer.ts';
+import { buildPackage } from '../../harness/built-package.ts';
+import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
+import { AddressObserver } from '../../harness/clients/address-observer.ts';
 import {
   type Disks,
   installedMachinesSkipReason,
   installImage,
   SystemdContainer,
-} from '../namespaces/installed-machine.ts';
-import { PowerSwitch } from '../namespaces/power-switch.ts';
-import { run, until } from '../namespaces/run-command.ts';
-import { addressOf, Switch } from '../namespaces/switch.ts';
+} from '../../harness/containers/systemd-cluster.ts';
+import { PowerSwitch } from '../../harness/rack/power-switch.ts';
+import { run, until } from '../../harness/run-command.ts';
+import { addressOf, Switch } from '../../harness/rack/switch.ts';
 
 export type Site = 'east' | 'west';
 
@@ -75,7 +75,7 @@ export class TwoSites {
     mkdirSync(this.#shared);
     await run('mount', ['-t', 'tmpfs', '-o', 'size=3g', 'tmpfs', this.#disks.directory]);
     copyFileSync(buildPackage().debian ?? '', join(this.#shared, 'holdfast.deb'));
-    copyFileSync(join(ROOT, 'test/cluster/namespaces/agents/fence_rack'), join(this.#shared, 'fence_rack'));
+    copyFileSync(join(ROOT, 'test/harness/fence-agents/fence_rack'), join(this.#shared, 'fence_rack'));
     const source = join(import.meta.dirname, 'late-done.c');
     await run('gcc', ['-shared', '-fPIC', '-o', join(this.#shared, 'late-done.so'), source]);
     for (const name of ['starts', 'violations']) writeFileSync(join(this.#shared, name), '');

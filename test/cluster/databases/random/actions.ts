@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Machine } from '../../namespaces/machine.ts';
+import type { Machine } from '../../../harness/namespaces/machine.ts';
 import { writeSetting } from './engines.ts';
 import type { Step } from './faults.ts';
 

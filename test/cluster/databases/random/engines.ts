@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Machine } from '../../namespaces/machine.ts';
-import { holdfastMariadb } from '../holdfast-mariadb.ts';
-import { holdfastPostgres } from '../holdfast-postgres.ts';
-import { PROGRAMS } from '../postgres.ts';
-import type { ReplicatedDatabase } from '../replicated-database.ts';
+import type { Machine } from '../../../harness/namespaces/machine.ts';
+import { holdfastMariadb } from '../fixtures/holdfast-mariadb.ts';
+import { holdfastPostgres } from '../fixtures/holdfast-postgres.ts';
+import { PROGRAMS } from '../fixtures/postgres.ts';
+import type { ReplicatedDatabase } from '../fixtures/replicated-database.ts';
 
 /** Runs statements as the administrator on the server of a node. */
 export type Query = (node: Machine, ...statements: string[]) => Promise<string>;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { randomNumbers } from '../../random-numbers.ts';
+import { randomNumbers } from '../../random/random-numbers.ts';
 
 /** Reproducible random choices. Each name has its own sequence, so timing in one step cannot change another step. */
 export class RandomChoices {

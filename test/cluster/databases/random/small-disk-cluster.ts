@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Machine } from '../../namespaces/machine.ts';
-import { NamespaceCluster } from '../../namespaces/namespace-cluster.ts';
-import { run, until } from '../../namespaces/run-command.ts';
+import type { Machine } from '../../../harness/namespaces/machine.ts';
+import { NamespaceCluster } from '../../../harness/namespaces/namespace-cluster.ts';
+import { run, until } from '../../../harness/run-command.ts';
 
 const DISK_BYTES = 3 * 1024 ** 3;
 

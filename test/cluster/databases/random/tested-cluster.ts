@@ -1,10 +1,10 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Machine } from '../../namespaces/machine.ts';
-import { pause, run, until } from '../../namespaces/run-command.ts';
-import { type AcknowledgedWrite, DatabaseCluster } from '../database-cluster.ts';
-import type { ReconnectingClient } from '../reconnecting-client.ts';
-import { WriteObserver } from '../write-observer.ts';
+import type { Machine } from '../../../harness/namespaces/machine.ts';
+import { pause, run, until } from '../../../harness/run-command.ts';
+import { type AcknowledgedWrite, DatabaseCluster } from '../fixtures/database-cluster.ts';
+import type { ReconnectingClient } from '../fixtures/reconnecting-client.ts';
+import { WriteObserver } from '../fixtures/write-observer.ts';
 import type { Engine, Query } from './engines.ts';
 import { SmallDiskCluster } from './small-disk-cluster.ts';
 

@@ -1,0 +1,104 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
+
+const reason =
+  namespacesSkipReason() ??
+  (existsSync('/usr/lib/ocf/resource.d/pacemaker/ping') ? undefined : 'pacemaker is not installed');
+if (reason) console.warn(`agents that set node attributes: skipped, ${reason}`);
+
+/** The usual connectivity rule: ban the virtual IP from nodes that cannot reach the router. */
+const CONFIGURATION = `
+primitive router ocf:pacemaker:ping params host_list=${CLIENT_ADDRESS} multiplier=1000 dampen=1s attempts=1 timeout=1 \
+  op monitor interval=1s timeout=20s
+clone routers router
+location vip-connected vip rule -inf: not_defined pingd or pingd lte 0
+primitive db ocf:pacemaker:Stateful op monitor interval=5s timeout=20s op monitor role=Promoted interval=6s timeout=20s
+clone dbs db meta promotable=true notify=true
+`;
+
+describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
+  const room = new NamespaceCluster();
+
+  beforeAll(async () => {
+    await room.open(3);
+    await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
+  }, 120_000);
+
+  afterAll(() => room.close(), 30_000);
+
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs());
+  });
+
+  async function promoted(): Promise<string[]> {
+    const { resources } = await room.status();
+    const copies = resources.filter(({ id }) => id === 'db').flatMap((each) => each.copies ?? []);
+    return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
+  }
+
+  test('ping moves a virtual IP off a node that cannot reach the router', async () => {
+    const before = await until('the address', 60_000, () => room.holderOf('vip'));
+    const machine = room.machine(before);
+    await room.network.cut(machine, ['public']);
+    const after = await until('the address elsewhere', 30_000, async () => {
+      const now = await room.holderOf('vip');
+      return now !== undefined && now !== before && now;
+    });
+    // The virtual IP has no stickiness and may move back as soon as the link is restored.
+    expect(await room.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
+    await room.network.heal(machine, ['public']);
+    expect(room.power.executed).toEqual([]);
+  }, 120_000);
+
+  test('Stateful is promoted by its promotion scores, and fails over when the promoted node is lost', async () => {
+    const [first = ''] = await until('a promoted copy', 30_000, async () => {
+      const nodes = await promoted();
+      return nodes.length === 1 && nodes;
+    });
+    await room.powerOff(room.machine(first));
+    const [next] = await until('another promoted copy', 60_000, async () => {
+      const nodes = await promoted();
+      return nodes.length === 1 && nodes[0] !== first && nodes;
+    });
+    expect(next).not.toBe(first);
+  }, 120_000);
+
+  /** Claims the attribute `speaker` for the `router` instance on a node. Returns the claim's holder. */
+  async function claimant(name: string): Promise<string | undefined> {
+    const machine = room.machine(name);
+    const program = join(machine.options.directory, 'state/commands/attrd_updater');
+    const call = `OCF_RESOURCE_INSTANCE=router ${program} --claim --name speaker`;
+    const output = await machine.exec('sh', '-c', `${call} --update ${name} || :; ${call} --query`);
+    return /host="(\w+)" value="\1"/.exec(output)?.[1];
+  }
+
+  test('clone instances agree on one claim holder, and on another only after its node is fenced', async () => {
+    await room.settled(90_000);
+    const names = room.machines.map(({ name }) => name);
+    // A claim from a node without a running instance expires quickly.
+    await until('a copy on each machine', 60_000, async () => {
+      const { resources } = await room.status();
+      return resources.find(({ id }) => id === 'router')?.nodes.length === names.length;
+    });
+    const first = await until('one claim', 30_000, async () => {
+      const claimants = await Promise.all(names.map(claimant));
+      if (new Set(claimants).size > 1) throw new Error(`they say ${claimants.join(', ')}`);
+      return claimants[0];
+    });
+    const others = names.filter((name) => name !== first);
+    room.power.dead = true;
+    await room.powerOff(room.machine(first));
+    await until('its loss', 60_000, async () => {
+      const { nodes } = await room.status();
+      return nodes.find(({ name }) => name === first)?.state === 'unclean';
+    });
+    expect(await Promise.all(others.map(claimant))).toEqual([first, first]);
+    room.power.dead = false;
+    await until('another claim', 60_000, async () => others.includes((await claimant(others[0]!)) ?? ''));
+  }, 250_000);
+});

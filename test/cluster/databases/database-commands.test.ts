@@ -1,0 +1,359 @@
+import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { DatabaseCluster } from './fixtures/database-cluster.ts';
+import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
+import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
+import { PROGRAMS } from './fixtures/postgres.ts';
+import { WriteObserver } from './fixtures/write-observer.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+
+const IS_SHORT = process.env.HOLDFAST_EVENTS !== 'all';
+const LONGEST_MS = 600_000;
+
+const CASES = [
+  {
+    name: 'PostgreSQL',
+    database: holdfastPostgres,
+    clone: 'pgs',
+    server: `${PROGRAMS}/postgres`,
+    settings: 'pg/data/postgresql.conf',
+    data: { parent: 'pg', name: 'data', vital: 'global/pg_control' },
+    limit: [...holdfastPostgres.client(), '-c', 'show max_connections'],
+    /** PostgreSQL refuses to start a standby whose `max_connections` is lower than the primary's. */
+    lowersPrimaryFirst: true,
+  },
+  {
+    name: 'MariaDB',
+    database: holdfastMariadb,
+    clone: 'dbs',
+    server: '/usr/sbin/mariadbd',
+    settings: 'my.cnf',
+    data: { parent: '.', name: 'mysql', vital: 'ibdata1' },
+    limit: ['mariadb', '-sN', '-S/run/mysqld/mysqld.sock', '-e', 'select @@max_connections'],
+    lowersPrimaryFirst: false,
+  },
+] as const;
+
+for (const { name, database, clone, server, settings, data, limit, lowersPrimaryFirst } of CASES) {
+  const reason =
+    namespacesSkipReason() ??
+    (existsSync(server) ? undefined : `${name} is not installed`) ??
+    (IS_SHORT && database !== holdfastPostgres ? 'it takes minutes (npm run test:soak)' : undefined);
+  if (reason) console.warn(`db commands on ${name}: skipped, ${reason}`);
+
+  describe.skipIf(reason)(`db commands on ${name}`, { timeout: LONGEST_MS }, () => {
+    const databases = new DatabaseCluster(database);
+    const { room } = databases;
+    const id = database.resource;
+    let observer: WriteObserver;
+
+    /** Runs a command on a node and returns its output, with the exit status as the last line. */
+    const run = (machine: Machine, command: string) =>
+      machine.holdfast(`${command} 2>&1; echo "exit $?"`, LONGEST_MS);
+    const limitOn = async (machine: Machine) => Number(await machine.exec(limit[0], ...limit.slice(1)));
+    const configure = (line: string, machines: readonly Machine[] = room.machines) => {
+      for (const { disk } of machines) appendFileSync(join(disk, settings), `${line}\n`);
+    };
+    const awaitHealthy = () =>
+      until('a primary with two synchronous replicas', 180_000, async () => {
+        const primary = room.machine(await databases.ready());
+        const text = await primary.holdfast('db status');
+        if (text.match(/synchronous/g)?.length !== 2 || !text.includes('any one of')) throw new Error(text);
+        const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+        return { primary, replica, other };
+      });
+    /** Runs a command while clients write, and checks that no commit is lost and no constraint is left. */
+    const underLoad = async (machine: Machine, command: string) => {
+      let output = '';
+      const { lost, awayMs } = await databases.underWriteLoad(async () => {
+        output = await run(machine, command);
+      });
+      console.log(`${command}: no writes for ${awayMs} ms\n${output}`);
+      expect(lost).toEqual([]);
+      expect(observer.overlaps()).toEqual([]);
+      expect(await machine.holdfast('configure show')).not.toContain('cli-');
+      return output;
+    };
+
+    beforeAll(async () => {
+      await databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 });
+      observer = new WriteObserver(room.machines, database);
+    }, 180_000);
+    afterAll(async () => {
+      observer.stop();
+      await databases.close();
+    }, 90_000);
+    afterEach((context) => {
+      if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    });
+
+    test('a switchover promotes the named replica, and the virtual IP follows', async () => {
+      const { primary, other } = await awaitHealthy();
+      expect(await underLoad(primary, `db switchover --to ${other.name}`)).toContain('exit 0');
+      expect(await databases.promoted()).toBe(other.name);
+      expect(await room.holderOf('vip')).toBe(other.name);
+      expect(await run(primary, `db switchover ${clone} --to ${other.name}`)).toMatch(
+        /already the primary.*exit 0/s,
+      );
+      expect(await run(primary, `db reinit ${other.name}`)).toMatch(/is the primary.*exit 1/s);
+      expect(await run(primary, 'db switchover --to nowhere')).toContain('exit 105');
+    });
+
+    test.skipIf(IS_SHORT).each(['move', 'node'])(
+      'a %s drill returns the primary to its node',
+      async (kind) => {
+        const { primary, other } = await awaitHealthy();
+        const output = await underLoad(other, `drill ${id} --kind ${kind} --yes`);
+        expect(output).toContain('exit 0');
+        expect(output).not.toContain('no downtime');
+        expect((await awaitHealthy()).primary.name).toBe(primary.name);
+        expect((await room.status()).failures).toEqual([]);
+      },
+    );
+
+    test.skipIf(IS_SHORT)('commands that cannot succeed are refused, and change nothing', async () => {
+      const { primary, replica, other } = await awaitHealthy();
+      const refuses = async (command: string, problem: string) =>
+        expect((await run(primary, `${command} --wait 2`)).replace(/\s+/g, ' ')).toMatch(
+          new RegExp(`${problem}.*exit 1 $`),
+        );
+      await room.configure(`location never ${clone} role=Promoted -inf: ${replica.name}`);
+      await refuses(`db switchover --to ${replica.name}`, 'constraints prevent promotion');
+      expect(await run(primary, 'db switchover --dry-run')).toContain(`to ${other.name}`);
+      await room.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
+      await refuses('db switchover', 'would move the primary back');
+      await primary.holdfast('configure delete never rather');
+      for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
+        await primary.holdfast(what);
+        const status = await primary.holdfast('db status');
+        expect(status).toContain('may be out of date');
+        expect(status).not.toMatch(new RegExp(`safe to lose:.*${primary.name}`));
+        for (const command of ['switchover', 'restart', `reinit ${replica.name}`])
+          await refuses(`db ${command}`, 'maintenance');
+        await primary.holdfast(what === 'maintenance on' ? 'maintenance off' : `node ready ${replica.name}`);
+      }
+      expect(await databases.promoted()).toBe(primary.name);
+    });
+
+    test.skipIf(IS_SHORT)(
+      'a switchover that is interrupted after the demotion does not switch back',
+      async () => {
+        const { primary, replica } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
+          const pidFile = '/run/switchover.pid';
+          const command = primary.holdfast(
+            `db switchover --to ${replica.name} 2>&1 & echo $! > ${pidFile}; wait $!; echo "exit $?"`,
+          );
+          await until('the promotion', 30_000, async () => {
+            return (await databases.roles()).get(replica.name) === 'Promoted';
+          });
+          await primary.exec('sh', '-c', `kill $(cat ${pidFile})`);
+          expect(await command).toMatch(/stays preferred.*exit 143/s);
+        });
+        expect(lost).toEqual([]);
+        for (const endMs = Date.now() + 40_000; Date.now() < endMs; await setTimeout(500))
+          expect(await databases.promoted()).toBe(replica.name);
+        await awaitHealthy();
+        expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
+      },
+    );
+
+    test.skipIf(IS_SHORT)('the running database can be renamed, and renamed back', async () => {
+      const { primary } = await awaitHealthy();
+      const { lost } = await databases.underWriteLoad(async () => {
+        for (const [from, to] of [
+          [id, 'orders'],
+          ['orders', id],
+        ]) {
+          await primary.holdfast(`configure rename ${from} ${to} --force --yes`, LONGEST_MS);
+          await until(`a primary of ${to}`, 180_000, async () => {
+            const { resources } = await room.status();
+            const isPromoted = resources
+              .find((each) => each.id === to)
+              ?.copies?.some(({ role }) => role === 'Promoted');
+            return isPromoted && (await primary.holdfast('db status')).includes('any one of');
+          });
+          expect((await primary.holdfast('configure show')).match(/replication-of-\w+=/g)).toEqual([
+            `replication-of-${to}=`,
+          ]);
+        }
+      });
+      expect(lost).toEqual([]);
+      expect(observer.overlaps()).toEqual([]);
+    });
+
+    test.skipIf(IS_SHORT)(
+      'a replica takes over from a primary that died while its daemon was down',
+      async () => {
+        const { primary } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
+          await primary.holdfast('maintenance on');
+          const pid = String(await databases.serverPid(primary.name));
+          // A change that is larger than the state causes a snapshot, from which the daemon then starts.
+          for (const letter of 'xy') await room.configure(`rsc_defaults filler=${letter.repeat(60_000)}`);
+          await primary.signalDaemon('TERM');
+          await until('the exit of the daemon', 60_000, () => !primary.daemonRuns());
+          await primary.exec('kill', '-KILL', pid);
+          // The probe is the only action that sees the server gone.
+          primary.startDaemon();
+          await primary.awaitDaemon();
+          await until('the probe', 30_000, async () => !(await databases.roles()).has(primary.name));
+          await primary.holdfast(`node standby ${primary.name}`);
+          await until('the status to drop the dead server', 30_000, async () => {
+            const text = await primary.holdfast('db status');
+            return text.includes(' replica ') && !text.includes(`${primary.name}  primary`);
+          });
+          await primary.holdfast('maintenance off');
+        });
+        expect(lost).toEqual([]);
+        expect(observer.overlaps()).toEqual([]);
+        expect(await databases.promoted()).not.toBe(primary.name);
+        await primary.holdfast(`node online ${primary.name}`);
+      },
+    );
+
+    test.skipIf(IS_SHORT)(
+      'a node that was off during a rename returns without restarting the others',
+      async () => {
+        const { primary, replica, other } = await awaitHealthy();
+        const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
+        const shows = (pattern: RegExp) =>
+          until(`${pattern}`, 180_000, async () => pattern.test(await primary.holdfast('db status')));
+        room.power.keepsOff.add(replica.name);
+        await room.powerOff(replica);
+        await until('the fencing', 60_000, async () =>
+          (await room.status()).nodes.some(({ state }) => state === 'fenced'),
+        );
+        await primary.holdfast(`configure rename ${id} orders --force --yes`, LONGEST_MS);
+        await until('the new promotion', 180_000, async () => {
+          const instances = (await room.status()).resources.find((each) => each.id === 'orders')?.copies;
+          return instances?.some(({ role }) => role === 'Promoted');
+        });
+        await shows(/^orders:.*replicating from m\d; synchronous/s);
+        const before = await pids();
+        room.power.keepsOff.delete(replica.name);
+        await room.boot(replica);
+        await shows(/any one of m\d, m\d, m\d/);
+        expect(await pids()).toEqual(before);
+        await primary.holdfast(`configure rename orders ${id} --force --yes`, LONGEST_MS);
+      },
+    );
+
+    test.skipIf(IS_SHORT)('the database recovers from the deletion of its replication record', async () => {
+      const { primary } = await awaitHealthy();
+      const { lost } = await databases.underWriteLoad(async () => {
+        await primary.holdfast(`configure delete replication-of-${id}`);
+        await until('a new record', 120_000, async () =>
+          (await primary.holdfast('configure show')).includes(`replication-of-${id}=`),
+        );
+      });
+      expect(lost).toEqual([]);
+      await primary.holdfast(`resource cleanup ${id}`);
+      await awaitHealthy();
+      expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
+    });
+
+    test.skipIf(IS_SHORT)('a restart raises a setting with one switchover', async () => {
+      const { primary } = await awaitHealthy();
+      configure('max_connections = 170');
+      await until('the pending restart', 30_000, async () => {
+        return (
+          (await primary.holdfast('db status')).match(/restart pending \(max_connections=170\)/g)?.length ===
+          3
+        );
+      });
+      const output = await underLoad(primary, 'db restart');
+      expect(output).toContain('exit 0');
+      expect(output.match(/switching over/g)).toHaveLength(1);
+      expect(await Promise.all(room.machines.map(limitOn))).toEqual([170, 170, 170]);
+      expect(await primary.holdfast('db status')).not.toContain('pending');
+      expect(await primary.holdfast('db status')).not.toContain('do not wait for any replica');
+    });
+
+    test.skipIf(IS_SHORT)('a restart lowers a setting', async () => {
+      const { primary } = await awaitHealthy();
+      configure('max_connections = 60');
+      expect(await underLoad(primary, 'db restart')).toContain('exit 0');
+      expect(await Promise.all(room.machines.map(limitOn))).toEqual([60, 60, 60]);
+      expect((await databases.promoted()) === primary.name).toBe(lowersPrimaryFirst);
+    });
+
+    test.skipIf(IS_SHORT)(
+      'a restart does not switch over when only the primary has a changed setting',
+      async () => {
+        const { primary } = await awaitHealthy();
+        configure('max_connections = 180', [primary]);
+        // PostgreSQL standbys must run with the primary's value, so the value in their own files stays pending.
+        const end = lowersPrimaryFirst ? /has not applied max_connections.*exit 1/s : /exit 0/;
+        const output = await underLoad(primary, 'db restart');
+        expect(output).toContain('without a switchover');
+        expect(output).toMatch(end);
+        expect(await databases.promoted()).toBe(primary.name);
+        expect(await limitOn(primary)).toBe(180);
+        configure('max_connections = 180');
+      },
+    );
+
+    test.skipIf(IS_SHORT)('a restart stops at the first server that does not start', async () => {
+      const { primary, replica, other } = await awaitHealthy();
+      const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
+      const before = await pids();
+      const path = join(replica.disk, settings);
+      const sound = readFileSync(path, 'utf8');
+      configure(database === holdfastPostgres ? "shared_preload_libraries = 'absent'" : 'absent_option = 1', [
+        replica,
+      ]);
+      expect(await underLoad(primary, 'db restart')).toMatch(
+        new RegExp(`on ${replica.name} failed.*exit 1\n`, 's'),
+      );
+      expect(await pids()).toEqual(before);
+      writeFileSync(path, sound);
+      await primary.holdfast(`resource cleanup ${id}`);
+    });
+
+    test.skipIf(IS_SHORT)('reinit replaces a replica that does not start, and keeps its data', async () => {
+      const { primary, replica } = await awaitHealthy();
+      await primary.holdfast(`node standby ${replica.name}`);
+      await until('the stop', 60_000, async () => !(await databases.roles()).has(replica.name));
+      writeFileSync(join(replica.disk, data.parent, data.name, data.vital), 'damaged');
+      await primary.holdfast(`node online ${replica.name}`);
+      await until('the failure', 120_000, async () =>
+        (await room.status()).failures.some(({ node }) => node === replica.name),
+      );
+      expect(await run(primary, `db reinit ${replica.name}`)).toContain('exit 0');
+      const aside = readdirSync(join(replica.disk, data.parent)).filter((each) => each.includes('.aside-'));
+      expect(aside).toHaveLength(1);
+      await awaitHealthy();
+      expect(await underLoad(primary, `db switchover --to ${replica.name}`)).toContain('exit 0');
+    });
+
+    test.skipIf(IS_SHORT)(
+      'the database returns when the command and the target are lost in a switchover',
+      async () => {
+        const { primary, replica } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
+          const command = run(replica, `db switchover --to ${replica.name}`).catch(() => '');
+          await until(
+            'the demotion',
+            30_000,
+            async () => (await databases.roles()).get(primary.name) !== 'Promoted',
+          );
+          await room.powerOff(replica);
+          await command;
+        });
+        expect(lost).toEqual([]);
+        expect(observer.overlaps()).toEqual([]);
+        await databases.repair(replica.name);
+        await awaitHealthy();
+        expect(await run(primary, 'db restart --wait 1')).toMatch(/another db command.*exit 1/s);
+        await primary.holdfast(`resource clear ${clone}`);
+        await awaitHealthy();
+        expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
+      },
+    );
+  });
+}

@@ -1,0 +1,99 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { DatabaseCluster } from './fixtures/database-cluster.ts';
+import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
+import { pause, until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+
+const reason =
+  namespacesSkipReason() ??
+  (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+if (reason) console.warn(`failures of MariaDB: skipped, ${reason}`);
+
+/** Creates a database that predates the cluster and has no binary log. */
+const OLD_DATABASE = `
+install -d -o mysql /run/mysqld /srv/mysql &&
+mariadb-install-db --no-defaults --tmpdir=/run/mysqld --user=mysql --datadir=/srv/mysql > /srv/install.log 2>&1 &&
+{ mariadbd --no-defaults --tmpdir=/run/mysqld --user=mysql --datadir=/srv/mysql --socket=/run/mysqld/old.sock \
+  --skip-networking >> /srv/install.log 2>&1 & } &&
+for second in $(seq 60); do mariadb -S /run/mysqld/old.sock -e 'select 1' > /dev/null 2>&1 && break; sleep 1; done &&
+mariadb -S /run/mysqld/old.sock -e 'create database old; create table old.kept select 7 as value' &&
+mariadb-admin -S /run/mysqld/old.sock shutdown && wait`;
+
+describe.skipIf(reason)('a MariaDB database with replicas', () => {
+  const databases = new DatabaseCluster({
+    ...holdfastMariadb,
+    prepare: async (room) => {
+      await holdfastMariadb.prepare(room);
+      await room.machines[0]?.script(OLD_DATABASE);
+    },
+  });
+  const { room } = databases;
+  const others = (promoted: string) =>
+    room.machines.map(({ name }) => name).filter((name) => name !== promoted);
+
+  async function sql(name: string, statement: string): Promise<string> {
+    const args = ['-sN', '-S/run/mysqld/mysqld.sock', '-e', statement];
+    return (await room.machine(name).exec('timeout', '5', 'mariadb', ...args)).trim();
+  }
+
+  beforeAll(() => databases.open(), 180_000);
+  afterAll(() => databases.close(), 30_000);
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+  });
+
+  test('adopts the existing data of one node and copies it to the others', async () => {
+    expect(await databases.ready()).toBe('m1');
+    for (const { name } of room.machines) expect(await sql(name, 'select value from old.kept')).toBe('7');
+  }, 150_000);
+
+  test('sets aside the data of a replica that was written to directly', async () => {
+    const promoted = await databases.ready();
+    const [stray = ''] = others(promoted);
+    await sql(stray, 'set global read_only=off; insert into old.kept values (8)');
+    const { disk } = room.machine(stray);
+    await until('the data aside', 60_000, () =>
+      readdirSync(disk).some((name) => name.startsWith('mysql.aside-')),
+    );
+    expect(await databases.ready()).toBe(promoted);
+    expect(await sql(stray, 'select value from old.kept')).toBe('7');
+  }, 240_000);
+
+  test('blocks writes without replicas if synchronous=strict, and accepts them otherwise', async () => {
+    const mayWrite = async (synchronous: 'strict' | 'on') => {
+      const anybody = await databases.ready();
+      await room.machine(anybody).holdfast(`resource param db set synchronous ${synchronous}`);
+      await pause(3000);
+      const promoted = await databases.ready();
+      for (const name of others(promoted)) await room.machine(promoted).holdfast(`node standby ${name}`);
+      await pause(5000);
+      const wrote = await sql(promoted, 'insert into old.kept values (9)').then(
+        () => true,
+        () => false,
+      );
+      for (const name of others(promoted)) await room.machine(promoted).holdfast(`node online ${name}`);
+      return wrote;
+    };
+    expect(await mayWrite('strict')).toBe(false);
+    expect(await mayWrite('on')).toBe(true);
+  }, 300_000);
+
+  test('promotes no replica while only an unavailable node has the last commits', async () => {
+    const promoted = await databases.ready();
+    const [first = '', second = ''] = others(promoted);
+    for (const name of [first, second]) await room.machine(promoted).holdfast(`node standby ${name}`);
+    await until('a promoted copy alone', 60_000, async () =>
+      (await room.machine(promoted).holdfast('db status')).includes('commits do not wait for any replica'),
+    );
+    await sql(promoted, 'create table old.alone (value integer)');
+    await room.machine(promoted).holdfast(`node standby ${promoted}`);
+    await room.machine(promoted).holdfast(`node online ${first}`);
+    await pause(15_000);
+    expect(await databases.promoted()).toBeUndefined();
+    for (const name of [promoted, second]) await room.machine(promoted).holdfast(`node online ${name}`);
+    await databases.ready();
+    expect(await sql(first, 'select count(*) from old.alone')).toBe('0');
+  }, 300_000);
+});

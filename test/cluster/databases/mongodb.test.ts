@@ -1,0 +1,291 @@
+import { randomBytes } from 'node:crypto';
+import { chownSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { MONGODB_DIRECTORY } from '../../../resource-agents/test/installed-mongodb.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { pause, run, until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+
+const reason =
+  namespacesSkipReason() ??
+  (MONGODB_DIRECTORY ? undefined : 'there is no mongod in PATH or HOLDFAST_MONGODB');
+if (reason) console.warn(`MongoDB replica sets: skipped, ${reason}`);
+const isAll = process.env.HOLDFAST_EVENTS === 'all';
+if (!isAll) console.log('failures of a MongoDB replica set: skipped, they run with HOLDFAST_EVENTS=all');
+
+const CLIENT = join(import.meta.dirname, 'fixtures/mongodb-client.ts');
+const NOBODY = 65_534;
+const CONFIGURATION = `
+primitive mongo ocf:holdfast:mongodb params dbpath=/srv/mongo keyfile=/srv/key config=/srv/mongod.conf user=nobody \
+  tls_certificate=/srv/tls.pem tls_ca=/srv/tls.pem bindir=${MONGODB_DIRECTORY} \
+  op monitor interval=3s timeout=20s op start timeout=120s op stop timeout=60s
+clone mongo-set mongo
+`;
+/** The nodes share /tmp, and so would share the Unix socket. */
+const SETTINGS = `
+net: { unixDomainSocket: { enabled: false } }
+storage: { wiredTiger: { engineConfig: { cacheSizeGB: 0.25 } } }
+replication: { oplogSizeMB: 50 }
+setParameter: { shutdownTimeoutMillisForSignaledShutdown: 5000 }
+`;
+/** Creates one self-signed certificate for all servers and clients. */
+const CERTIFICATE = `openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /O=test/CN=db -keyout - \
+  -addext subjectAltName=DNS:m1,DNS:m2,DNS:m3,DNS:localhost`;
+const ENOUGH_WRITES = 30;
+
+describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
+  const room = new NamespaceCluster();
+  const certificate = join(room.directory, 'tls.pem');
+  const client = (...words: string[]) => room.network.run(process.execPath, CLIENT, certificate, ...words);
+  const command = async (body: object) => JSON.parse(await client('command', JSON.stringify(body)));
+  const configOfSet = async () => (await command({ replSetGetConfig: 1 })).config;
+  const holdfast = (words: string) => room.machines.find(({ poweredOn }) => poweredOn)!.holdfast(words);
+  const othersThan = (machine: Machine) => room.machines.filter((each) => each !== machine);
+  const dataOf = ({ disk }: Machine) => join(disk, 'mongo');
+  const pidOf = (machine: Machine) => readFileSync(join(dataOf(machine), 'mongod.lock'), 'utf8').trim();
+  const prints = (words: string, pattern: string | RegExp) =>
+    until(`${pattern} in ${words}`, 75_000, async () => {
+      const output = (await holdfast(`${words} 2>&1 || true`)).replace(/\s+/g, ' ');
+      expect(output, output).toMatch(pattern);
+      return output;
+    });
+  /** Waits until all members are healthy, and returns the primary. */
+  const awaitHealthy = async () => {
+    const output = await prints('db status', /(?=.* primary \d).*safe to lose: any one of m1, m2, m3/);
+    return room.machine(/(m\d) primary/.exec(output)![1]!);
+  };
+  /** A clean shutdown empties the lock file. */
+  const stopped = (machine: Machine) => until('mongod to stop', 90_000, () => pidOf(machine) === '');
+  const standby = async (machine: Machine) => {
+    await holdfast(`node standby ${machine.name}`);
+    await stopped(machine);
+  };
+  const online = ({ name }: Machine) => holdfast(`node online ${name}`);
+  /** Stops the resource, and returns when each member exited. */
+  const stopAll = async () => {
+    await holdfast('resource stop mongo --wait 0');
+    const times = await Promise.all(room.machines.map((each) => stopped(each).then(() => performance.now())));
+    return times.sort((a, b) => a - b);
+  };
+  let setId: string;
+
+  /** Writes during an event, and checks that the same set has every acknowledged write. */
+  async function underWrites(event: (primary: Machine) => Promise<unknown>): Promise<void> {
+    const primary = await awaitHealthy();
+    const writes: { id: string; atMs: number }[] = [];
+    const writer = room.network.followClient(process.execPath, [CLIENT, certificate, 'write'], (id) =>
+      writes.push({ id, atMs: performance.now() }),
+    );
+    try {
+      await until('writes', 60_000, () => writes.length > ENOUGH_WRITES);
+      await event(primary);
+      await pause(500);
+      const before = writes.length;
+      await until('writes afterwards', 120_000, () => writes.length > before + ENOUGH_WRITES);
+    } finally {
+      writer.kill('SIGKILL');
+    }
+    const kept = new Set((await client('read')).split('\n'));
+    expect(writes.filter(({ id }) => !kept.has(id))).toEqual([]);
+    expect((await configOfSet()).settings.replicaSetId).toBe(setId);
+    const pauseMs = Math.max(...writes.map(({ atMs }, at) => atMs - (writes[at - 1]?.atMs ?? atMs)));
+    console.log(`${writes.length} acknowledged writes, none lost; longest pause ${Math.round(pauseMs)} ms`);
+  }
+
+  beforeAll(async () => {
+    await room.open(3, { heartbeatIntervalMs: 500, detectionTimeoutMs: 4000, stopTimeoutMs: 60_000 });
+    const pem = await run('sh', ['-c', CERTIFICATE]);
+    writeFileSync(certificate, pem);
+    // The key has several lines, as in the output of "openssl rand -base64 756".
+    const key = randomBytes(756).toString('base64').replace(/.{64}/g, '$&\n');
+    for (const { disk } of room.machines) {
+      for (const [name, text] of Object.entries({ key, 'tls.pem': pem, 'mongod.conf': SETTINGS })) {
+        writeFileSync(join(disk, name), text, { mode: 0o600 });
+        chownSync(join(disk, name), NOBODY, NOBODY);
+      }
+    }
+  }, 120_000);
+  afterAll(() => room.close(), 30_000);
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(12));
+  });
+
+  test('is initiated with all nodes, and not before the last one is running', async () => {
+    await holdfast('node standby m3');
+    await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
+    await prints('status', 'the clone requires "meta ordered=true"');
+    await holdfast('resource meta mongo-set set ordered true');
+    await holdfast('resource cleanup mongo');
+    const waiting = await prints('status', 'the replica set is not initiated: only 2 of 3 instances');
+    expect(waiting).toContain('1 of 2 resources has a problem');
+    await online(room.machine('m3'));
+    const primary = await awaitHealthy();
+    await primary.exec(process.execPath, CLIENT, certificate, 'create-user');
+    const { members, settings } = await configOfSet();
+    expect(members.map(({ host }: { host: string }) => host).sort()).toEqual([
+      'm1:27017',
+      'm2:27017',
+      'm3:27017',
+    ]);
+    setId = settings.replicaSetId;
+    await prints('status', 'The cluster can survive the failure of any 1 of 3 nodes');
+    console.log(await holdfast('db status'));
+  }, 240_000);
+
+  test("steps down when the primary's node is put in standby, and then warns about its majority", async () => {
+    const primary = await awaitHealthy();
+    const [next = primary] = othersThan(primary);
+    expect(await holdfast(`node standby ${primary.name} --dry-run 2>&1`)).not.toContain(
+      'no majority for writes',
+    );
+    await underWrites(standby);
+    // Without a step-down, the new primary would have waited for its election timeout of 10 s.
+    const { electionCandidateMetrics } = await command({ replSetGetStatus: 1 });
+    expect(electionCandidateMetrics.lastElectionReason).toMatch(/^stepUpRequest/);
+    await prints('db status', /2 of 3 voting members healthy, 2 needed.*safe to lose: none/);
+    const status = await prints('status', `member ${primary.name}:27017 on ${primary.name} is not running`);
+    expect(status).toMatch(/A failure of m\d would .*leave mongo without a promoted instance/);
+    await prints(`node standby ${next.name} --dry-run`, 'mongo has no majority for writes (1 of 3');
+    console.log(await holdfast('status || true'), await holdfast('db status'));
+    await online(primary);
+  }, 240_000);
+
+  describe.runIf(isAll)('keeps every acknowledged write', { timeout: 400_000 }, () => {
+    test('when the primary loses power, and does not count its vote meanwhile', async () => {
+      await underWrites(async (primary) => {
+        room.power.keepsOff.add(primary.name);
+        await room.powerOff(primary);
+        await prints('db status', /2 of 3 voting.*safe to lose: none/);
+        await prints('status', `member ${primary.name}:27017 on ${primary.name} is not running`);
+        await prints(
+          `node standby ${othersThan(primary)[0]?.name} --dry-run`,
+          'mongo has no majority for writes',
+        );
+      });
+      room.power.keepsOff.clear();
+      for (const machine of room.machines) await room.boot(machine);
+    });
+
+    test('when all nodes lose power, and the secondaries boot first', async () => {
+      await underWrites(async (primary) => {
+        await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
+        room.power.keepsOff.add(primary.name);
+        await Promise.all(othersThan(primary).map((machine) => room.boot(machine)));
+      });
+      room.power.keepsOff.clear();
+      for (const machine of room.machines) await room.boot(machine);
+    });
+
+    test('when the primary is cut off from the other nodes, but not from its clients', async () => {
+      await underWrites(async (primary) => {
+        await room.network.cut(primary, ['link0', 'link1']);
+        await until('its fencing', 60_000, () => !primary.poweredOn);
+      });
+    });
+
+    test('when the primary hangs, which is killed and started again', async () => {
+      await underWrites(async (primary) => {
+        const pid = pidOf(primary);
+        await primary.exec('kill', '-STOP', pid);
+        await prints('status', 'it did not respond within 10 s');
+        await until('another process', 60_000, () => ![pid, ''].includes(pidOf(primary)));
+      });
+      await holdfast('resource cleanup mongo');
+    });
+
+    test('when a member is wiped, which synchronizes again', async () => {
+      await underWrites(async (primary) => {
+        await standby(primary);
+        rmSync(dataOf(primary), { recursive: true });
+        await online(primary);
+        await awaitHealthy();
+      });
+    });
+
+    test('in maintenance mode and across a restart of the daemons, with the same processes', async () => {
+      await underWrites(async () => {
+        const pids = room.machines.map(pidOf);
+        await holdfast('maintenance on');
+        for (const machine of room.machines) {
+          await machine.signalDaemon('TERM');
+          await until('the daemon to exit', 60_000, () => !machine.daemonRuns());
+          machine.startDaemon();
+          await machine.awaitDaemon();
+          await room.settled();
+        }
+        await holdfast('maintenance off');
+        await awaitHealthy();
+        await pause(7000);
+        expect(room.machines.map(pidOf)).toEqual(pids);
+      });
+    });
+
+    test('when no node has its data mounted: the members stop one at a time, and no second set is initiated', async () => {
+      await underWrites(async () => {
+        const [first = 0, second = 0, third = 0] = await stopAll();
+        expect(Math.min(second - first, third - second)).toBeGreaterThan(3000);
+        for (const machine of room.machines) renameSync(dataOf(machine), `${dataOf(machine)}.away`);
+        await holdfast('resource start mongo --wait 0');
+        await prints(
+          'db status',
+          /(uninitiated - the server is waiting for a member that has the replica set data.*){3}/,
+        );
+        await pause(7000);
+        await prints('db status', /(uninitiated.*){3}/);
+        await stopAll();
+        for (const machine of room.machines) {
+          rmSync(dataOf(machine), { recursive: true });
+          renameSync(`${dataOf(machine)}.away`, dataOf(machine));
+        }
+        // Without the record, the set is an existing one that the cluster adopts.
+        await holdfast('configure delete replication-of-mongo');
+        await holdfast('resource start mongo --wait 0');
+      });
+      await prints('configure show', /replication-of-mongo="?initiated=true/);
+    });
+
+    test('when a member is removed and an empty node is added, both by hand', async () => {
+      await underWrites(async (primary) => {
+        const [node = primary] = othersThan(primary);
+        const host = `${node.name}:27017`;
+        const { members } = await configOfSet();
+        const others = members.filter((each: { host: string }) => each.host !== host);
+        const reconfigure = async (wanted: object[]) => {
+          const { _id, version } = await configOfSet();
+          await command({ replSetReconfig: { _id, version: version + 1, members: wanted } });
+        };
+        await reconfigure(others);
+        await prints(
+          'db status',
+          new RegExp(`2 of 2 voting.*${node.name} removed.*safe to lose: ${node.name} $`),
+        );
+        await standby(node);
+        rmSync(dataOf(node), { recursive: true });
+        await online(node);
+        await prints('status', `run rs.add("${host}") on the primary`);
+        await reconfigure([...others, { _id: 9, host }]);
+        await awaitHealthy();
+      });
+    });
+  });
+
+  test.runIf(isAll)(
+    'is initiated again, once, when all nodes are empty and the record is deleted',
+    async () => {
+      await stopAll();
+      for (const machine of room.machines) rmSync(dataOf(machine), { recursive: true });
+      await holdfast('resource start mongo --wait 0');
+      await prints('db status', /(the server is waiting for a member that has the replica set data.*){3}/);
+      // From here on, the monitors of all three nodes race to initiate the set.
+      await holdfast('configure delete replication-of-mongo');
+      await awaitHealthy();
+      const initiations = ({ disk }: Machine) =>
+        readFileSync(join(disk, 'mongo.log'), 'utf8').match(/replSetInitiate admin command received/g) ?? [];
+      // One of the two initiations is from the first start.
+      expect(room.machines.flatMap(initiations)).toHaveLength(2);
+    },
+    400_000,
+  );
+});

@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { describe, test } from 'vitest';
+import { ENGINES } from './random/engines.ts';
+import { Episode } from './random/episode.ts';
+import { describePlan, planEpisode } from './random/episode-plan.ts';
+import { RandomChoices } from './random/random-choices.ts';
+import { RunReport } from './random/run-report.ts';
+import { TestedCluster } from './random/tested-cluster.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+
+const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
+/** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */
+const SHORT = { seed: 39, episodes: 1 };
+const SEED = Number(process.env.HOLDFAST_SEED ?? (MINUTES > 0 ? Date.now() % 1_000_000 : SHORT.seed));
+const FIRST_EPISODE = Number(process.env.HOLDFAST_DATABASE_EPISODE ?? 1);
+/** Extra time for the cluster's start and for the last episode, in case all its waits time out. */
+const EXTRA_MINUTES = 25;
+
+/** Checks a healthy cluster: every server has every acknowledged commit, and no two were ever writable together. */
+async function checkGuarantees(cluster: TestedCluster, report: RunReport, known: Set<string>): Promise<void> {
+  const count = cluster.replicatedCommits;
+  for (const node of cluster.room.machines) {
+    const missing = cluster
+      .missingFrom(await cluster.query(node, cluster.engine.readValues), count)
+      .filter(({ value }) => !known.has(`${node.name} ${value}`));
+    for (const { value } of missing) known.add(`${node.name} ${value}`);
+    const [first] = missing;
+    if (!first) continue;
+    const time = new Date(first.atMs).toISOString();
+    report.violate(`${node.name} lacks ${missing.length} acknowledged commits, the first from ${time}`);
+  }
+  for (const overlap of cluster.observer.overlaps().filter((each) => !known.has(each))) {
+    known.add(overlap);
+    report.violate(`two servers were writable: ${overlap}`);
+  }
+}
+
+async function runEpisodes(cluster: TestedCluster, report: RunReport): Promise<void> {
+  const seed = new RandomChoices(String(SEED));
+  const known = new Set<string>();
+  await cluster.open();
+  let primary = await cluster.awaitHealthy();
+  const endMs = performance.now() + MINUTES * 60_000;
+  const goesOn = () => (MINUTES > 0 ? performance.now() < endMs : report.episodes.length < SHORT.episodes);
+  for (let number = FIRST_EPISODE; goesOn(); number++) {
+    const plan = planEpisode(seed, number);
+    report.episodes.push(describePlan(plan));
+    report.log(`${describePlan(plan)} (primary ${primary.name})`);
+    const startedMs = Date.now();
+    primary = await new Episode(cluster, report, seed.fork(`episode ${number}`)).run(plan, primary);
+    if (!cluster.observer.wasWritable(primary.name, startedMs))
+      report.violate('the observer missed the primary');
+    await checkGuarantees(cluster, report, known);
+    report.count('data directories set aside', cluster.removeSetAside());
+  }
+}
+
+describe.concurrent.each(ENGINES)('$name under random faults and DBA commands', (engine) => {
+  const reason =
+    namespacesSkipReason() ?? (existsSync(engine.server) ? undefined : `${engine.name} is not installed`);
+  if (reason) console.warn(`random faults of ${engine.name}: skipped, ${reason}`);
+
+  test.skipIf(reason)(
+    'keeps every acknowledged commit, has one writable server, and reports its state correctly',
+    async ({ expect }) => {
+      const cluster = new TestedCluster(engine);
+      const { room } = cluster;
+      const report = new RunReport(engine.name);
+      report.log(`seed ${SEED}, logs in ${room.directory}`);
+      try {
+        await runEpisodes(cluster, report);
+      } catch (error) {
+        report.violate(`the run cannot continue: ${error instanceof Error ? error.stack : error}`);
+        for (const node of room.machines.filter(({ poweredOn }) => poweredOn).slice(0, 1))
+          for (const words of ['status', 'db status'])
+            report.log(await cluster.command(node, words).catch(String));
+      }
+      cluster.stopClients();
+      report.count('acknowledged commits', cluster.commits.length);
+      report.count('fencing operations', room.power.executed.length);
+      report.log(`seed ${SEED}: ${report.summary()}`);
+      room.keepsFiles ||= report.violations.length > 0;
+      await cluster.close();
+      const context = [`Seed ${SEED}. Logs and data are in ${room.directory}.`, ...report.episodes];
+      expect(report.violations, context.join('\n')).toEqual([]);
+    },
+    (MINUTES + EXTRA_MINUTES) * 60_000,
+  );
+});

@@ -1,0 +1,17 @@
+import { AGENTS, testDurability } from './fixtures/durability-suite.ts';
+import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
+import { paf } from './fixtures/paf.ts';
+import { PROGRAMS, postgres } from './fixtures/postgres.ts';
+
+const SERVER = `${PROGRAMS}/postgres`;
+
+testDurability('PostgreSQL with ocf:holdfast:postgres', {
+  database: holdfastPostgres,
+  needs: [SERVER],
+  events: ['server', 'power', 'switch', 'daemons'],
+});
+testDurability('PostgreSQL with its unchanged agent', {
+  database: postgres,
+  needs: [SERVER, `${AGENTS}/pgsql`],
+});
+testDurability('PostgreSQL with PAF, unchanged', { database: paf, needs: [SERVER, `${AGENTS}/pgsqlms`] });

@@ -1,0 +1,30 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { killLeaders, startCpuLoad, writeExample } from './kill-leaders.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+
+const example = mkdtempSync(join(tmpdir(), 'holdfast-leaders-'));
+let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+
+beforeAll(async () => {
+  writeExample(example, ['n1', 'n2', 'n3', 'n4', 'n5']);
+  cluster = await startLoopbackCluster({ example, nodes: 5, restartDelayMs: 3000 });
+}, 120_000);
+
+afterAll(async () => {
+  await cluster?.stop();
+  rmSync(example, { recursive: true, force: true });
+}, 60_000);
+
+// The benchmark in test/bench/lost-leader repeats this a hundred times.
+test('five nodes under CPU load lose their leader without stopping a service on the survivors', async () => {
+  const stopLoad = startCpuLoad();
+  try {
+    const { interrupted } = await killLeaders(cluster, 2, console.log);
+    expect(interrupted).toEqual([]);
+  } finally {
+    stopLoad();
+  }
+}, 300_000);

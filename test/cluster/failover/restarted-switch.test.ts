@@ -1,0 +1,65 @@
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { viewSince } from '../../harness/clients/client-view.ts';
+import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { pause, until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { randomNumbers } from '../random/random-numbers.ts';
+
+const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);
+const LINKS = ['link0', 'link1'] as const;
+/** Maximum time between the first and the last switch port coming back up. Milliseconds. */
+const PORT_SPREAD_MS = 3000;
+
+const reason =
+  namespacesSkipReason() ??
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes many minutes (npm run test:soak)');
+if (reason) console.warn(`restarted switches: skipped, ${reason}`);
+
+describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one switch', (count) => {
+  const room = new NamespaceCluster();
+  const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
+  const random = randomNumbers(seed);
+
+  beforeAll(async () => {
+    await room.open(count);
+    // The fence device fails along with the switch. Stickiness keeps other resources from moving as a result.
+    await room.configure(`${baseConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
+    await until('the virtual IP', 60_000, () => room.holderOf('vip'));
+    await room.settled();
+  }, 180_000);
+
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(`seed ${seed}`, room.logs(60));
+  });
+
+  afterAll(() => room.close(), 30_000);
+
+  /** Runs a repair after a random delay. */
+  async function later(happen: () => Promise<void> | void): Promise<void> {
+    await pause(random() * PORT_SPREAD_MS);
+    await happen();
+  }
+
+  test(
+    `the switch restarts ${ROUNDS} times, and no node is fenced`,
+    async () => {
+      for (let round = 1; round <= ROUNDS; round++) {
+        // A node that has just reconnected may not have a status yet, so ask the leader.
+        const runner = (await room.settled()).resources.find(({ id }) => id === 'vip')?.nodes[0];
+        const beganMs = Date.now();
+        room.power.dead = true;
+        await Promise.all(room.machines.map((machine) => room.network.cut(machine, LINKS)));
+        await pause(2000 + random() * 10_000);
+        const ports = room.machines.map((machine) => later(() => room.network.heal(machine, LINKS)));
+        const power = later(() => {
+          room.power.dead = false;
+        });
+        await Promise.all([...ports, power]);
+        await room.settled();
+        expect(room.power.executed, `round ${round}`).toEqual([]);
+        expect(viewSince(room.observer!, beganMs).servedBy).toEqual([runner]);
+      }
+    },
+    ROUNDS * 90_000,
+  );
+});

@@ -1,0 +1,83 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { StatusReport } from '@holdfast/protocol';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { findOverlappingInstances, ServicePoller } from '../../../packages/lab/src/service-poller.ts';
+import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { until } from '../../harness/run-command.ts';
+
+describe('SIGTERM to the daemon on the node that runs the service', () => {
+  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let poller: ServicePoller;
+
+  beforeAll(async () => {
+    cluster = await startLoopbackCluster({ example: join(ROOT, 'examples/first-cluster') });
+    poller = new ServicePoller({ endpoint: cluster.record.endpoint });
+    poller.start();
+  }, 60_000);
+
+  afterAll(async () => {
+    await poller?.stop();
+    await cluster?.stop();
+  }, 30_000);
+
+  const statusFrom = (name: string): Promise<StatusReport> =>
+    clientOf(cluster.record.members.find((member) => member.name === name)!).status({ timeoutMs: 1000 });
+
+  const runningOn = (status: StatusReport): string | undefined => {
+    const web = status.resources.find((resource) => resource.id === 'web');
+    return web?.role === 'Started' ? web.nodes[0] : undefined;
+  };
+
+  test('moves the service away first, exits with code 0 and causes no fencing', async () => {
+    const first = cluster.record.members[0]!.name;
+    const home = await until(
+      'the service',
+      30_000,
+      async () => poller.lastResponse && runningOn(await statusFrom(first)),
+    );
+    const witness = cluster.record.members.find((member) => member.name !== home)!.name;
+    const pid = cluster.supervisor.pidOf(home)!;
+    process.kill(pid, 'SIGTERM');
+    await until('the end of the daemon', 20_000, () => cluster.supervisor.pidOf(home) === undefined);
+    const after = await until('the service elsewhere', 20_000, async () => {
+      const status = await statusFrom(witness);
+      const now = runningOn(status);
+      const hasLeft = status.nodes.find((node) => node.name === home)?.state === 'offline';
+      return now !== undefined && now !== home && hasLeft && status;
+    });
+    expect(after.fencing.history).toEqual([]);
+    // The supervisor does not restart a daemon that exited with code 0.
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    expect(cluster.supervisor.pidOf(home)).toBeUndefined();
+    cluster.supervisor.start(cluster.record.members.find((member) => member.name === home)!);
+    await until('the return of the member', 20_000, async () => {
+      const node = (await statusFrom(witness)).nodes.find((candidate) => candidate.name === home);
+      return node?.state === 'online' && node.voter;
+    });
+    expect(findOverlappingInstances(poller.samples)).toEqual([]);
+  }, 120_000);
+
+  test('exits with code 0 while it is still starting', async () => {
+    const { supervisor, record } = cluster;
+    const member = record.members[2]!;
+    const stop = async () => {
+      process.kill(supervisor.pidOf(member.name)!, 'SIGTERM');
+      await until('the exit of the daemon', 30_000, () => supervisor.pidOf(member.name) === undefined);
+    };
+    await stop();
+    supervisor.start(member);
+    // The daemon writes this file after it has opened its store, and before it creates the member.
+    const pid = String(supervisor.pidOf(member.name));
+    const hasOpenedStore = () =>
+      existsSync(member.pidFile) && readFileSync(member.pidFile, 'utf8').trim() === pid;
+    for (const endMs = Date.now() + 30_000; !hasOpenedStore() && Date.now() < endMs; ) await sleep(2);
+    await stop();
+    // The supervisor would restart a daemon that exited with another code.
+    await sleep(4500);
+    expect(supervisor.pidOf(member.name)).toBeUndefined();
+    expect(readFileSync(member.logFile, 'utf8')).not.toContain('"level":"fatal"');
+  }, 120_000);
+});

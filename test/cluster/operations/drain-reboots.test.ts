@@ -1,0 +1,102 @@
+import type { ChildProcess } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
+import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
+import { PROGRAMS } from '../databases/fixtures/postgres.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { baseConfiguration, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
+import { pause, until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts';
+
+const reason =
+  namespacesSkipReason() ??
+  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
+  (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed') ??
+  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+if (reason) console.warn(`five nodes drain and reboot: skipped, ${reason}`);
+
+const ROLL_MS = 900_000;
+
+/** The pool shares the virtual IP of the database, so every node runs a balancer. */
+const pool = (directory: string) => `
+rsc_defaults resource-stickiness=1
+primitive balancer ocf:holdfast:pool params ip=${VIRTUAL_IP} port=80 check_interval=500ms \
+  op monitor interval=10min timeout=20s
+clone balancers balancer
+primitive web ocf:holdfast:service params command="exec python3 ${directory}/web.py" ready_tcp=127.0.0.1:8000 \
+  op monitor interval=5s timeout=20s
+primitive place ocf:holdfast:pool-member params pool=balancer port=8000 network=10.77.2.0/24 \
+  op monitor interval=5s timeout=20s
+group server web place
+clone servers server
+`;
+
+describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
+  const databases = new DatabaseCluster(holdfastPostgres);
+  const { room } = databases;
+  const answers: string[] = [];
+  let client: ChildProcess | undefined;
+
+  beforeAll(async () => {
+    // Hosts in namespaces share the kernel's boot id, by which the cluster recognizes a reboot.
+    room.equip = async (machine) => {
+      const bootId = join(machine.options.directory, 'boot-id');
+      writeFileSync(bootId, `${randomUUID()}\n`);
+      await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
+    };
+    await room.open(5, { heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 });
+    await holdfastPostgres.prepare(room);
+    writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
+    await room.configure(
+      `${baseConfiguration(room)}${holdfastPostgres.configuration}${pool(room.directory)}`,
+    );
+    await room.settled(300_000);
+    client = startWebClient(room.network, `http://${VIRTUAL_IP}/`, answers);
+  }, 480_000);
+  afterAll(async () => {
+    client?.kill('SIGKILL');
+    await room.close();
+  }, 90_000);
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+  });
+
+  test(
+    'are told to drain and reboot at once: one goes at a time, and no acknowledged write is lost',
+    async () => {
+      const trail: string[] = [];
+      /** As with `shutdown -r +1`, the command exits and the host goes down later. */
+      const drainAndReboot = async (machine: Machine) => {
+        await machine.holdfast('node drain --reboots --within 5min -- true', ROLL_MS);
+        trail.push('down');
+        await pause(3000);
+        await machine.signalDaemon('TERM');
+        await until(`the shutdown of ${machine.name}`, 60_000, () => !machine.daemonRuns());
+        await room.powerOff(machine);
+        await room.boot(machine);
+        trail.push('up');
+      };
+      const { lost } = await databases.underWriteLoad(async () => {
+        await Promise.all(room.machines.map(drainAndReboot));
+        await until('the end of the last drain', 300_000, async () => {
+          const records = await room.machines[0]!.client.audit();
+          return records.filter(({ action }) => /^drain of \S+ completed$/.test(action)).length === 5;
+        });
+      });
+      expect(lost).toEqual([]);
+      expect(trail.join(' ')).toBe(Array.from({ length: 5 }, () => 'down up').join(' '));
+      const { fencing, nodes } = await room.settled();
+      expect(fencing.history).toEqual([]);
+      expect(nodes.filter(({ standby }) => standby)).toEqual([]);
+      const from = answers.length;
+      await until('answers of all servers', 60_000, () =>
+        room.machines.every(({ name }) => answers.slice(from).includes(name)),
+      );
+    },
+    ROLL_MS + 300_000,
+  );
+});

@@ -1,3 +1,0 @@
-import { testTwoMachines } from './two-machines-suite.ts';
-
-testTwoMachines('no fencing');

@@ -1,3 +1,0 @@
-import { testTwoMachines } from './two-machines-suite.ts';
-
-testTwoMachines('fence devices and a witness');

@@ -1,0 +1,3 @@
+import { testTwoMachines } from './suite.ts';
+
+testTwoMachines('no fencing');

@@ -1,0 +1,3 @@
+import { testTwoMachines } from './suite.ts';
+
+testTwoMachines('watchdogs and an S3 tiebreaker');

@@ -1,0 +1,314 @@
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { viewSince } from '../../harness/clients/client-view.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { NamespaceCluster, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
+import { pause, until } from '../../harness/run-command.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
+import { type EventContext, TWO_MACHINE_EVENTS } from './events.ts';
+import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
+
+const DOCUMENT = readFileSync(fileURLToPath(new URL('../../../docs/two-machines.md', import.meta.url)), 'utf8');
+/** Long enough for a node to stop a resource and for a fence device to be retried. Milliseconds. */
+const WATCHED_MS = 12_000;
+/** Time that the fence device of a typical server takes. Milliseconds. */
+const POWER_MS = 1000;
+
+/**
+ * Slack added to the documented times, which assume dedicated CPUs (test/bench measures them). It is half of the 20 s
+ * that a leader waits for unreachable nodes, so one needless wait of that kind still fails the test.
+ */
+const BUSY_MS = 10_000;
+
+const OBJECT = 'watchdogs and an S3 tiebreaker';
+const WITHOUT_FENCE_DEVICE = ['no fencing', OBJECT];
+const STORE_PORT = 9000;
+const STORE = `http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`;
+
+/** The rows of the document's event table: the event, then one cell for each setup. */
+const [SETUPS = [], , ...EVENTS] = DOCUMENT.slice(DOCUMENT.indexOf('| event |'))
+  .split('\n\n', 1)[0]!
+  .split('\n')
+  .map((line) => line.split('|').slice(1, -1))
+  .map((cells) => cells.map((cell) => cell.trim()));
+
+/** Runs the document's commands for this setup in order. */
+async function setUp(room: NamespaceCluster, setup: string): Promise<void> {
+  const names = room.machines.map(({ name }) => name);
+  const socket = join(room.directory, 'power.sock');
+  const text = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
+    .split('\n')
+    .filter((line) => !WITHOUT_FENCE_DEVICE.includes(setup) || !line.includes('stonith:'))
+    .map((line) => line.replace(/fence_ipmilan params (\S+) .*/, `fence_rack params $1 socket="${socket}"`))
+    .map((line) => line.replace('192.0.2.10 ', `${VIRTUAL_IP} `));
+  const file = join(room.directory, 'shop.crm');
+  writeFileSync(file, text.join('\n'));
+  const key = join(room.directory, 'key');
+  writeFileSync(key, 'ID SECRET\n');
+  let token = '';
+  const section = DOCUMENT.slice(0, DOCUMENT.indexOf('## Test fencing'));
+  for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
+    if (!names.includes('m3') && (name === 'm3' || command.includes('--witness'))) continue;
+    if (setup !== OBJECT && /^(configure property|cluster witness)/.test(command)) continue;
+    const typed = command
+      .replace('TOKEN', token)
+      .replace('shop.crm', file)
+      .replace(/s3:\S+/, STORE)
+      .replace('FILE', key);
+    const output = await room.machine(name).holdfast(typed);
+    token = output.trim().split(' ').at(-1) ?? '';
+  }
+}
+
+/** Starts an object store on the client network. */
+async function startObjectStore({ network }: NamespaceCluster): Promise<ChildProcess> {
+  const program = fileURLToPath(new URL('../../harness/rack/object-server.mjs', import.meta.url));
+  const store = network.spawnInteractive(process.execPath, program, CLIENT_ADDRESS, String(STORE_PORT));
+  await once(store.stdout!, 'data');
+  return store;
+}
+
+/** Fences each node once while it is idle, as the document describes. In the document m2 is the idle node. */
+async function testFencing(room: NamespaceCluster, { runner, idle }: EventContext): Promise<void> {
+  const named = (text: string) =>
+    text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
+  const section = DOCUMENT.slice(DOCUMENT.indexOf('## Test fencing'), DOCUMENT.indexOf('## What happens'));
+  for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
+    const before = room.power.executed.length;
+    await room.machine(named(name)).holdfast(named(command));
+    if (command.startsWith('node fence'))
+      await until('the fence device', 60_000, () => room.power.executed.length > before);
+    await room.settled();
+  }
+}
+
+const reason = namespacesSkipReason();
+if (reason) console.warn(`two nodes: skipped, ${reason}`);
+
+/** Defines a test for every event of the document. @param setup a column of its event table */
+export function testTwoMachines(setup: string): void {
+  describe.skipIf(reason)(`two nodes with ${setup}`, () => {
+    const room = new NamespaceCluster();
+    const seconds: string[] = [];
+    const watchdogs = new Map<Machine, WatchdogDevice>();
+    let store: ChildProcess | undefined;
+    let beganMs = 0;
+
+    /** Gives a node a new watchdog, which lasts until the next power loss. */
+    async function equip(machine: Machine): Promise<void> {
+      watchdogs.get(machine)?.stop();
+      const reset = async () => {
+        // The watchdog of a host that is powered off cannot fire.
+        if (!machine.poweredOn) return;
+        await room.powerOff(machine);
+        await room.boot(machine);
+      };
+      const device = new WatchdogDevice(machine, reset);
+      watchdogs.set(machine, device);
+      await device.install();
+    }
+
+    async function eventContext(): Promise<EventContext> {
+      const name = await until('the address to run', 30_000, () => room.holderOf('address'));
+      const idle = room.machine(name === 'm1' ? 'm2' : 'm1');
+      // A node that has just rejoined is online shortly before it is allowed to continue alone.
+      await pause(2000);
+      return { room, runner: room.machine(name), idle };
+    }
+
+    beforeAll(async () => {
+      const count = setup.endsWith('witness') ? 3 : 2;
+      if (setup === OBJECT) room.equip = equip;
+      const settings = setup === OBJECT ? { watchdog: WatchdogDevice.path } : {};
+      await room.open(count, settings, undefined, async () => {
+        if (setup === OBJECT) store = await startObjectStore(room);
+        await setUp(room, setup);
+      });
+      room.power.delayMs = POWER_MS;
+      if (setup === OBJECT) {
+        const isArmed = () => [...watchdogs.values()].every((device) => device.isArmed);
+        await until('armed watchdogs', 60_000, isArmed);
+      }
+      if (WITHOUT_FENCE_DEVICE.includes(setup)) return;
+      await testFencing(room, await eventContext());
+      expect((await room.status()).warnings.join()).not.toContain('has never been tested');
+    }, 180_000);
+
+    afterAll(async () => {
+      console.log([`two nodes with ${setup}`, ...seconds].join('\n'));
+      store?.kill();
+      for (const device of watchdogs.values()) device.stop();
+      await room.close();
+    }, 30_000);
+
+    afterEach((context) => {
+      if (context.task.result?.state === 'fail') console.error(room.logs(60));
+    });
+
+    const column = SETUPS.indexOf(setup);
+    const documented = EVENTS.filter((cells) => cells[column] !== '-');
+    /** Compares what the client sees with the documented outcome, before the event is repaired. */
+    async function watch(claim: string, { runner, idle }: EventContext): Promise<void> {
+      const view = () => viewSince(room.observer!, beganMs);
+      const [, atMost] = /^(?:failover|switchover), (\d+) s$/.exec(claim) ?? [];
+      if (atMost) {
+        const hasMoved = () => view().servedBy.at(-1) === idle.name && !view().isAway;
+        const limitMs = Number(atMost) * 1000 + BUSY_MS;
+        await until('the service elsewhere', limitMs + 30_000, hasMoved);
+        expect(view().awayMs).toBeLessThan(limitMs);
+        expect(view().servedBy.slice(-2)).toEqual([runner.name, idle.name].slice(-view().servedBy.length));
+        return;
+      }
+      await pause(Math.max(0, beganMs + WATCHED_MS - Date.now()));
+      expect(view().isAway).toBe(claim !== 'no outage');
+      if (claim === 'down until you confirm') await confirmOff(runner, idle);
+    }
+
+    /** Runs the document's `node confirm` command on the surviving node. */
+    async function confirmOff(dead: Machine, left: Machine): Promise<void> {
+      const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
+      await left.holdfastOnTerminal(command.replace('m2', dead.name));
+      await until('the confirmed failover', 60_000, () => !viewSince(room.observer!, beganMs).isAway);
+      expect(await left.holdfast('audit')).toContain('seen by Ann');
+    }
+
+    test.each(documented.map((cells) => [cells[0] ?? '', cells[column] ?? '']))(
+      '%s: %s',
+      async (event, claim) => {
+        const { happen, repair, mayReset, maxResets = 1 } = TWO_MACHINE_EVENTS[event]!;
+        const now = await eventContext();
+        const observer = room.observer!;
+        beganMs = Date.now();
+        try {
+          await happen(now);
+          await watch(claim, now);
+          seconds.push(`${event}: down for ${(viewSince(observer, beganMs).awayMs / 1000).toFixed(1)} s`);
+        } finally {
+          await repair?.(now);
+        }
+        await room.settled();
+        await until('the service', 60_000, () => !viewSince(observer, beganMs).isAway);
+        if (claim === 'no outage')
+          expect(viewSince(observer, beganMs)).toMatchObject({ servedBy: [now.runner.name], awayMs: 0 });
+        const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+        const allowed = mayReset?.(now).map(({ name }) => name) ?? [];
+        expect(reset.filter((name) => !allowed.includes(name))).toEqual([]);
+        expect(reset.length).toBeLessThanOrEqual(maxResets);
+        expect(observer.running).toBe(true);
+        expect(observer.overlapsSince(beganMs)).toEqual([]);
+      },
+      300_000,
+    );
+
+    test.runIf(setup === 'fence devices').each([100, 20_000])(
+      'only one of the two nodes is fenced, with a fence device that takes %i ms',
+      async (delayMs) => {
+        const { runner, idle } = await eventContext();
+        room.power.delayMs = delayMs;
+        const orders = () => room.power.executed.filter(({ atMs }) => atMs > beganMs);
+        await runner.client.fence({ node: idle.name, action: 'reboot' }, { timeoutMs: 60_000 });
+        await room.settled();
+        beganMs = Date.now();
+        await room.network.cut(idle, ['link0', 'link1']);
+        await until('a reset', delayMs + 40_000, () => orders().length > 0);
+        await until('its return', 20_000, () => idle.poweredOn);
+        // A rebooted node that wrongly fenced its peer would do so now. A request is pending as soon as it is sent.
+        await pause(8000);
+        expect(room.power.pending).toBe(0);
+        await room.network.heal(idle, ['link0', 'link1']);
+        await room.settled();
+        expect(orders().map(({ machine }) => machine)).toEqual([idle.name]);
+        expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
+      },
+      180_000,
+    );
+
+    test.runIf(setup === OBJECT)(
+      'cluster witness shows the object store and its role, and no warning demands fencing',
+      async () => {
+        const { runner } = await eventContext();
+        const shown = await runner.holdfast('cluster witness');
+        expect(shown).toMatch(
+          new RegExp(
+            'm1: can use the object store .*\\nm2: can use the object store .*\\n' +
+              'The S3 tiebreaker decides which node continues if m1, m2 lose contact\\.',
+          ),
+        );
+        expect((await room.status()).warnings.join()).not.toContain('No fencing');
+        expect(await runner.holdfast('cluster check').catch(String)).toMatch(
+          /ok +fencing +by watchdog only \(armed on every node\)/,
+        );
+      },
+      60_000,
+    );
+
+    test.runIf(setup === 'fence devices')(
+      'node fence shows the affected resources before it asks for confirmation',
+      async () => {
+        const { runner } = await eventContext();
+        const before = room.power.executed.length;
+        const asked = await runner.holdfastOnTerminal(`node fence ${runner.name}`, 'n').catch(String);
+        expect(asked).toMatch(
+          new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Continue\\?`),
+        );
+        expect(room.power.executed).toHaveLength(before);
+      },
+    );
+
+    test.runIf(setup === 'no fencing')(
+      'a fence device that one node cannot reach is reported before it is needed',
+      async () => {
+        const { runner, idle } = await eventContext();
+        const file = join(room.directory, 'far.crm');
+        const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${join(room.directory, 'power.sock')}"`;
+        writeFileSync(
+          file,
+          `primitive far stonith:fence_far params ${params} op monitor interval=60s\nlocation near far 100: ${runner.name}`,
+        );
+        await runner.holdfast(`configure load ${file}`);
+        const provable = async () =>
+          (await runner.client.status()).forecast?.filter(({ proof }) => proof).map(({ member }) => member);
+        await until('the trial', 60_000, async () => (await provable())?.join() === idle.name);
+        const documented = await runner.holdfast('status');
+        expect(documented).toContain(`${idle.name} cannot reach fence device far`);
+        expect(documented).not.toContain('can survive the failure of any');
+        expect(await runner.holdfast('cluster check').catch(String)).toContain(
+          `${idle.name} cannot reach far: exit code 1: no route to the fence device`,
+        );
+        await runner.holdfast('configure delete near far');
+        expect(room.power.executed).toEqual([]);
+      },
+      150_000,
+    );
+
+    // This test excludes one node from the cluster, so it must run last.
+    test.runIf(setup === 'no fencing')(
+      'a stopped node that is the only survivor recovers with the command that its status prints',
+      async () => {
+        const { runner, idle } = await eventContext();
+        await idle.holdfast('cluster stop');
+        await until(`the end of the daemon on ${idle.name}`, 60_000, () => !idle.daemonRuns());
+        beganMs = Date.now();
+        await room.powerOff(runner);
+        idle.startDaemon();
+        await idle.awaitDaemon();
+        const help = /^ +> holdfast (cluster recover --survivor .*?)\s*$/m;
+        const command = await until(
+          'the suggested command',
+          60_000,
+          async () => help.exec(await idle.holdfast('status'))?.[1],
+        );
+        const [, documented = ''] = /^ {4}m1 +holdfast (cluster recover .*)$/m.exec(DOCUMENT) ?? [];
+        expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 was destroyed"', 'TEXT'));
+        await idle.holdfast(command);
+        await confirmOff(runner, idle);
+      },
+      240_000,
+    );
+  });
+}

@@ -1,0 +1,40 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from './loopback/loopback-cluster.ts';
+
+const OUTPUT = join(ROOT, 'dist');
+
+/** The files that `npm run package` writes. */
+export interface BuiltPackage {
+  readonly archive: string;
+  /** Undefined if the Debian packaging tools are not installed. */
+  readonly debian: string | undefined;
+  /** Undefined if rpmbuild is not installed. */
+  readonly rpm: string | undefined;
+}
+
+/** Runs `npm run package`, unless another test of the same run has already done so. */
+export function buildPackage(): BuiltPackage {
+  const found = newest();
+  // The parent process is the test runner, so its start time is the start of this run.
+  const beganMs = statSync(`/proc/${process.ppid}`).ctimeMs;
+  if (found && statSync(found.archive).mtimeMs > beganMs) return found;
+  const env = { ...process.env, NODE_OPTIONS: '' };
+  execFileSync(process.execPath, [join(ROOT, 'scripts/run.mjs'), 'package'], {
+    cwd: ROOT,
+    env,
+    stdio: 'pipe',
+  });
+  return newest()!;
+}
+
+function newest(): BuiltPackage | undefined {
+  const paths = (existsSync(OUTPUT) ? readdirSync(OUTPUT) : []).map((name) => join(OUTPUT, name));
+  const ofKind = (ending: string) =>
+    paths
+      .filter((path) => path.endsWith(ending))
+      .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)[0];
+  const archive = ofKind('.tar.gz');
+  return archive === undefined ? undefined : { archive, debian: ofKind('.deb'), rpm: ofKind('.rpm') };
+}

@@ -1,0 +1,67 @@
+import { execFileSync } from 'node:child_process';
+import { constants, existsSync, openSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { join } from 'node:path';
+import type { Machine } from '../namespaces/machine.ts';
+
+/** Time without a keepalive after which the host loses power. Milliseconds. */
+const TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 100;
+/** Consecutive polls that must find the timer expired, because this process may itself have been stalled. */
+const EXPIRED_POLLS = 5;
+/** The character that disarms the watchdog when it is written just before the device is closed. */
+const MAGIC_CLOSE = 'V';
+
+/** Creates the sysfs entries that describe the watchdog device. */
+const CREATE_SYSFS_ENTRIES = `
+mount -t tmpfs tmpfs /sys/class/watchdog && mkdir /sys/class/watchdog/watchdog0 && cd /sys/class/watchdog/watchdog0 &&
+echo 'Pipe Watchdog' > identity && echo ${TIMEOUT_MS / 1000} > timeout && echo 0 > nowayout`;
+
+/** A simulated watchdog: a FIFO that is read from outside the host, whose power is cut if writes stop. */
+export class WatchdogDevice {
+  /** The value for the daemons' `watchdog` setting. */
+  static readonly path = '/srv/watchdog';
+  static readonly timeoutMs = TIMEOUT_MS;
+  readonly machine: Machine;
+  /** True once the watchdog has reset the host. */
+  hasFired = false;
+  isArmed = false;
+  readonly #pipe: Socket;
+  readonly #timer: NodeJS.Timeout;
+  #fedMs = 0;
+  #expiredPolls = 0;
+
+  /** @param onDisarm called when the daemon disarms the watchdog */
+  constructor(machine: Machine, onExpiry: () => Promise<void>, onDisarm: () => void = () => undefined) {
+    this.machine = machine;
+    const path = join(machine.disk, 'watchdog');
+    if (!existsSync(path)) execFileSync('mkfifo', [path]);
+    const fd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
+    this.#pipe = new Socket({ fd, readable: true, writable: false });
+    this.#pipe.on('error', () => this.stop());
+    this.#pipe.on('data', (bytes: Buffer) => {
+      this.#fedMs = performance.now();
+      const closes = bytes.toString('latin1').endsWith(MAGIC_CLOSE);
+      if (closes && this.isArmed) onDisarm();
+      this.isArmed = !closes;
+    });
+    this.#timer = setInterval(() => {
+      const isDue = this.isArmed && performance.now() - this.#fedMs > TIMEOUT_MS;
+      this.#expiredPolls = isDue ? this.#expiredPolls + 1 : 0;
+      if (this.#expiredPolls < EXPIRED_POLLS) return;
+      this.isArmed = false;
+      this.hasFired = true;
+      void onExpiry();
+    }, POLL_INTERVAL_MS);
+  }
+
+  /** Makes the device visible in sysfs. Must be called once after each boot of the host. */
+  async install(): Promise<void> {
+    await this.machine.script(CREATE_SYSFS_ENTRIES);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#pipe.destroy();
+  }
+}
