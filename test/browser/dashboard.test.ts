@@ -5,8 +5,9 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { killMember } from '../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
-import { until } from '../harness/run-command.ts';
+import { startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../harness/paths.ts';
+import { until } from '../harness/timing.ts';
 import { missingChromium } from './chromium.ts';
 import { openBrowser } from './open-browser.ts';
 

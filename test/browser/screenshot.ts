@@ -3,8 +3,9 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { killMember } from '../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../harness/run-command.ts';
+import { startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../harness/paths.ts';
+import { pause, until } from '../harness/timing.ts';
 import { openBrowser } from './open-browser.ts';
 
 const TIMEOUT_MS = 90_000;

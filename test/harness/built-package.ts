@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from './loopback/loopback-cluster.ts';
+import { ROOT } from './paths.ts';
 
 const OUTPUT = join(ROOT, 'dist');
 

@@ -2,14 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import {
-  exampleConfiguration,
-  fencedCluster,
-  loadConfiguration,
-  NODES,
-  type Node,
-  runOnNodes,
-} from './cluster.ts';
-import {
   fencingRequests,
   LAB,
   power,
@@ -21,6 +13,14 @@ import {
   tryRun,
   waitFor,
 } from '../harness/qemu/lab.ts';
+import {
+  exampleConfiguration,
+  fencedCluster,
+  loadConfiguration,
+  NODES,
+  type Node,
+  runOnNodes,
+} from './cluster.ts';
 
 const KINDS = ['flock', 'fcntl'] as const;
 

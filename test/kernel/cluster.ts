@@ -1,7 +1,16 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { ROOT } from '../harness/loopback/loopback-cluster.ts';
-import { bootedGuests, type Guest, progress, putFile, run, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
+import { ROOT } from '../harness/paths.ts';
+import {
+  bootedGuests,
+  type Guest,
+  progress,
+  putFile,
+  run,
+  snapshot,
+  tryRun,
+  waitFor,
+} from '../harness/qemu/lab.ts';
 
 /** The guests that form the cluster. node3 is left for clients, servers or a witness. */
 export const NODES = ['node1', 'node2'] as const;

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../harness/paths.ts';
+import { LAB, progress, putFile, run, snapshot, waitFor } from '../harness/qemu/lab.ts';
 import {
   exampleConfiguration,
   fencedCluster,
@@ -12,7 +13,6 @@ import {
   runOnNodes,
   waitForStart,
 } from './cluster.ts';
-import { LAB, progress, putFile, run, snapshot, waitFor } from '../harness/qemu/lab.ts';
 
 export const DATABASE_ADDRESS = '10.77.0.100';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
-import { DATABASE_ADDRESS } from './drbd-cluster.ts';
 import { type Outcome, progress, runClient, waitFor } from '../harness/qemu/lab.ts';
+import { DATABASE_ADDRESS } from './drbd-cluster.ts';
 
 const PAUSE_MS = 500;
 

@@ -2,9 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type StatusReport, warningsOf } from '@holdfast/protocol';
 import { expect } from 'vitest';
-import { type Node, waitForStart } from './cluster.ts';
-import { drbdCluster, hasFencingConstraint, waitForDrbd, waitForReplication } from './drbd-cluster.ts';
-import { RowWriter } from './drbd-writer.ts';
 import {
   fencingRequests,
   power,
@@ -17,6 +14,9 @@ import {
   tryRun,
   waitFor,
 } from '../harness/qemu/lab.ts';
+import { type Node, waitForStart } from './cluster.ts';
+import { drbdCluster, hasFencingConstraint, waitForDrbd, waitForReplication } from './drbd-cluster.ts';
+import { RowWriter } from './drbd-writer.ts';
 
 /** Matches /proc/drbd on a primary that has no peer and has not suspended I/O. */
 const SERVES_ALONE = /ro:Primary\/Unknown ds:UpToDate\/\w+ C r/;

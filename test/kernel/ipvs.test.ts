@@ -1,4 +1,5 @@
 import { expect, onTestFinished } from 'vitest';
+import { power, run, runClient, scenario, spawnClient, waitFor } from '../harness/qemu/lab.ts';
 import {
   exampleConfiguration,
   fencedCluster,
@@ -8,7 +9,6 @@ import {
   runOnNodes,
   waitForStart,
 } from './cluster.ts';
-import { power, run, runClient, scenario, spawnClient, waitFor } from '../harness/qemu/lab.ts';
 
 const DIRECT = '10.77.0.102';
 const TUNNEL = '10.77.0.103';

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { fencingRequests, power, progress, putFile, run, scenario, waitFor } from '../harness/qemu/lab.ts';
 import {
   exampleConfiguration,
   fencedCluster,
@@ -8,7 +9,6 @@ import {
   runOnNodes,
   waitForStart,
 } from './cluster.ts';
-import { fencingRequests, power, progress, putFile, run, scenario, waitFor } from '../harness/qemu/lab.ts';
 
 const ADDRESS = '10.77.0.101';
 /** The file that the client writes, as the server sees it. */

@@ -1,9 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import {
+  bootId,
+  LAB,
+  progress,
+  run,
+  scenario,
+  setLink,
+  snapshot,
+  tryRun,
+  waitFor,
+} from '../harness/qemu/lab.ts';
 import { BEACON, installBeacon, watchBeacon } from './beacon.ts';
 import { loadConfiguration, NODES, type Node, runOnNodes, unfencedCluster, waitForStart } from './cluster.ts';
-import { bootId, LAB, progress, run, scenario, setLink, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
 
 const DISK = '/dev/vdc';
 const MSGWAIT_SECONDS = 30;

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { bootId, GUESTS, run, scenario, setLink, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
 import { BEACON, installBeacon, watchBeacon } from './beacon.ts';
 import { joinCluster, loadConfiguration, startDaemon, unfencedCluster, waitForStart } from './cluster.ts';
-import { bootId, GUESTS, run, scenario, setLink, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
 
 /** With `freeze`, a node without quorum leaves the beacon running, so that only the watchdog can end it. */
 const OPTIONS = 'property fencing-watchdog-timeout=15s no-quorum-policy=freeze';

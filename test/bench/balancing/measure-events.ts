@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
+import { pause, until } from '../../harness/timing.ts';
 import type { LoadBalancer } from './load-balancers.ts';
 import { GATEWAY, type Machines, runAgent, SERVICE, startServer, stopProgram } from './machines.ts';
 

@@ -1,4 +1,4 @@
-import { pause } from '../../harness/run-command.ts';
+import { pause } from '../../harness/timing.ts';
 import { CpuTime } from './cpu-time.ts';
 import type { LoadBalancer } from './load-balancers.ts';
 import { type Machines, SERVICE } from './machines.ts';

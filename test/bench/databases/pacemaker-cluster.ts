@@ -6,8 +6,8 @@ import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replic
 import { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { cibOf, corosyncConf } from '../../harness/products/pacemaker-machines.ts';
-import { until } from '../../harness/run-command.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
+import { until } from '../../harness/timing.ts';
 
 /** The cluster commands that the database fixtures call. They are linked to where Holdfast installs them. */
 const COMMANDS = ['crm_attribute', 'crm_resource'];

@@ -2,8 +2,8 @@ import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { postgres } from '../../cluster/databases/fixtures/postgres.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
+import { pause, until } from '../../harness/timing.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 export const EVENTS = ['killed server', 'lost node', 'switchover'] as const;

@@ -7,7 +7,7 @@ import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 import { errorText, readRecording } from '../../conformance/agent-commands/recorded-calls.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 /** The node ids are those that Corosync assigned in the recordings. */
 const CONFIGURATION = `

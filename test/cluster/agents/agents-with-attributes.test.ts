@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
+import { until } from '../../harness/timing.ts';
 
 const reason =
   namespacesSkipReason() ??

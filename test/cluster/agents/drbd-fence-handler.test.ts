@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember, pauseMember } from '../../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, run, until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { run } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const HANDLER = '/usr/lib/drbd/crm-fence-peer.sh';
 const reason = existsSync(HANDLER) ? undefined : 'drbd-utils is not installed';

@@ -1,13 +1,12 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** A web server agent whose monitor hangs if /srv/hangs exists. The PID file is lost on power-off. */
 const AGENT = `#!/bin/sh
 pid=/run/site-$OCF_RESOURCE_INSTANCE.pid

@@ -12,9 +12,10 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { listMarkedProcesses } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 /** An agent that lists its open descriptors and, like many agents, lets its service inherit them. */
 const AGENT = `#!/bin/sh

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
-import { killService, processOf } from './kill-service.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
+import { killService, processOf } from './kill-service.ts';
 
 /** The interval is so long that no recurring monitor runs during this test. */
 const CONFIGURATION = `

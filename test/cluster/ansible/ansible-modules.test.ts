@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 import {
   absentTask,
   elementTask,
@@ -13,7 +15,6 @@ import {
   resourceTask,
   type Task,
 } from './replayed-modules.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 
 const BIN = join(ROOT, 'packages/cli/dist/bundle');
 const DUMMY = 'ocf:heartbeat:Dummy';

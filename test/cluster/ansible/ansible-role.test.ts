@@ -5,10 +5,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { changeImage } from '../../../packages/lab/src/machines/systemd-container.ts';
 import { buildPackage } from '../../harness/built-package.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
-import { type Disks, installedMachinesSkipReason, SystemdContainer } from '../../harness/containers/systemd-cluster.ts';
-import { run } from '../../harness/run-command.ts';
+import {
+  type Disks,
+  installedMachinesSkipReason,
+  SystemdContainer,
+} from '../../harness/containers/systemd-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 import { addressOf, Switch } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
 
 const PLAYBOOK = join(process.env.HOLDFAST_ANSIBLE ?? '/usr/bin', 'ansible-playbook');
 const IS_LONG = process.env.HOLDFAST_EVENTS === 'all';

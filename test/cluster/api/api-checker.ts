@@ -3,8 +3,8 @@ import { createServer, request, type Server } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import { ROOT } from '../../harness/paths.ts';
 import { mapSchemas, type Schema } from '../../structure/json-schema.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
 
 type Content = Readonly<Record<string, { schema: Schema; 'x-events'?: Readonly<Record<string, Schema>> }>>;
 

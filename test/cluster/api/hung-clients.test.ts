@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { pause, until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('hung control clients', () => {
   const daemon = new UnitDaemon();

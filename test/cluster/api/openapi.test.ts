@@ -8,9 +8,10 @@ import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast
 import { CONTROL_PATHS, type ControlApi, type RequestOf } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { killMembers } from '../../../packages/lab/src/dev-supervisor.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 import { ApiChecker } from './api-checker.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
 
 /** Objects of the kinds that the example lacks. */
 const MORE = `

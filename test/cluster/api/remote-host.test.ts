@@ -3,8 +3,9 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileS
 import { dirname, join } from 'node:path';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 import { HAS_SSHD, startSshd } from './test-sshd.ts';
 
 if (!HAS_SSHD) console.warn('skipped: the tests of --host need openssh-server and openssh-client');

@@ -4,11 +4,11 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
-import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const reason =
   namespacesSkipReason() ??

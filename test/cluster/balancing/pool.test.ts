@@ -2,10 +2,11 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
-import { until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts';
+import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
+import { until } from '../../harness/timing.ts';
 
 const reason =
   namespacesSkipReason() ?? (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed');

@@ -5,10 +5,10 @@ import { parseStatements } from '@holdfast/formats';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { editConfiguration } from '../../../packages/admin/src/configuration/edit-configuration.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const skipped = isMissing(
   {

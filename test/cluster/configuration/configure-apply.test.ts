@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { encodeJoinToken } from '../../../packages/daemon/src/join/join-token.ts';
 import { readTokenBody, splitJoinToken } from '../../../packages/protocol/src/join-token.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 
 const FILES = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s\nproperty fencing-enabled=false\n';
 

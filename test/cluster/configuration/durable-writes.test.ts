@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { signalProcess } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { randomNumbers } from '../random/random-numbers.ts';
 
 /** Number of times that a daemon is killed with SIGKILL at a random moment. */

@@ -9,8 +9,9 @@ import { ResourceParam } from '../../../packages/cli/src/commands/resource/param
 import { type Outcome, type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 const CASES = join(process.env.HOLDFAST_SHARED ?? join(ROOT, '../shared'), 'field-cases');
 const skipped = isMissing(

@@ -5,7 +5,7 @@ import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layo
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { largeChange } from '../../bench/main-loop/large-change.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 /** The detection timeout. A change this large takes seconds on a busy host, and must not cause a suspicion. */
 const DETECTION_MS = 4000;

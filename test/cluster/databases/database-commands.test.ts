@@ -2,14 +2,14 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } 
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 import { WriteObserver } from './fixtures/write-observer.ts';
-import type { Machine } from '../../harness/namespaces/machine.ts';
-import { until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const IS_SHORT = process.env.HOLDFAST_EVENTS !== 'all';
 const LONGEST_MS = 600_000;

@@ -1,12 +1,12 @@
 import { appendFileSync, chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 import { WriteObserver } from './fixtures/write-observer.ts';
-import type { Machine } from '../../harness/namespaces/machine.ts';
-import { pause, until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
-import type { Machine } from '../../harness/namespaces/machine.ts';
-import { pause, until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const TOOL = '/usr/bin/mariadb-backup';
 const reason =

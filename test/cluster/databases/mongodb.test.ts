@@ -5,8 +5,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MONGODB_DIRECTORY } from '../../../resource-agents/test/installed-mongodb.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, run, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { run } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const reason =
   namespacesSkipReason() ??

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
-import { pause, until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { describe, test } from 'vitest';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ENGINES } from './random/engines.ts';
 import { Episode } from './random/episode.ts';
 import { describePlan, planEpisode } from './random/episode-plan.ts';
 import { RandomChoices } from './random/random-choices.ts';
 import { RunReport } from './random/run-report.ts';
 import { TestedCluster } from './random/tested-cluster.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
 /** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */

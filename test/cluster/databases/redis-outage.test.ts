@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { AGENTS } from './fixtures/durability-suite.ts';
 import { redis } from './fixtures/redis.ts';
-import type { Machine } from '../../harness/namespaces/machine.ts';
-import { until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const missing = ['/usr/bin/redis-server', `${AGENTS}/redis`].find((path) => !existsSync(path));
 const reason = namespacesSkipReason() ?? (missing && `${missing} is not installed`);

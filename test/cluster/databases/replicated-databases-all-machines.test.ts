@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 import { WriteObserver } from './fixtures/write-observer.ts';
-import { until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 
 const DATABASES = [
   { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },

@@ -14,7 +14,7 @@ import { measureDowntime } from '../../../packages/lab/src/machines/measure-down
 import { missingPrograms } from '../../../packages/lab/src/machines/start-containers.ts';
 import { deployExample, undeployExample } from '../../../packages/lab/src/machines/start-example.ts';
 import { whyNoContainers } from '../../../packages/lab/src/machines/systemd-container.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 
 /** Groups of examples that run one after another on the same hosts, with the number of hosts. */
 export const EXAMPLE_GROUPS = {

@@ -17,9 +17,9 @@ import {
   removeContainerCgroup,
   whyNoContainers,
 } from '../../../packages/lab/src/machines/systemd-container.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 import { EXAMPLE_GROUPS } from './example-suite.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
 
 const reason = whyNoContainers();
 if (reason) console.warn(`examples on machines: skipped, ${reason}`);

@@ -6,8 +6,8 @@ import { type DevCluster, startDevCluster } from '../../../packages/lab/src/dev-
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 test('a stopped development cluster resumes with its configuration changes', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-resumed-'));

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runTour } from '../../../packages/lab/src/failover-tour.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 test('the tour: a killed node is detected and fenced, its service fails over, and two instances never run', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-tour-'));

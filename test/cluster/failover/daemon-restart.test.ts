@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, failResource, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 describe('a daemon that is killed and restarts before its node is declared lost', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const reason = namespacesSkipReason();
 if (reason) console.warn(`cluster failures in network namespaces: skipped, ${reason}`);

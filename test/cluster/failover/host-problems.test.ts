@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { run, until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { run } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
   let daemon: UnitDaemon;

@@ -6,7 +6,7 @@ import type { StatusReport } from '@holdfast/protocol';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import type { DevCluster } from '../../../packages/lab/src/dev-cluster.ts';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { until } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 
 /** The results of repeatedly killing the leader of one cluster. */
 export interface LeaderKillResults {

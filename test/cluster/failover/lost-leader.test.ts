@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { killLeaders, startCpuLoad, writeExample } from './kill-leaders.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { killLeaders, startCpuLoad, writeExample } from './kill-leaders.ts';
 
 const example = mkdtempSync(join(tmpdir(), 'holdfast-leaders-'));
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { randomNumbers } from '../random/random-numbers.ts';
 
 const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);

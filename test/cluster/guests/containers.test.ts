@@ -5,6 +5,10 @@ import { loadExample } from '../../../packages/admin/src/example/example-files.t
 import { fillExample } from '../../../packages/admin/src/example/fill-example.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 import {
   equipWithPodman,
   podmanSkipReason,
@@ -12,9 +16,6 @@ import {
   REGISTRY,
   startRegistry,
 } from './podman-machine.ts';
-import { run, until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { addressOf } from '../../harness/rack/switch.ts';
 
 const reason = namespacesSkipReason() ?? podmanSkipReason();
 if (reason) console.warn(`containers: skipped, ${reason}`);

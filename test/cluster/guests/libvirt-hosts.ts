@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { until } from '../../harness/timing.ts';
 
 const EMULATOR = '/usr/bin/qemu-system-x86_64';
 const BOOT_MARK = 0xff;

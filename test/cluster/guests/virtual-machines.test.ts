@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { LibvirtHosts, libvirtSkipReason, STEPS, type Step } from './libvirt-hosts.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
+import { LibvirtHosts, libvirtSkipReason, STEPS, type Step } from './libvirt-hosts.ts';
 
 const reason = libvirtSkipReason();
 if (reason) console.warn(`virtual machines: skipped, ${reason}`);

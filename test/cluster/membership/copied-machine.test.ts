@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { pause, until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon, type UnitDaemonOptions } from '../../harness/loopback/unit-daemon.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
   const daemons = new Map<string, UnitDaemon>();

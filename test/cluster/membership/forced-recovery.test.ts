@@ -6,8 +6,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { signalProcess } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 const REASON = 'the other two burned';
 const EXIT_DATA = 65;

@@ -7,7 +7,7 @@ import { NodeAddress } from '../../../packages/cli/src/commands/node/address.ts'
 import { type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 describe('a node whose store is restored from a backup (rule 16)', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;

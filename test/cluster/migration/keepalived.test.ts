@@ -4,20 +4,13 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { importKeepalived } from '../../../packages/importers/src/index.ts';
 import { primitivesOf } from '../../../packages/model/src/index.ts';
 import { checkServer } from '../../../resource-agents/pool/check-server.ts';
-import { CONFIGURATIONS, fileOf, GLOBALS } from './keepalived-configurations.ts';
-import {
-  enterPhase,
-  equip,
-  type HostState,
-  intervalOf,
-  observe,
-  runsOf,
-} from './observed-host.ts';
 import { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { Switch } from '../../harness/rack/switch.ts';
+import { pause, until } from '../../harness/timing.ts';
+import { CONFIGURATIONS, fileOf, GLOBALS } from './keepalived-configurations.ts';
+import { enterPhase, equip, type HostState, intervalOf, observe, runsOf } from './observed-host.ts';
 
 const skipReason =
   namespacesSkipReason() ?? (existsSync('/usr/sbin/keepalived') ? undefined : 'keepalived is missing');

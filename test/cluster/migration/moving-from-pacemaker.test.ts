@@ -12,7 +12,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from '../../harness/built-package.ts';
-import { ReconnectingClient } from '../databases/fixtures/reconnecting-client.ts';
 import {
   type Disks,
   installedMachinesSkipReason,
@@ -21,8 +20,10 @@ import {
 } from '../../harness/containers/systemd-cluster.ts';
 import { cibOf, corosyncConf, startPacemaker } from '../../harness/products/pacemaker-machines.ts';
 import { PowerSwitch } from '../../harness/rack/power-switch.ts';
-import { run, until } from '../../harness/run-command.ts';
 import { addressOf, Switch } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
+import { ReconnectingClient } from '../databases/fixtures/reconnecting-client.ts';
 
 const DOCUMENT = readFileSync(
   fileURLToPath(new URL('../../../docs/moving-from-pacemaker.md', import.meta.url)),

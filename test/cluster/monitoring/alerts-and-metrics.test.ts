@@ -8,8 +8,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { freePort } from '../../../packages/lab/src/free-address.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 /** Pacemaker's unmodified sample alert agent. */
 const SAMPLE = '/usr/share/pacemaker/alerts/alert_file.sh.sample';

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from '
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ownAddress } from '../../harness/loopback/loopback-addresses.ts';
-import { until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('the history files of a node', () => {
   const LISTEN = ownAddress();

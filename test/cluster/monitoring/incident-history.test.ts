@@ -12,8 +12,9 @@ import {
   healMember,
   killMember,
 } from '../../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 /** A fence device and two services that prefer different nodes. */
 const CONFIGURATION = `

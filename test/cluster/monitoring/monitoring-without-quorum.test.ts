@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { until } from '../../harness/timing.ts';
 
 const CONFIGURATION = `
 primitive web ocf:holdfast:service params command="exec sleep 1000" environment=MODE=hidden-value

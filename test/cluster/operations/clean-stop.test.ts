@@ -5,8 +5,9 @@ import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { findOverlappingInstances, ServicePoller } from '../../../packages/lab/src/service-poller.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 describe('SIGTERM to the daemon on the node that runs the service', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;

@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-truthful-'));
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;

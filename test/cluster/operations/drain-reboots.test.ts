@@ -3,14 +3,15 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { baseConfiguration } from '../../harness/namespaces/namespace-cluster.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
 import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from '../databases/fixtures/postgres.ts';
-import type { Machine } from '../../harness/namespaces/machine.ts';
-import { baseConfiguration, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
-import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts';
 
 const reason =
   namespacesSkipReason() ??

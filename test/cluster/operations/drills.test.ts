@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../../packages/client/src/index.ts';
-import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
+import { until } from '../../harness/timing.ts';
 
 const reason = namespacesSkipReason();
 if (reason) console.warn(`drills in network namespaces: skipped, ${reason}`);

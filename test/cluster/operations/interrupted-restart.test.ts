@@ -5,8 +5,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Configure } from '../../../packages/cli/src/commands/configure/index.ts';
 import { runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 

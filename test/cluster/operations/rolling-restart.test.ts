@@ -5,8 +5,9 @@ import { Maintenance } from '../../../packages/cli/src/commands/maintenance.ts';
 import { runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { ServicePoller } from '../../../packages/lab/src/service-poller.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 let poller: ServicePoller;

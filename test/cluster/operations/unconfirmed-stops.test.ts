@@ -9,7 +9,7 @@ import { Ticket } from '../../../packages/cli/src/commands/ticket.ts';
 import { type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf, cutMember, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 

@@ -20,12 +20,16 @@ import {
   SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
 import { PowerSwitch } from '../../harness/rack/power-switch.ts';
-import { pause, run, until } from '../../harness/run-command.ts';
 import { addressOf, Switch } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { buildStandIns } from './stand-in-packages.ts';
 
 const SERVICE = addressOf('public', 100);
-const DOCUMENT = readFileSync(fileURLToPath(new URL('../../../docs/first-cluster.md', import.meta.url)), 'utf8');
+const DOCUMENT = readFileSync(
+  fileURLToPath(new URL('../../../docs/first-cluster.md', import.meta.url)),
+  'utf8',
+);
 /** The configuration from the document, with the fence device and the virtual IP of this test. */
 const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
   .replace(/fence_ipmilan params (\S+) .*/g, 'fence_rack params $1 socket=/mnt/shared/power.sock')

@@ -16,7 +16,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from '../../harness/built-package.ts';
 import { ownAddress } from '../../harness/loopback/loopback-addresses.ts';
-import { until } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 
 describe('the archive built by npm run package', () => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-machine-')));

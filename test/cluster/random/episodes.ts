@@ -1,5 +1,5 @@
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { DETECTION_MS, type LockCheckedCluster } from './lock-checked-cluster.ts';
 
 const LINKS = ['link0', 'link1'] as const;

@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { until } from '../../harness/run-command.ts';
 import { CLIENT_ADDRESS, NETWORKS } from '../../harness/rack/switch.ts';
 import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
+import { until } from '../../harness/timing.ts';
 
 /** The shape of a cluster. With `witness`, watchdogs and a witness object replace the fence device. */
 export interface ClusterSetup {

@@ -11,8 +11,9 @@ import {
   resumeMember,
 } from '../../../packages/lab/src/dev-faults.ts';
 import { findOverlappingInstances, ServicePoller } from '../../../packages/lab/src/service-poller.ts';
-import { ROOT, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 /** How long random faults are injected. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { pause, until } from '../../harness/run-command.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { type EpisodeContext, FAULTS, PROCEDURES } from './episodes.ts';
 import { type ClusterSetup, LockCheckedCluster } from './lock-checked-cluster.ts';
 import { randomNumbers } from './random-numbers.ts';

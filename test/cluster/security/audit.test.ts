@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('the audit log', () => {
   const daemon = new UnitDaemon();

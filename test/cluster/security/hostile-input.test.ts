@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const silent = { onMessage: () => undefined, onGossip: () => undefined, onLinkChange: () => undefined };
 const noRequests = { onRequest: () => Promise.reject(new Error('answers nothing')) };

@@ -16,9 +16,9 @@ import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ControlClient } from '../../../packages/client/src/index.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
-import { until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 
 /* Every planted secret begins with "Inline" or "Hidden", so that one search finds any of them. */
 const INLINE = /Inline[A-Z]\w*/g;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { until } from '../../harness/run-command.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
+import { until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)("the operators' Unix group", () => {
   let daemon: UnitDaemon;

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { BOOTH_ADDRESSES, BOOTH_TIMES, type Site, TwoSites, twoSitesSkipReason } from './two-sites.ts';
 
 const STANDBY = 'OK: This site is on standby for ticket main: client-address, site-server are stopped here.';

@@ -11,7 +11,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { buildPackage } from '../../harness/built-package.ts';
-import { ROOT } from '../../harness/loopback/loopback-cluster.ts';
 import { AddressObserver } from '../../harness/clients/address-observer.ts';
 import {
   type Disks,
@@ -19,9 +18,11 @@ import {
   installImage,
   SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 import { PowerSwitch } from '../../harness/rack/power-switch.ts';
-import { run, until } from '../../harness/run-command.ts';
 import { addressOf, Switch } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 
 export type Site = 'east' | 'west';
 

@@ -1,6 +1,6 @@
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import type { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 /** The cluster and the roles of its nodes just before an event. */
 export interface EventContext {

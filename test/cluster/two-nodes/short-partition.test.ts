@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
-import { NamespaceCluster, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const reason =
   namespacesSkipReason() ??

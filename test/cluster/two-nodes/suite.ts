@@ -6,14 +6,18 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { NamespaceCluster, VIRTUAL_IP } from '../../harness/namespaces/namespace-cluster.ts';
-import { pause, until } from '../../harness/run-command.ts';
+import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
-import { type EventContext, TWO_MACHINE_EVENTS } from './events.ts';
 import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
+import { pause, until } from '../../harness/timing.ts';
+import { type EventContext, TWO_MACHINE_EVENTS } from './events.ts';
 
-const DOCUMENT = readFileSync(fileURLToPath(new URL('../../../docs/two-machines.md', import.meta.url)), 'utf8');
+const DOCUMENT = readFileSync(
+  fileURLToPath(new URL('../../../docs/two-machines.md', import.meta.url)),
+  'utf8',
+);
 /** Long enough for a node to stop a resource and for a fence device to be retried. Milliseconds. */
 const WATCHED_MS = 12_000;
 /** Time that the fence device of a typical server takes. Milliseconds. */

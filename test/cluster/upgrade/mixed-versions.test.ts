@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 import type { PowerAction } from '../../harness/rack/power-switch.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { buildReleased, hasReleased } from './released-version.ts';
-import { pause, until } from '../../harness/run-command.ts';
 
 /** The commit of the release that wrote storage format 1, and that of 0.8.0. */
 const FIRST = '92fe365';
@@ -19,7 +19,6 @@ function missing(): string | undefined {
   return hasReleased(FIRST) ? undefined : `the history does not go back to ${FIRST}`;
 }
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const reason = missing();
 if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 

@@ -2,14 +2,14 @@ import { type ChildProcess, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '@holdfast/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Machine } from '../../harness/namespaces/machine.ts';
-import { run, until } from '../../harness/run-command.ts';
+import { ROOT } from '../../harness/paths.ts';
 import { Switch } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
+import { until } from '../../harness/timing.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const RELEASED = join(ROOT, '../shared/released');
 const NAMES = ['n1', 'n2', 'n3'];
 

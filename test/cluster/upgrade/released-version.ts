@@ -1,9 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { ROOT } from '../../harness/paths.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** The build directory. Git ignores it, and it is inside this checkout so that `node_modules` is found. */
 const BUILT = join(ROOT, 'dist/released');
 const PARTS = [

@@ -1,16 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   type DevCluster,
   type DevClusterOptions,
   startDevCluster,
 } from '../../../packages/lab/src/dev-cluster.ts';
+import { ROOT } from '../paths.ts';
 import { OWN_PORT } from './loopback-addresses.ts';
-
-/** Root of the repository. */
-export const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 
 /** Starts a cluster of real daemons on loopback addresses for one test file. Does not need root. */
 export async function startLoopbackCluster(

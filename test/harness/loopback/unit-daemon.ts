@@ -2,9 +2,9 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ROOT } from '../paths.ts';
+import { until } from '../timing.ts';
 import { ownAddress } from './loopback-addresses.ts';
-import { ROOT } from './loopback-cluster.ts';
-import { until } from '../run-command.ts';
 
 /** True if tests can start the daemon as root and connect to it as other users. */
 export const CAN_RUN_AS_UNIT = process.getuid?.() === 0 && groupId('haclient') !== undefined;

@@ -2,7 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ControlClient } from '../../../packages/client/src/index.ts';
-import { pause, run, spawnInteractive, until } from '../run-command.ts';
+import { run, spawnInteractive } from '../run-command.ts';
+import { pause, until } from '../timing.ts';
 
 export interface MachineOptions {
   readonly name: string;

@@ -1,45 +1,23 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { isUnheard, type StatusReport } from '../../../packages/client/src/index.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
-import { AddressObserver } from '../clients/address-observer.ts';
+import { FENCE_AGENTS, ROOT } from '../paths.ts';
+import { Rack, VIRTUAL_IP } from '../rack/rack.ts';
+import { addressOf } from '../rack/switch.ts';
+import { type Settings, until, withTiming } from '../timing.ts';
 import { Machine } from './machine.ts';
-import { PowerSwitch } from '../rack/power-switch.ts';
-import { pause, until } from '../run-command.ts';
-import { addressOf, Switch } from '../rack/switch.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-/** The virtual IP, which two hosts must never hold at the same time. */
-export const VIRTUAL_IP = addressOf('public', 100);
-/** Time that a fenced host takes to boot. */
-const BOOT_MS = 2_000;
-
-/** A cluster of real daemons in network namespaces, with a switch, a fence device and a client. Needs root. */
-export class NamespaceCluster {
-  readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-room-'));
-  readonly network = new Switch();
-  readonly machines: Machine[] = [];
-  readonly power = new PowerSwitch((action, name) => this.#cyclePower(action, name));
-  observer: AddressObserver | undefined;
+/** A cluster of real daemons on hosts that are sets of Linux namespaces. */
+export class NamespaceCluster extends Rack<Machine> {
   /** A hook that runs on each host after power-on, before its daemon starts. */
   equip: (machine: Machine) => Promise<void> = async () => undefined;
-  readonly #booting = new Map<Machine, Promise<void>>();
-  #closing = false;
 
   /**
    * Boots the hosts and forms the cluster. `root` is the build directory of the version to run. `form` replaces the
    * default way of joining the daemons into a cluster.
    */
-  async open(
-    count: number,
-    settings: Readonly<Record<string, unknown>> = {},
-    root = ROOT,
-    form = () => this.#form(),
-  ): Promise<void> {
-    await this.network.start(join(this.directory, 'switch'));
-    await this.power.listen(join(this.directory, 'power.sock'));
+  async open(count: number, settings: Settings = {}, root = ROOT, form = () => this.#form()): Promise<void> {
     const hosts = join(this.directory, 'hosts');
     const names = Array.from(
       { length: count },
@@ -52,61 +30,23 @@ export class NamespaceCluster {
         directory: join(this.directory, `m${index}`),
         addresses: [addressOf('link0', index), addressOf('link1', index)],
         root,
-        fenceAgents: fileURLToPath(new URL('../fence-agents', import.meta.url)),
+        fenceAgents: FENCE_AGENTS,
         hosts,
-        settings,
+        settings: withTiming(settings),
       });
       mkdirSync(machine.options.directory, { recursive: true });
       this.machines.push(machine);
     }
-    await Promise.all(this.machines.map((machine) => this.boot(machine)));
+    await this.powerUp();
     for (const machine of this.machines) await machine.awaitDaemon();
     await form();
     await this.settled();
-    this.observer = new AddressObserver(this.network, VIRTUAL_IP);
+    this.observe();
   }
 
-  async close(): Promise<void> {
-    this.#closing = true;
-    this.observer?.stop();
-    this.power.stop();
-    for (const machine of this.machines) {
-      await this.#booting.get(machine)?.catch(() => undefined);
-      await machine.powerOff();
-    }
-    this.network.stop();
-    if (!process.env.HOLDFAST_KEEP) rmSync(this.directory, { recursive: true, force: true });
-  }
-
-  machine(name: string): Machine {
-    const machine = this.machines.find((candidate) => candidate.name === name);
-    if (!machine) throw new Error(`no machine ${name}`);
-    return machine;
-  }
-
-  /**
-   * Cuts the power of a host. The network is disconnected first, because the kernel takes up to a second to tear down a
-   * namespace after its last process has died, and would reply for its addresses until then. A boot in progress is
-   * completed first.
-   */
-  async powerOff(machine: Machine): Promise<void> {
-    await this.#booting.get(machine)?.catch(() => undefined);
-    await this.network.disconnect(machine);
-    await machine.powerOff();
-  }
-
-  /** Powers a host on and starts its daemon. Does nothing if the host is already on. */
-  async boot(machine: Machine): Promise<void> {
-    const isBooting = this.#booting.get(machine);
-    if (isBooting || machine.poweredOn) return isBooting;
-    const booting = this.#switchOn(machine).finally(() => this.#booting.delete(machine));
-    this.#booting.set(machine, booting);
-    return booting;
-  }
-
-  async #switchOn(machine: Machine): Promise<void> {
+  protected override async switchOn(machine: Machine, connect: () => Promise<void>): Promise<void> {
     await machine.powerOn();
-    await this.network.connect(machine, this.machines.indexOf(machine) + 1);
+    await connect();
     await this.equip(machine);
     machine.startDaemon();
   }
@@ -180,24 +120,13 @@ export class NamespaceCluster {
       await machine.client.join(token, { timeoutMs: 30_000 });
     }
   }
-
-  async #cyclePower(action: 'off' | 'on' | 'reboot', name: string): Promise<void> {
-    const machine = this.machine(name);
-    if (action !== 'on') await this.powerOff(machine);
-    void this.#bootLater(machine);
-  }
-
-  async #bootLater(machine: Machine): Promise<void> {
-    await pause(BOOT_MS);
-    if (!this.#closing && !this.power.keepsOff.has(machine.name)) await this.boot(machine);
-  }
 }
 
 /** Returns the configuration that most tests share: a fence device and the virtual IP. */
 export function baseConfiguration(room: NamespaceCluster): string {
   const names = room.machines.map((machine) => machine.name).join(' ');
   return `
-primitive fence stonith:fence_rack params socket="${join(room.directory, 'power.sock')}" \
+primitive fence stonith:fence_rack params socket="${room.powerSocket}" \
   pcmk_host_list="${names}" pcmk_host_check=static-list op monitor interval=60s timeout=20s
 primitive vip ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_IP} cidr_netmask=24 nic=eth2 \
   op monitor interval=2s timeout=20s op start interval=0 timeout=20s op stop interval=0 timeout=20s

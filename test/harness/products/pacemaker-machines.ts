@@ -1,6 +1,6 @@
 import type { SystemdContainer } from '../containers/systemd-cluster.ts';
-import { until } from '../run-command.ts';
 import { addressOf } from '../rack/switch.ts';
+import { until } from '../timing.ts';
 
 /** `dc-deadtime` is shortened from Pacemaker's default of 20 s, because all nodes are already up. */
 const OPTIONS = {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, onTestFailed, test } from 'vitest';
 import { buildPackage } from '../built-package.ts';
-import { ROOT } from '../loopback/loopback-cluster.ts';
+import { ROOT } from '../paths.ts';
 
 export const GUESTS = ['node1', 'node2', 'node3'] as const;
 export type Guest = (typeof GUESTS)[number];

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { pause } from '../run-command.ts';
+import { pause } from '../timing.ts';
 
 /** An action that the fence device has executed. */
 export interface PowerAction {

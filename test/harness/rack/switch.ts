@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { VirtualSwitch as Networks } from '../../../packages/lab/src/machines/virtual-switch.ts';
-import { follow, spawnInteractive, until } from '../run-command.ts';
+import { follow, spawnInteractive } from '../run-command.ts';
+import { until } from '../timing.ts';
 
 export {
   addressOf,

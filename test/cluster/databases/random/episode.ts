@@ -1,5 +1,5 @@
 import type { Machine } from '../../../harness/namespaces/machine.ts';
-import { pause, until } from '../../../harness/run-command.ts';
+import { pause, until } from '../../../harness/timing.ts';
 import { ACTIONS, type PreparedCommand } from './actions.ts';
 import type { EpisodePlan } from './episode-plan.ts';
 import { FAULTS, type Fault, NOTICE_MS, type Repairs, type Step } from './faults.ts';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
-import { pause, until } from '../../../harness/run-command.ts';
 import type { Network } from '../../../harness/rack/switch.ts';
+import { pause, until } from '../../../harness/timing.ts';
 import type { RandomChoices } from './random-choices.ts';
 import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 

@@ -3,7 +3,8 @@ import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../../harness/namespaces/namespace-cluster.ts';
-import { run, until } from '../../../harness/run-command.ts';
+import { run } from '../../../harness/run-command.ts';
+import { until } from '../../../harness/timing.ts';
 
 const DISK_BYTES = 3 * 1024 ** 3;
 

@@ -1,7 +1,8 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
-import { pause, run, until } from '../../../harness/run-command.ts';
+import { run } from '../../../harness/run-command.ts';
+import { pause, until } from '../../../harness/timing.ts';
 import { type AcknowledgedWrite, DatabaseCluster } from '../fixtures/database-cluster.ts';
 import type { ReconnectingClient } from '../fixtures/reconnecting-client.ts';
 import { WriteObserver } from '../fixtures/write-observer.ts';
