@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { LONGEST } from './scripts/test-tiers.mjs';
+import { moduleTagsOf } from './scripts/test-tiers.mjs';
+import { scaled } from './test/harness/timing.ts';
 
 const manifest = readFileSync(new URL('package.json', import.meta.url), 'utf8');
 const pinned: string = JSON.parse(manifest).dependencies.node;
@@ -17,11 +18,11 @@ if (process.versions.node.split('.')[0] !== pinned.split('.')[0]) {
 /** Begins with the files that take longest: in a fresh checkout vitest knows no times, and would go by their size. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const place = ({ moduleId }: TestSpecification) => {
-      const found = LONGEST.findIndex((path) => moduleId.endsWith(path));
-      return found < 0 ? LONGEST.length : found;
-    };
-    return (await super.sort(files)).sort((one, other) => place(one) - place(other));
+    const sorted = await super.sort(files);
+    const slow = sorted.filter(({ moduleId }) =>
+      moduleTagsOf(readFileSync(moduleId, 'utf8')).includes('slow'),
+    );
+    return [...new Set([...slow, ...sorted])];
   }
 }
 
@@ -33,9 +34,26 @@ export default defineConfig({
   test: {
     include: ['packages/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'],
     // Generous: many tests start real processes, and a busy machine makes those slow, not wrong.
-    testTimeout: 90_000,
-    hookTimeout: 90_000,
-    expect: { poll: { timeout: 15_000 } },
+    testTimeout: scaled(180_000),
+    hookTimeout: scaled(300_000),
+    expect: { poll: { timeout: scaled(15_000) } },
+    tags: [
+      { name: 'quick', description: 'Runs in `npm test`, as does every file without a tier.' },
+      { name: 'system', description: 'Runs in `test:system`.', timeout: scaled(600_000) },
+      { name: 'soak', description: 'Runs only in `test:soak`.', timeout: scaled(2_400_000), priority: 1 },
+      { name: 'kernel', description: 'Runs in `test:kernel`.' },
+      { name: 'scalable', description: 'Runs again in `test:soak`, at a larger size or with fresh seeds.' },
+      {
+        name: 'exclusive',
+        description: 'Runs alone: it loads all CPUs, tolerates no stall or builds the package.',
+      },
+      { name: 'slow', description: 'Starts first, so that all workers stay busy to the end.' },
+      {
+        name: 'recorded',
+        description: 'Reads cases recorded from Pacemaker, crmsh or pcs, if they are present.',
+      },
+    ],
+    setupFiles: ['test/harness/setup.ts'],
     pool: 'forks',
     maxWorkers: 2,
     sequence: { sequencer: LongestFirst },

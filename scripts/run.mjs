@@ -1,9 +1,9 @@
 // Entry point of the npm scripts. Installs and builds as needed, then runs on the pinned Node.js.
 import { spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join, resolve } from 'node:path';
 import { packageAll } from './package.mjs';
 import {
   buildLibraries,
@@ -15,11 +15,13 @@ import {
   runOrExit,
   say,
 } from './setup.mjs';
-import { filesOf, testTiers } from './test-tiers.mjs';
+import { summarize } from './test-results.mjs';
+import { listTestFiles, phasesOf, sizesOf } from './test-tiers.mjs';
 
 const DEV_PROGRAM = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
 
-const [command, ...args] = process.argv.slice(2);
+const [command = '', ...args] = process.argv.slice(2);
+/** @type {Record<string, (args: string[]) => unknown>} */
 const COMMANDS = {
   start,
   test: (rest) => test('quick', rest),
@@ -38,6 +40,7 @@ if (!run) {
 }
 await run(args);
 
+/** @param {string[]} rest */
 async function start(rest) {
   await ensureInstalled();
   ensureBundled();
@@ -48,7 +51,7 @@ async function start(rest) {
     stdio: 'inherit',
   });
   // Forward signals so that the child can stop its daemons. A terminal already sends it Ctrl-C.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
     process.on(signal, () => {
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
     });
@@ -68,9 +71,12 @@ async function libraries() {
   buildLibraries();
 }
 
-/** Builds the release packages. `--arch arm64` selects another CPU architecture. */
+/**
+ * Builds the release packages.
+ * @param {string[]} argv `--arch arm64` selects another CPU architecture
+ */
 async function pack(argv) {
-  const [, arch, rest] = /^(?:--arch[ =](x64|arm64))?(.*)$/s.exec(argv.join(' '));
+  const [, arch, rest] = /^(?:--arch[ =](x64|arm64))?(.*)$/s.exec(argv.join(' ')) ?? [];
   if (rest) {
     say(`invalid arguments "${argv.join(' ')}": expected --arch x64 or --arch arm64`);
     process.exit(64);
@@ -80,23 +86,26 @@ async function pack(argv) {
   packageAll(arch);
 }
 
-/** Runs a tier. Arguments select test files: from all of them for `npm test`, otherwise from those of the tier. */
+/**
+ * @param {import('./test-tiers.mjs').Tier} tier
+ * @param {string[]} selection selects test files: from all of them for `npm test`, otherwise from those of the tier
+ */
 async function test(tier, selection) {
   await build();
   if (tier === 'quick' && selection.length > 0)
     return runOrExit(PINNED_NODE, [vitest(), 'run', ...selection]);
   if (tier === 'quick') checkTests();
   const seed = Number(process.env.HOLDFAST_SEED ?? randomInt(1_000_000));
-  const selected = testFiles().filter(
-    (file) => selection.length === 0 || selection.some((part) => file.includes(part)),
+  const selected = listTestFiles(ROOT).filter(
+    ({ path }) => selection.length === 0 || selection.some((part) => path.includes(part)),
   );
-  const phases = testTiers(seed)[tier].filter((phase) => filesOf(phase, selected).length > 0);
+  const phases = phasesOf(tier, selected);
   if (phases.length === 0) {
     say(`no ${tier} test file matches "${selection.join(' ')}"`);
     process.exit(64);
   }
   if (tier === 'soak') say(`the seed is ${seed}; set HOLDFAST_SEED=${seed} to repeat this run`);
-  const totals = { passed: 0, failed: 0, skipped: 0, failures: [] };
+  const results = [];
   let broken = false;
   const reports = mkdtempSync(join(tmpdir(), 'holdfast-test-'));
   for (const [index, phase] of phases.entries()) {
@@ -109,24 +118,35 @@ async function test(tier, selection) {
         vitest(),
         'run',
         // vitest matches a relative path as a substring, which would select other files too.
-        ...filesOf(phase, selected).map((file) => join(ROOT, file)),
+        ...phase.paths.map((file) => join(ROOT, file)),
         `--maxWorkers=${phase.workers}`,
         ...(phase.sharesProcess ? ['--no-isolate'] : []),
+        ...(tier === 'soak' ? [] : ['--tagsFilter=!soak']),
         '--reporter=default',
         '--reporter=json',
         `--outputFile.json=${report}`,
       ],
-      { cwd: ROOT, env: { ...phase.env, ...process.env }, stdio: ['ignore', 'inherit', 'inherit'] },
+      { cwd: ROOT, env: { ...sizesOf(tier, seed), ...process.env }, stdio: ['ignore', 'inherit', 'inherit'] },
     );
-    broken ||= result.status !== 0;
-    addTotals(totals, report, phase.name);
+    broken ||= result.status !== 0 || !existsSync(report);
+    if (existsSync(report)) results.push(...JSON.parse(readFileSync(report, 'utf8')).testResults);
     say(`tests: ${phase.name} took ${Math.round((performance.now() - startedMs) / 1000)} s`);
   }
   rmSync(reports, { recursive: true, force: true });
-  // Failures are repeated at the end so that they survive truncation of the output to its last lines.
-  for (const line of totals.failures) say(`failed: ${line}`);
-  process.stdout.write(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped\n`);
-  process.exit(broken || totals.failed > 0 ? 1 : 0);
+  const { passed, failures, skips } = summarize(results, {
+    root: ROOT,
+    tier,
+    isStrict: process.env.HOLDFAST_STRICT_SKIPS === '1',
+    hasRecordedCases: existsSync(
+      resolve(ROOT, process.env.HOLDFAST_SHARED ?? '../shared', 'scheduler-cases'),
+    ),
+  });
+  // Skips and failures are repeated at the end so that they survive truncation of the output to its last lines.
+  for (const line of skips) say(`skipped: ${line}`);
+  for (const line of failures) say(`failed: ${line}`);
+  if (broken && failures.length === 0) say('failed: vitest reported an error outside the tests');
+  process.stdout.write(`${passed} passed, ${failures.length} failed, ${skips.length} skipped\n`);
+  process.exitCode = broken || failures.length > 0 ? 1 : 0;
 }
 
 /** Type-checks the tests and checks formatting and lint rules. Errors fail the run; warnings do not. */
@@ -141,39 +161,6 @@ function checkTests() {
   ]);
 }
 
-function testFiles() {
-  const packages = readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}/test`);
-  return [...packages, 'resource-agents/test', 'test']
-    .filter((directory) => existsSync(join(ROOT, directory)))
-    .flatMap((directory) =>
-      readdirSync(join(ROOT, directory), { recursive: true }).map((file) => join(directory, file)),
-    )
-    .filter((file) => file.endsWith('.test.ts'));
-}
-
 function vitest() {
   return join(ROOT, 'node_modules/vitest/vitest.mjs');
-}
-
-function addTotals(totals, report, phase) {
-  try {
-    const numbers = JSON.parse(readFileSync(report, 'utf8'));
-    totals.passed += numbers.numPassedTests;
-    totals.failed += numbers.numFailedTests;
-    totals.skipped += numbers.numPendingTests + numbers.numTodoTests;
-    for (const { name, status, message, assertionResults } of numbers.testResults) {
-      const file = relative(ROOT, name);
-      for (const { fullName, failureMessages } of assertionResults) {
-        if (failureMessages.length === 0) continue;
-        const [problem] = failureMessages.at(-1).split('\n', 1);
-        totals.failures.push(`${file}: ${fullName}: ${problem.slice(0, 300)}`);
-      }
-      // A test file that fails to load or set up reports a file-level message.
-      if (status === 'failed' && message)
-        totals.failures.push(`${file}: ${message.split('\n', 1)[0].slice(0, 300)}`);
-    }
-  } catch {
-    say(`the ${phase} tests produced no report`);
-    totals.failed += 1;
-  }
 }

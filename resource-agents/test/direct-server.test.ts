@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';

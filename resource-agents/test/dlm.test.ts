@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { expect, test } from 'vitest';
 import { socketAddress } from '../dlm/kernel-lockspaces.ts';
 import { decodeRequest, encodeReply } from '../dlm/plock-record.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type PoolServer, readServer } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import type { DesiredService } from '../pool/balancer.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { PassThrough } from 'node:stream';

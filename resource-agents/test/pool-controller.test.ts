@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type PoolServer, readServer } from '@holdfast/model';
 import { expect, test, vi } from 'vitest';
 import type { Balancer, DesiredService } from '../pool/balancer.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { expect, test } from 'vitest';
 import { PoolRegistry } from '../pool/pool-registry.ts';
 

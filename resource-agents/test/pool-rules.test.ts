@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { findByEnvironment } from '@holdfast/agent-sdk';
 import { isGoodStatus, readServer, serverText } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';

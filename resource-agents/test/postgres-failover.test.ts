@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

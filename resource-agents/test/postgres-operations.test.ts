@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import {
   appendFileSync,
   existsSync,

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -5,9 +7,9 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { killMember } from '../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../harness/paths.ts';
-import { until } from '../harness/timing.ts';
+import { scaled, until } from '../harness/timing.ts';
 import { missingChromium } from './chromium.ts';
 import { openBrowser } from './open-browser.ts';
 
@@ -22,7 +24,7 @@ const SLOW = { timeout: 2 * STEP_MS };
 describe.skipIf(reason !== undefined)(
   `the dashboard in Chromium${reason ? ` (skipped: ${reason})` : ''}`,
   () => {
-    let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+    let cluster: LoopbackCluster;
     let browser: Browser;
     let page: Page;
     let program: ChildProcess | undefined;
@@ -36,12 +38,12 @@ describe.skipIf(reason !== undefined)(
         settings: ({ addresses }) => ({ dashboard: `${addresses[0]?.split(':')[0]}:${PORT}` }),
       });
       browser = await openBrowser();
-    }, 90_000);
+    });
 
     afterAll(async () => {
       program?.kill();
       await browser?.close();
-      await cluster?.stop();
+      await cluster?.close();
     });
 
     const socketOf = (at: number): string => cluster.record.members[at]?.socket ?? '';
@@ -253,7 +255,7 @@ describe.skipIf(reason !== undefined)(
         await field.or(other.getByText(`${user} (operator)`)).waitFor();
         return field.isVisible();
       };
-      await expect.poll(isSignedOut, { timeout: 45_000, interval: 1_000 }).toBe(true);
+      await expect.poll(isSignedOut, { timeout: scaled(45_000), interval: 1_000 }).toBe(true);
       expect(complaints).toEqual([]);
     });
   },

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -30,7 +32,7 @@ const digestOf = (text: string): string => createHash('sha256').update(text).dig
 let bundle = '';
 beforeAll(async () => {
   bundle = await bundleForBrowser();
-}, 60_000);
+});
 
 describe('the policy engine in a browser', () => {
   it('is a bundle of less than 500 kB gzipped that uses no Node API', () => {
@@ -42,7 +44,6 @@ describe('the policy engine in a browser', () => {
 
   it.skipIf(reason !== undefined)(
     `computes the same results in Chromium as in Node${reason === undefined ? '' : ` (skipped: ${reason})`}`,
-    { timeout: 120_000 },
     async () => {
       const documents = Array.from({ length: SEEDS }, (_unused, index) =>
         formatCib(generateCluster(index + 1)),

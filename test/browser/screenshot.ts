@@ -25,7 +25,7 @@ try {
   await until('the failover', TIMEOUT_MS, async () => ((await webNode(socket)) ?? victim) !== victim);
   await takeScreenshot(socket);
 } finally {
-  await cluster.stop();
+  await cluster.close();
   await browser.close();
 }
 

@@ -1,3 +1,5 @@
+// @module-tag recorded
+
 import { decodeText, printConfiguration, readConfiguration } from '@holdfast/formats';
 import { importPacemaker } from '@holdfast/importers';
 import { validateConfiguration } from '@holdfast/model';

@@ -8,3 +8,6 @@ export const RECORDED_CASES = resolve(process.env.HOLDFAST_SHARED ?? join(ROOT, 
 
 export const FENCE_AGENTS = join(import.meta.dirname, 'fence-agents');
 export const TEST_AGENTS = join(import.meta.dirname, 'resource-agents');
+
+/** The bundled command line. */
+export const HOLDFAST = join(ROOT, 'packages/cli/dist/bundle/holdfast');

@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { type Guest, putFile, spawnClient } from '../harness/qemu/lab.ts';
+import { type Guest, guests, putFile } from '../harness/qemu/lab.ts';
 
 const PORT = 7002;
 
@@ -37,7 +37,7 @@ export async function installBeacon(guests: readonly Guest[]): Promise<void> {
  */
 export function watchBeacon(): () => string[] {
   let received = '';
-  const listener = spawnClient('socat', ['-u', `UDP4-RECV:${PORT}`, '-']);
+  const listener = guests.spawnClient('socat', '-u', `UDP4-RECV:${PORT}`, '-');
   listener.stdout?.on('data', (chunk) => {
     received += chunk;
   });

@@ -1,10 +1,12 @@
+// @module-tag kernel
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import {
   fencingRequests,
+  guests,
   LAB,
-  power,
   progress,
   putFile,
   run,
@@ -114,12 +116,12 @@ scenario('GFS2 loses no line through a power loss, the return of the node and da
   );
 
   // node1 founded the cluster and leads it.
-  await power('node1', 'off');
+  await guests.powerOff(guests.machine('node1'));
   await waitFor('node1 is fenced', () => fencingRequests().length > 0);
   await waitForAppends(['node2']);
   expect(await run('node2', TRY_FCNTL)).toBe('free\ngranted\n');
   await holdLocks('node2');
-  await power('node1', 'on');
+  await guests.boot(guests.machine('node1'));
   await waitForAppends(NODES);
 
   await run('node2', 'holdfast maintenance on');
@@ -151,7 +153,7 @@ scenario('a node whose DLM controller is killed is fenced, and the other continu
   await waitForAppends(NODES);
   await run('node2', 'kill -KILL "$(head -1 /var/lib/holdfast/agents/dlm-dlm.pid)"');
   await waitFor('node2 is fenced', () => fencingRequests().length > 0);
-  await power('node2', 'off');
+  await guests.powerOff(guests.machine('node2'));
   await waitForAppends(['node1']);
   await expectNoLostLine('node1');
   expect(fencingRequests()).toEqual(['node2 reboot']);

@@ -1,10 +1,12 @@
-/** Runs examples/drbd-mariadb with the unchanged agent and fence handler, while a client inserts rows. */
+// @module-tag kernel
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type StatusReport, warningsOf } from '@holdfast/protocol';
 import { expect } from 'vitest';
+/** Runs examples/drbd-mariadb with the unchanged agent and fence handler, while a client inserts rows. */
 import {
   fencingRequests,
-  power,
+  guests,
   progress,
   putFile,
   run,
@@ -81,7 +83,7 @@ for (const role of ['primary', 'secondary'] as const) {
       const survivor = role === 'primary' ? nodes.secondary : nodes.primary;
       await setFencingDelay(seconds);
       const writer = await RowWriter.start();
-      await power(victim, 'off');
+      await guests.powerOff(guests.machine(victim));
       await waitForDrbd(survivor, SERVES_ALONE);
       await waitForStart(survivor, 'drbd-address', survivor);
       await writer.expectNoLoss();
@@ -129,7 +131,7 @@ scenario('DRBD: if fencing fails, I/O is reported as suspended until an operator
   const { primary, secondary } = await drbdCluster();
   await putFile(primary, '/usr/sbin/fence_lab', '#!/bin/sh\nexit 1\n', '755');
   const writer = await RowWriter.start();
-  await power(secondary, 'off');
+  await guests.powerOff(guests.machine(secondary));
   await waitForReport(
     primary,
     'suspended I/O without a leader',

@@ -1,5 +1,7 @@
+// @module-tag kernel
+
 import { expect, onTestFinished } from 'vitest';
-import { power, run, runClient, scenario, spawnClient, waitFor } from '../harness/qemu/lab.ts';
+import { guests, run, runClient, scenario, waitFor } from '../harness/qemu/lab.ts';
 import {
   exampleConfiguration,
   fencedCluster,
@@ -80,7 +82,7 @@ scenario('IPVS connections survive the power loss of their director with NAT, DR
     return all.every(({ entry }) => entry.test(table));
   });
 
-  await power(active, 'off');
+  await guests.powerOff(guests.machine(active));
   await waitForAddresses(standby, standby);
   await Promise.all(all.map((connection) => connection.request()));
   await expectNewConnections();
@@ -117,7 +119,7 @@ async function expectNewConnections(): Promise<void> {
 }
 
 function connect(address: string, clientPort: number): Connection {
-  const child = spawnClient('socat', ['-', `TCP:${address}:80,sourceport=${clientPort}`]);
+  const child = guests.spawnClient('socat', '-', `TCP:${address}:80,sourceport=${clientPort}`);
   onTestFinished(() => void child.kill());
   let received = '';
   for (const stream of [child.stdout, child.stderr]) {

@@ -1,5 +1,7 @@
+// @module-tag kernel
+
 import { expect } from 'vitest';
-import { fencingRequests, power, progress, putFile, run, scenario, waitFor } from '../harness/qemu/lab.ts';
+import { fencingRequests, guests, progress, putFile, run, scenario, waitFor } from '../harness/qemu/lab.ts';
 import {
   exampleConfiguration,
   fencedCluster,
@@ -54,7 +56,7 @@ scenario('an NFS client keeps its lock and its writes through a move and a power
   await run(first, `holdfast node online ${first}`);
   await expectLockedWrites(second);
 
-  await power(second, 'off');
+  await guests.powerOff(guests.machine(second));
   await waitForStart(first, 'nfs-address', first);
   expect(new Set(fencingRequests().map((request) => request.split(' ')[0]))).toEqual(new Set([second]));
   await expectLockedWrites(first);

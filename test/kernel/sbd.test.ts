@@ -1,13 +1,15 @@
+// @module-tag kernel
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import {
   bootId,
+  guests,
   LAB,
   progress,
   run,
   scenario,
-  setLink,
   snapshot,
   tryRun,
   waitFor,
@@ -62,7 +64,7 @@ scenario(
     expect(before).not.toContain(undefined);
     await waitFor('the beacon is received from node2', () => senders().includes('node2'));
 
-    await setLink('node2', 'cluster', 'down');
+    await guests.cut(guests.machine('node2'));
     await waitFor('sbd has reset a node', () => NODES.some(wasResetBySbd));
     const resetMs = performance.now();
     const slots = await run('node1', `sbd -d ${DISK} list`);

@@ -1,5 +1,7 @@
+// @module-tag kernel
+
 import { expect } from 'vitest';
-import { bootId, GUESTS, run, scenario, setLink, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
+import { bootId, GUESTS, guests, run, scenario, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
 import { BEACON, installBeacon, watchBeacon } from './beacon.ts';
 import { joinCluster, loadConfiguration, startDaemon, unfencedCluster, waitForStart } from './cluster.ts';
 
@@ -25,7 +27,7 @@ scenario('the watchdog resets a partitioned node before its resource starts else
   expect(before).not.toContain(undefined);
   await waitFor('the beacon is received from node2', () => senders().includes('node2'));
 
-  await setLink('node2', 'cluster', 'down');
+  await guests.cut(guests.machine('node2'));
   await waitFor('the beacon is received from node1', () => senders().includes('node1'));
   await waitFor(
     'node2 has booted again',

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { Scenario } from '@holdfast/simulator';
 import { expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ApiResponse, MemberVoteAnswer } from '@holdfast/protocol';
 import { runSeed, Scenario } from '@holdfast/simulator';
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, it } from 'vitest';
 import { type ElectionConditions, loseLeader } from './lost-leader.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+
 import { type ClusterInformation, StreamableConfiguration } from '@holdfast/model';
 import { ClusterNode, type PolicyAnswer } from '@holdfast/node';
 import {

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { Scenario } from '@holdfast/simulator';
 import { describe, expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';

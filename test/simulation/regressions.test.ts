@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { type FixedDesign, runSeed } from '@holdfast/simulator';
 import { describe, expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';

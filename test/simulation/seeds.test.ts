@@ -1,3 +1,8 @@
+// @module-tag quick
+// @module-tag system
+// @module-tag scalable
+// @module-tag slow
+
 import { spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, it } from 'vitest';
 import { ALL_RULES, type ModelRules, searchTwoNodeModel } from './two-node-model.ts';
 

@@ -1,44 +1,70 @@
-import { expect, test } from 'vitest';
-import { filesOf, LONGEST, type TestPhase, testTiers } from '../../scripts/test-tiers.mjs';
+import { describe, expect, test } from 'vitest';
+import { ALLOWED_SKIPS, summarize } from '../../scripts/test-results.mjs';
+import { listTestFiles, phasesOf, TIERS, type Tier } from '../../scripts/test-tiers.mjs';
 import { PURE_PACKAGES } from './layers.ts';
-import { sourceFiles } from './source-files.ts';
+import { ROOT, sourceFiles } from './source-files.ts';
 
-const { quick, system, soak, kernel } = testTiers(1);
-const phases = [...quick, ...system, ...soak, ...kernel];
+const files = listTestFiles(ROOT);
 const sources = sourceFiles('packages', 'resource-agents', 'test');
 const tests = sources.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
-const filesIn = (tier: readonly TestPhase[]) => tier.flatMap((phase) => filesOf(phase, tests));
+const filesIn = (tier: Tier) => phasesOf(tier, files).flatMap(({ paths }) => paths);
 
 test('every test file is in a tier', () => {
   expect(tests.length).toBeGreaterThan(300);
-  expect([...new Set(filesIn(phases))].sort()).toEqual([...tests].sort());
+  expect([...new Set(TIERS.flatMap(filesIn))].sort()).toEqual([...tests].sort());
 });
 
 test('only the seeds run twice in `npm test` and `test:system`', () => {
-  const files = filesIn([...quick, ...system]);
-  expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual(['test/simulation/seeds.test.ts']);
+  const both = [...filesIn('quick'), ...filesIn('system')];
+  expect(both.filter((file, at) => both.indexOf(file) !== at)).toEqual(['test/simulation/seeds.test.ts']);
 });
 
-test('`test:soak` runs every file that skips cases without HOLDFAST_EVENTS', () => {
-  const gated = sources
-    .filter(({ path, text }) => tests.includes(path) && /env\.HOLDFAST_EVENTS/.test(text))
-    .map(({ path }) => path);
-  expect(gated).not.toEqual([]);
-  expect(filesIn(soak)).toEqual(expect.arrayContaining(gated));
-});
-
-test('every path that the tiers name has test files', () => {
-  const named = [...LONGEST, ...phases.flatMap(({ paths, exclude = [] }) => [...paths, ...exclude])];
-  expect(named.filter((path) => !tests.some((file) => file.startsWith(path)))).toEqual([]);
+test('the soak tier runs every file that has a soak case, and no shared suite hides one', () => {
+  const tagged = sources.filter(({ text }) => text.includes("'soak'")).map(({ path }) => path);
+  expect(tagged.length).toBeGreaterThan(5);
+  expect(filesIn('soak')).toEqual(expect.arrayContaining(tagged));
 });
 
 test('only tests that change no global state share a process', () => {
-  const shared = phases.filter((phase) => phase.sharesProcess).flatMap(({ paths }) => paths);
+  const shared = phasesOf('quick', files).flatMap(({ sharesProcess, paths }) => (sharesProcess ? paths : []));
   expect(shared).not.toEqual([]);
   const pure = [
     ...PURE_PACKAGES.map((name) => `packages/${name}/`),
     'test/structure/',
     'test/conformance/scheduler/',
   ];
-  expect(shared.filter((path) => !pure.includes(path))).toEqual([]);
+  expect(shared.filter((path) => !pure.some((folder) => path.startsWith(folder)))).toEqual([]);
+});
+
+describe('a skipped test', () => {
+  const [allowed] = ALLOWED_SKIPS;
+
+  test.each([
+    ['fails in CI', {}, [1, 0]],
+    ['is only listed outside CI', { isStrict: false }, [0, 1]],
+    ['is accepted if it is on the list', { file: allowed?.file }, [0, 1]],
+    ['is accepted if its recorded cases are absent', { tags: ['recorded'], hasRecordedCases: false }, [0, 1]],
+    ['fails if its recorded cases are present', { tags: ['recorded'] }, [1, 0]],
+    ['does not count if it belongs to the soak tier', { tags: ['soak'] }, [0, 0]],
+    ['counts in its own tier', { tags: ['soak'], tier: 'soak' }, [1, 0]],
+    ['does not hide a failed setup', { status: 'failed', isStrict: false }, [1, 1]],
+  ])('%s', (_name, given, counts) => {
+    const usual = { root: '/', tier: 'system', isStrict: true, hasRecordedCases: true };
+    const { file, status, tags, ...run } = {
+      ...usual,
+      file: 'a.test.ts',
+      status: 'passed',
+      tags: [],
+      ...given,
+    };
+    const assertionResults = [
+      { fullName: `a ${allowed?.name}`, status: 'skipped', tags, failureMessages: [] },
+    ];
+    const { failures, skips } = summarize([{ name: `/${file}`, status, message: '', assertionResults }], run);
+    expect([failures.length, skips.length]).toEqual(counts);
+  });
+
+  test('is allowed only in files that exist', () => {
+    expect(tests).toEqual(expect.arrayContaining(ALLOWED_SKIPS.map(({ file }) => file)));
+  });
 });

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printConfiguration } from '@holdfast/formats';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -9,13 +8,10 @@ import { Verify } from '../src/commands/verify.ts';
 import { FakeControlServer } from './fake-control-server.ts';
 import { type Outcome, type Runnable, runAt } from './run-command.ts';
 
-const SHARED = process.env.HOLDFAST_SHARED ?? join(import.meta.dirname, '../../../../shared');
-const CASES = join(SHARED, 'field-cases');
-const available = existsSync(CASES);
-if (!available) console.log(`field cases are skipped: ${CASES} is not there`);
+const CASES = join(import.meta.dirname, 'testdata/field-cases');
 
-/** Configuration files that users supplied, with the expected results. */
-describe.skipIf(!available)('field cases', () => {
+/** Configuration files with the mistakes and encodings of hand-written input, with the expected results. */
+describe('field cases', () => {
   let server: FakeControlServer;
 
   beforeEach(async () => {

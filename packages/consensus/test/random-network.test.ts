@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag scalable
+
 import { describe, expect, it } from 'vitest';
 import { seeded } from '../../../test/scripted/seeded.ts';
 import { bootstrapState, emptyState, makeMembers, voter } from '../src/index.ts';

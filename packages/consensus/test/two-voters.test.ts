@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, it } from 'vitest';
 import { seeded } from '../../../test/scripted/seeded.ts';
 import { bootstrapState, makeMembers, voter } from '../src/index.ts';

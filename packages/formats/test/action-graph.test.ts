@@ -1,12 +1,14 @@
+// @module-tag recorded
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { RECORDED_CASES } from '../../../test/harness/paths.ts';
 import { formatActionGraph } from '../src/index.ts';
 import { parseActionGraph } from './parse-action-graph.ts';
 
-const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared');
 const directories = ['scheduler-cases', 'scheduler-generated']
-  .map((name) => join(shared, name, 'exp'))
+  .map((name) => join(RECORDED_CASES, name, 'exp'))
   .filter(existsSync);
 
 /** Removes whitespace, which Pacemaker's own comparison of graphs also ignores. */

@@ -1,11 +1,12 @@
+// @module-tag recorded
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
+import { RECORDED_CASES } from '../../../test/harness/paths.ts';
 import { type CibWarning, formatCib, parseCib } from '../src/index.ts';
 import { cpuMsSince } from './cpu-time.ts';
-
-const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared');
 
 const wrap = (configuration: string, version = 'pacemaker-3.10'): string =>
   `<cib validate-with="${version}" epoch="1"><configuration>${configuration}</configuration><status/></cib>`;
@@ -154,7 +155,7 @@ describe('hostile documents', () => {
 });
 
 for (const directory of ['scheduler-cases', 'scheduler-generated']) {
-  const path = join(shared, directory, 'xml');
+  const path = join(RECORDED_CASES, directory, 'xml');
   describe.skipIf(!existsSync(path))(
     `every input of ${directory}${existsSync(path) ? '' : ` (${path} is not there)`}`,
     () => {

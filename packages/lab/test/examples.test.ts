@@ -117,9 +117,8 @@ describe.each(exampleNames())('the example %s', (name) => {
     expect(found.map(({ verb, subject, fromNode }) => `${verb} ${subject} ${fromNode}`)).toEqual([]);
   });
 
-  test.runIf(existsSync(join(ROOT, 'examples', name, 'dev.sh')))(
-    'has all the values that its development scenario needs',
-    async () => {
+  if (existsSync(join(ROOT, 'examples', name, 'dev.sh')))
+    test('has all the values that its development scenario needs', async () => {
       const { design, trial } = readRunnableExample(join(ROOT, 'examples', name))!;
       const count = trial.machines ?? Math.min(3, design.machines.most);
       const given = new Map([...trial.values, ['power', 'none']]);
@@ -135,8 +134,7 @@ describe.each(exampleNames())('the example %s', (name) => {
           .map(({ id }) => id),
       ).toContain(trial.active);
       expect(trial.probeCommand).not.toBe('');
-    },
-  );
+    });
 
   test('is listed in the table of examples', () => {
     const table = readFileSync(join(ROOT, 'examples/README.md'), 'utf8').replace(/ +/g, ' ');

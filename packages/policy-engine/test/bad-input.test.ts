@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { parseCib } from '@holdfast/formats';
 import { simulateDocument } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';

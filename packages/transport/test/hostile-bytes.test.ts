@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';

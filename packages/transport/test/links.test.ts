@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { probeTcp } from '../src/tcp-probe.ts';

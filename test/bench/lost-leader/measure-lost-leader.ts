@@ -25,7 +25,7 @@ try {
   if (interrupted.length > 0) process.exitCode = 1;
 } finally {
   stopLoad();
-  await cluster.stop();
+  await cluster.close();
   rmSync(example, { recursive: true, force: true });
 }
 

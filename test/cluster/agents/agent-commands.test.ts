@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 import { errorText, readRecording } from '../../conformance/agent-commands/recorded-calls.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { pause, scaled, until } from '../../harness/timing.ts';
 
 /** The node ids are those that Corosync assigned in the recordings. */
 const CONFIGURATION = `
@@ -33,7 +35,7 @@ const RECORDINGS = [
 ];
 
 describe("the commands that agents call behave like Pacemaker's", () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let directory = '';
 
   beforeAll(async () => {
@@ -41,13 +43,13 @@ describe("the commands that agents call behave like Pacemaker's", () => {
     const [first] = cluster.record.members;
     await loadConfiguration(clientOf(first!), CONFIGURATION, 'test');
     directory = join(first!.directory, 'state/commands');
-  }, 60_000);
+  });
 
-  afterAll(() => cluster?.stop(), 30_000);
+  afterAll(() => cluster?.close());
 
   /** Runs a command as an agent does, in a shell that finds it through `PATH`. */
   function call(command: string): Promise<{ code: number; stdout: string; stderr: string }> {
-    const options = { env: { PATH: `${directory}:/usr/bin:/bin` }, timeout: 20_000 };
+    const options = { env: { PATH: `${directory}:/usr/bin:/bin` }, timeout: scaled(20_000) };
     return new Promise((resolve) => {
       const child = execFile('/bin/sh', ['-c', command], options, (_error, stdout, stderr) =>
         resolve({ code: child.exitCode ?? -1, stdout, stderr }),

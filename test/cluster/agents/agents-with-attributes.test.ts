@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -27,9 +29,9 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
   beforeAll(async () => {
     await room.open(3);
     await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
-  }, 120_000);
+  });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());
@@ -53,7 +55,7 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
     expect(await room.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
     await room.network.heal(machine, ['public']);
     expect(room.power.executed).toEqual([]);
-  }, 120_000);
+  });
 
   test('Stateful is promoted by its promotion scores, and fails over when the promoted node is lost', async () => {
     const [first = ''] = await until('a promoted copy', 30_000, async () => {
@@ -66,7 +68,7 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
       return nodes.length === 1 && nodes[0] !== first && nodes;
     });
     expect(next).not.toBe(first);
-  }, 120_000);
+  });
 
   /** Claims the attribute `speaker` for the `router` instance on a node. Returns the claim's holder. */
   async function claimant(name: string): Promise<string | undefined> {
@@ -100,5 +102,5 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
     expect(await Promise.all(others.map(claimant))).toEqual([first, first]);
     room.power.dead = false;
     await until('another claim', 60_000, async () => others.includes((await claimant(others[0]!)) ?? ''));
-  }, 250_000);
+  });
 });

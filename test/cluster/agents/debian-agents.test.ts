@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -59,9 +61,9 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
     const prepare = 'mount -t sysfs sysfs /sys && printf "%s" "$0" > /srv/nginx.conf';
     for (const machine of room.machines) await machine.script(prepare, WEB);
     await room.configure(`${baseConfiguration(room)}${REPORTERS}${OTHERS}`);
-  }, 120_000);
+  });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());
@@ -100,7 +102,7 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
       async () => (await attributeOf('cpu', '#health-cpu')) === 'green',
     );
     expect(await attributeOf('waits', '#health-iowait')).toBe('green');
-  }, 180_000);
+  });
 
   test('move all resources off a node that a health agent marks unhealthy', async () => {
     await room.configure(UNHEALTHY);
@@ -112,7 +114,7 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
     });
     expect(others.length).toBeGreaterThan(10);
     expect(others.filter(({ failed }) => failed)).toEqual([]);
-  }, 120_000);
+  });
 
   test('stop and leave no PID files', async () => {
     const all = [...ids(REPORTERS), ...ids(OTHERS), 'full'];
@@ -121,5 +123,5 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
     expect(resources.filter(({ id, role }) => all.includes(id) && role !== 'Stopped')).toEqual([]);
     for (const machine of room.machines)
       expect(await machine.exec('sh', '-c', 'ls /run/*.pid 2> /dev/null || true')).toBe('');
-  }, 120_000);
+  });
 });

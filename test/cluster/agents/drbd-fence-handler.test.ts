@@ -1,13 +1,15 @@
+// @module-tag system
+
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember, pauseMember } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { run } from '../../harness/run-command.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { pause, scaled, until } from '../../harness/timing.ts';
 
 const HANDLER = '/usr/lib/drbd/crm-fence-peer.sh';
 const reason = existsSync(HANDLER) ? undefined : 'drbd-utils is not installed';
@@ -47,7 +49,7 @@ const LONG_ELECTION_MS = 6000;
 
 describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes", () => {
   let directory = '';
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   const primary = () => cluster.record.members[0]!;
   const commands = () => join(primary().directory, 'state/commands');
   const status = () => clientOf(primary()).status();
@@ -69,8 +71,11 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
     };
     const script = join(directory, `bin/crm-${action}-peer.sh`);
     return new Promise((resolve) => {
-      const child = execFile(script, ['--lock-file', 'NONE', ...options], { env, timeout: 60_000 }, () =>
-        resolve({ code: child.exitCode ?? -1, log: readFileSync(join(directory, 'log'), 'utf8') }),
+      const child = execFile(
+        script,
+        ['--lock-file', 'NONE', ...options],
+        { env, timeout: scaled(60_000) },
+        () => resolve({ code: child.exitCode ?? -1, log: readFileSync(join(directory, 'log'), 'utf8') }),
       );
     });
   }
@@ -122,7 +127,7 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
   });
 
   afterAll(async () => {
-    await cluster?.stop();
+    await cluster?.close();
     rmSync(directory, { recursive: true, force: true });
   });
 

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -32,9 +34,7 @@ END
 esac
 exit 0`;
 
-const reason =
-  namespacesSkipReason() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes a minute (npm run test:soak)');
+const reason = namespacesSkipReason();
 if (reason) console.warn(`a returning machine: skipped, ${reason}`);
 
 describe.skipIf(reason)('a node that rejoins with a hanging agent', () => {
@@ -47,7 +47,7 @@ describe.skipIf(reason)('a node that rejoins with a hanging agent', () => {
     writeFileSync(join(agents, 'test/site'), AGENT);
     chmodSync(join(agents, 'test/site'), 0o755);
     await room.open(3, { agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), agents] });
-    const socket = join(room.directory, 'power.sock');
+    const socket = room.powerSocket;
     const monitor = 'op monitor interval=1s timeout=20s';
     await room.configure(`
 primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list
@@ -56,9 +56,9 @@ primitive news ocf:test:site params port=8081 ${monitor}
 location web-here web 100: m1
 location news-here news 100: m2`);
     await room.settled();
-  }, 120_000);
+  });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   const pidOn = (machine: Machine, service: string) =>
     machine.exec('cat', `/run/site-${service}.pid`).then(
@@ -101,5 +101,5 @@ location news-here news 100: m2`);
     );
     await pause(3000);
     expect([await pidOn(m1, 'web'), await pidOn(room.machine('m2'), 'news')]).toEqual([again, news]);
-  }, 240_000);
+  });
 });

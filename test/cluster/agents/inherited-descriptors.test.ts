@@ -1,3 +1,5 @@
+// @module-tag system
+
 import {
   chmodSync,
   mkdirSync,
@@ -79,7 +81,7 @@ async function startByHand(settings: Settings): Promise<StartedNode> {
       const marked = listMarkedProcesses([member!.marker]);
       return marked.map(({ pid }) => pid).filter((pid) => commandOf(pid).includes(text));
     },
-    stop: () => cluster.stop(),
+    stop: () => cluster.close(),
   };
 }
 
@@ -143,9 +145,9 @@ describe.each([
       primitive fence stonith:fence_lister params seen="${seen}" ${monitor}
       primitive ours ocf:holdfast:service params command="exec ${ours}" ${monitor}
       primitive theirs ocf:test:lister params seen="${seen}" runs="${theirs}" ${monitor}`);
-    }, 60_000);
+    });
 
-    afterAll(() => member?.stop(), 30_000);
+    afterAll(() => member?.stop());
 
     /** Waits for a new spawner and new services, checks their descriptors and returns their PIDs. */
     async function checkDescriptors(before: readonly number[]): Promise<number[]> {
@@ -181,7 +183,6 @@ describe.each([
         for (const pid of first) process.kill(pid, 'SIGKILL');
         await checkDescriptors(first);
       },
-      120_000,
     );
   },
 );

@@ -14,7 +14,10 @@ export interface Recovery {
 }
 
 /** Returns the PID and the node of an `ocf:holdfast:service` resource in a development cluster. */
-export function processOf(cluster: DevCluster, resource: string): { node: string; pid: number } | undefined {
+export function processOf(
+  cluster: Pick<DevCluster, 'record'>,
+  resource: string,
+): { node: string; pid: number } | undefined {
   for (const { name, agentsDirectory } of cluster.record.members) {
     const path = join(agentsDirectory, `service-${resource}.pid`);
     const pid = existsSync(path) ? Number(readFileSync(path, 'utf8').split('\n')[0]) : 0;
@@ -24,7 +27,7 @@ export function processOf(cluster: DevCluster, resource: string): { node: string
 }
 
 /** Kills the process of a service and waits until the cluster has recovered it. */
-export async function killService(cluster: DevCluster, resource: string): Promise<Recovery> {
+export async function killService(cluster: Pick<DevCluster, 'record'>, resource: string): Promise<Recovery> {
   const { pid } = await until(`${resource} to run`, 60_000, () => processOf(cluster, resource));
   const killedMs = Date.now();
   process.kill(pid, 'SIGKILL');
@@ -41,7 +44,7 @@ export async function killService(cluster: DevCluster, resource: string): Promis
 
 /** Returns the time of the first event about a resource since `afterMs` in the nodes' log files. */
 function firstRecord(
-  { record }: DevCluster,
+  { record }: Pick<DevCluster, 'record'>,
   event: string,
   resource: string,
   afterMs: number,

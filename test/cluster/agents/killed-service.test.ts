@@ -1,7 +1,9 @@
+// @module-tag system
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { killService, processOf } from './kill-service.ts';
 
@@ -15,7 +17,7 @@ primitive sleeper ocf:holdfast:service params command="exec sleep 1000" op monit
 const DELAYS_MS = [0, 10, 30, 100, 300];
 
 describe('a service whose process is killed', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   const client = () => clientOf(cluster.record.members[0]!);
   const recovered = () =>
     until('the end of its recovery', 60_000, async () => {
@@ -30,17 +32,17 @@ describe('a service whose process is killed', () => {
       const { resources } = await client().status();
       return resources.some(({ id, role }) => id === 'sleeper' && role === 'Started');
     });
-  }, 90_000);
+  });
 
   afterAll(async () => {
-    await cluster?.stop();
-  }, 30_000);
+    await cluster?.close();
+  });
 
   test('is recovered long before its next monitor, and counted as failed', async () => {
     await killService(cluster, 'sleeper');
     const { failures } = await client().status();
     expect(failures).toMatchObject([{ resource: 'sleeper', failCount: 1 }]);
-  }, 60_000);
+  });
 
   test('is also recovered early after a restart of the daemon', async () => {
     // The previous test returns before the start has finished, and an interrupted start is a different case.
@@ -54,7 +56,7 @@ describe('a service whose process is killed', () => {
       return nodes[0]?.incarnation === 2 && resources.some(({ role }) => role === 'Started');
     });
     await killService(cluster, 'sleeper');
-  }, 120_000);
+  });
 
   // Depending on the delay, the monitor is being cancelled, is running because of the exit, or is gone.
   test('is reported but not recovered in maintenance mode, however soon after entering it', async () => {
@@ -83,5 +85,5 @@ describe('a service whose process is killed', () => {
       ]);
       await until('its end', 30_000, () => processOf(cluster, 'sleeper') === undefined);
     }
-  }, 180_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -13,7 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
@@ -33,19 +35,19 @@ describe('the guide for agent authors', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-guide-'));
   const written = join(directory, 'ticker-time');
   let project = directory;
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
 
   beforeAll(async () => {
     mkdirSync(join(directory, 'bin'));
     writeFileSync(join(directory, 'bin/ssh'), SSH);
     chmodSync(join(directory, 'bin/ssh'), 0o755);
     cluster = await startLoopbackCluster({ settings: { ocfRoot: join(directory, 'ocf') } });
-  }, 60_000);
+  });
 
   afterAll(async () => {
-    await cluster?.stop();
+    await cluster?.close();
     rmSync(directory, { recursive: true, force: true });
-  }, 30_000);
+  });
 
   function run(script: string): string {
     const programs = [
@@ -86,7 +88,7 @@ describe('the guide for agent authors', () => {
     expect(output).toMatch(/ocf:acme:ticker +n1 n2 n3\n/);
     expect(readFileSync(join(project, 'README.md'), 'utf8')).toContain('primitive NAME ocf:acme:ticker');
     await until('the time', 10_000, () => existsSync(written));
-  }, 300_000);
+  });
 
   test('produces an agent that resumes writing after its promoted process is killed', async () => {
     const pid = await until('the promoted copy', 10_000, () => promotedProcess());
@@ -94,7 +96,7 @@ describe('the guide for agent authors', () => {
     await until('another one', 60_000, () => ![undefined, pid].includes(promotedProcess()));
     const killedMs = Date.now();
     await until('the time again', 10_000, () => statSync(written).mtimeMs > killedMs);
-  }, 90_000);
+  });
 
   /** Returns the PID of the promoted instance from the files that the guide's agent keeps in its run directory. */
   function promotedProcess(): number | undefined {

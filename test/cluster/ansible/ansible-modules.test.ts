@@ -1,11 +1,14 @@
+// @module-tag system
+
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
+import { scaled } from '../../harness/timing.ts';
 import {
   absentTask,
   elementTask,
@@ -28,8 +31,8 @@ if (missing) console.warn(`Ansible's modules: skipped, ${missing} is missing`);
 /** The directory of `ansible-playbook`, from an installation with community.general 11.3 or later. */
 const ANSIBLE = process.env.HOLDFAST_ANSIBLE;
 
-describe.skipIf(missing)("Ansible's modules for pcs", { timeout: 60_000 }, () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+describe.skipIf(missing)("Ansible's modules for pcs", () => {
+  let cluster: LoopbackCluster;
   /** The socket of a node that does not lead, and therefore learns of every change late. */
   let socket = '';
 
@@ -38,9 +41,11 @@ describe.skipIf(missing)("Ansible's modules for pcs", { timeout: 60_000 }, () =>
 
   async function run(program: string, args: readonly string[], more = {}): Promise<string> {
     const env = { ...process.env, HOLDFAST_SOCKET: socket, PATH: `${BIN}:${process.env.PATH}`, ...more };
-    const done = await promisify(execFile)(program, args, { env, timeout: 900_000 }).catch((error) => {
-      throw new Error(`${program}: ${error.stdout}${error.stderr}`);
-    });
+    const done = await promisify(execFile)(program, args, { env, timeout: scaled(900_000) }).catch(
+      (error) => {
+        throw new Error(`${program}: ${error.stdout}${error.stderr}`);
+      },
+    );
     return done.stdout;
   }
 
@@ -53,9 +58,9 @@ describe.skipIf(missing)("Ansible's modules for pcs", { timeout: 60_000 }, () =>
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ nodes: 2 });
     socket = cluster.record.members[1]!.socket;
-  }, 90_000);
+  });
 
-  afterAll(() => cluster?.stop(), 60_000);
+  afterAll(() => cluster?.close());
 
   describe('community.general, replayed', () => {
     const ofResource = (command: string, tolerated?: string) =>
@@ -181,10 +186,7 @@ describe.skipIf(missing)("Ansible's modules for pcs", { timeout: 60_000 }, () =>
     expect((await pcs('stonith history')).out).toBe('0 events found\n');
   });
 
-  test('community.general changes nothing in check mode or in a second run', {
-    timeout: 900_000,
-  }, (context) => {
-    context.skip(process.env.HOLDFAST_EVENTS !== 'all', 'a soak case: set HOLDFAST_EVENTS=all');
+  test('community.general changes nothing in check mode or in a second run', { tags: 'soak' }, (context) => {
     context.skip(ANSIBLE === undefined, 'HOLDFAST_ANSIBLE is not set');
     const playbook = join(import.meta.dirname, 'community-general.yml');
     const settings = { ANSIBLE_HOME: cluster.directory, ANSIBLE_PIPELINING: 'true', LC_ALL: 'C.UTF-8' };

@@ -1,49 +1,40 @@
+// @module-tag system
+// @module-tag exclusive
+
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { changeImage } from '../../../packages/lab/src/machines/systemd-container.ts';
-import { buildPackage } from '../../harness/built-package.ts';
 import {
-  type Disks,
   installedMachinesSkipReason,
-  SystemdContainer,
+  SystemdCluster,
+  type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { addressOf, Switch } from '../../harness/rack/switch.ts';
-import { run } from '../../harness/run-command.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
+import { scaled } from '../../harness/timing.ts';
 
 const PLAYBOOK = join(process.env.HOLDFAST_ANSIBLE ?? '/usr/bin', 'ansible-playbook');
-const IS_LONG = process.env.HOLDFAST_EVENTS === 'all';
 
 const reason = installedMachinesSkipReason() ?? (existsSync(PLAYBOOK) ? undefined : `${PLAYBOOK} is missing`);
 if (reason) console.warn(`the Ansible role: skipped, ${reason}`);
 
-describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', { timeout: 240_000 }, () => {
-  const directory = mkdtempSync(join(tmpdir(), 'holdfast-ansible-'));
-  const shared = join(directory, 'shared');
-  const disks: Disks = {
-    directory: join(directory, 'disks'),
-    base: process.env.HOLDFAST_BASE ?? '/',
-    shared,
-  };
-  const network = new Switch();
-  const machines = ['m1', 'm2', 'm3'].map((name) => new SystemdContainer(name, disks));
+describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', () => {
+  const cluster = new SystemdCluster();
+  const { directory, disks, machines } = cluster;
   const [m1, m2, m3] = machines as [SystemdContainer, SystemdContainer, SystemdContainer];
   const pidFile = ({ name }: SystemdContainer): string => join(directory, `${name}.pid`);
   const inventory = join(directory, 'inventory.json');
-  let debian = '';
 
   async function boot(machine: SystemdContainer): Promise<void> {
-    await machine.powerOn(() => network.connect(machine, machines.indexOf(machine) + 1));
+    await cluster.boot(machine);
     writeFileSync(pidFile(machine), String(machine.pid));
   }
 
   function listHosts(...listed: readonly SystemdContainer[]): void {
     const hosts = listed.map(({ name }, at) => [name, { holdfast_addresses: [addressOf('link0', at + 1)] }]);
     const vars = {
-      holdfast_package: debian,
+      holdfast_package: join(cluster.shared, 'holdfast.deb'),
       holdfast_detection_timeout: '5s',
       service_address: addressOf('public', 100),
       ansible_python_interpreter: '/usr/bin/python3',
@@ -65,7 +56,7 @@ describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', { timeou
     };
     const argv = ['-i', inventory, join(ROOT, 'examples/ansible/site.yml'), ...args];
     const output = await new Promise<string>((resolve) => {
-      execFile(PLAYBOOK, argv, { env, timeout: 200_000 }, (_, out, err) => resolve(out + err));
+      execFile(PLAYBOOK, argv, { env, timeout: scaled(200_000) }, (_, out, err) => resolve(out + err));
     });
     expect(output).toContain('PLAY RECAP');
     const hosts = (count: string): string[] =>
@@ -83,24 +74,14 @@ describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', { timeou
     JSON.parse(await machine.type('holdfast status --json')).cluster.uuid;
 
   beforeAll(async () => {
-    mkdirSync(disks.directory, { recursive: true });
-    mkdirSync(shared);
-    await run('mount', ['-t', 'tmpfs', '-o', 'size=3g', 'tmpfs', disks.directory]);
-    debian = buildPackage().debian ?? '';
-    await network.start(join(directory, 'switch'));
-    await changeImage(disks, 'true');
+    await cluster.open({ install: false, machines: [] });
     await Promise.all([m1, m2].map(boot));
     listHosts(m1, m2);
-  }, 240_000);
+  });
 
-  afterAll(async () => {
-    for (const machine of machines) await machine.powerOff();
-    network.stop();
-    await run('umount', ['-l', disks.directory]);
-    rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+  afterAll(() => cluster.close());
 
-  test.runIf(IS_LONG)('check mode reports the fresh hosts and installs nothing', async () => {
+  test('check mode reports the fresh hosts and installs nothing', { tags: 'soak' }, async () => {
     expect(await expectChanges(['m1', 'm2'], '--check')).toContain('m2 would become a node of cluster shop');
     await m1.type('! command -v holdfast');
   });
@@ -121,7 +102,7 @@ describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', { timeou
     expect(await m2.type('holdfast configure show')).toContain('priority=7');
   });
 
-  describe.runIf(IS_LONG)('later', () => {
+  describe('later', { tags: 'soak' }, () => {
     test('a run removes the drift, and an invalid configuration fails with its reason', async () => {
       await expectChanges(['m1']);
       await expectChanges([], '--check');
@@ -144,8 +125,7 @@ describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', { timeou
 
     test('the first host joins the cluster again after it was rebuilt', async () => {
       const uuid = await uuidOf(m2);
-      await network.disconnect(m1);
-      await m1.powerOff();
+      await cluster.powerOff(m1);
       rmSync(join(disks.directory, 'm1'), { recursive: true });
       await boot(m1);
       const { output, failed } = await play();

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
@@ -7,7 +9,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('hung control clients', () => {
   const daemon = new UnitDaemon();
   const hung: Socket[] = [];
 
-  beforeAll(() => daemon.initCluster(), 60_000);
+  beforeAll(() => daemon.initCluster());
   afterAll(async () => {
     for (const socket of hung) socket.destroy();
     await daemon.destroy();
@@ -43,7 +45,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('hung control clients', () => {
     const open = () =>
       Number(daemon.run(['sh', '-c', `ss -x state established | grep -c ${daemon.socket}`]).stdout);
     await until('the end of most', 30_000, () => open() < 20);
-  }, 60_000);
+  });
 
   test('are not confused with a half-closed client, which gets its response', async () => {
     const answer = await new Promise<string>((resolve) => {

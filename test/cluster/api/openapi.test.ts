@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { rmSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
@@ -8,7 +10,7 @@ import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast
 import { CONTROL_PATHS, type ControlApi, type RequestOf } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { killMembers } from '../../../packages/lab/src/dev-supervisor.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 import { ApiChecker } from './api-checker.ts';
@@ -34,9 +36,9 @@ function changeOf(text: string): unknown {
   return changeToJson(diffConfigurations(EMPTY_CONFIGURATION, draft.configuration()));
 }
 
-describe('docs/openapi.json against real daemons', { timeout: 60_000 }, () => {
+describe('docs/openapi.json against real daemons', () => {
   const checker = new ApiChecker();
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let n1: ControlClient;
   let n2: ControlClient;
 
@@ -52,14 +54,14 @@ describe('docs/openapi.json against real daemons', { timeout: 60_000 }, () => {
       const { resources } = await n1.status();
       return resources.length > 0 && resources.every(({ role }) => role === 'Started');
     });
-  }, 120_000);
+  });
 
   afterEach(() => expect(checker.takeProblems()).toEqual([]));
 
   afterAll(async () => {
     checker.close();
-    await cluster?.stop();
-  }, 60_000);
+    await cluster?.close();
+  });
 
   /** Calls a route for which the client has no method. */
   function post<K extends keyof ControlApi>(name: K, body: RequestOf<K>): Promise<unknown> {

@@ -1,17 +1,19 @@
+// @module-tag system
+
 import { spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 import { HAS_SSHD, startSshd } from './test-sshd.ts';
 
 if (!HAS_SSHD) console.warn('skipped: the tests of --host need openssh-server and openssh-client');
 
-describe.runIf(HAS_SSHD)('holdfast --host', { timeout: 60_000 }, () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+describe.runIf(HAS_SSHD)('holdfast --host', () => {
+  let cluster: LoopbackCluster;
   let stopSshd: (() => void) | undefined;
   let socket: string;
   let laptop: string;
@@ -22,7 +24,7 @@ describe.runIf(HAS_SSHD)('holdfast --host', { timeout: 60_000 }, () => {
     laptop = join(cluster.directory, 'laptop');
     mkdirSync(join(cluster.directory, 't'));
     stopSshd = await startSshd(laptop);
-  }, 60_000);
+  });
 
   afterEach(async () => {
     await until('the end of ssh', 5000, () => sshProcesses().length === 0);
@@ -35,8 +37,8 @@ describe.runIf(HAS_SSHD)('holdfast --host', { timeout: 60_000 }, () => {
 
   afterAll(async () => {
     stopSshd?.();
-    await cluster?.stop();
-  }, 60_000);
+    await cluster?.close();
+  });
 
   function sshProcesses(): number[] {
     const isSsh = (pid: string): boolean => {
@@ -51,7 +53,7 @@ describe.runIf(HAS_SSHD)('holdfast --host', { timeout: 60_000 }, () => {
 
   /** Starts the command in a process group of its own, as a shell does. */
   function start(args: readonly string[], { input = '', path = socket, env = {} } = {}) {
-    const child = spawn(join(ROOT, 'packages/cli/dist/bundle/holdfast'), ['--socket', path, ...args], {
+    const child = spawn(HOLDFAST, ['--socket', path, ...args], {
       cwd: laptop,
       detached: true,
       env: { PATH: `${laptop}/bin:/usr/bin:/bin`, TMPDIR: join(cluster.directory, 't'), ...env },

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -98,12 +100,12 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
     const arguments_ = ['-db', '-f', join(room.directory, 'haproxy.cfg')];
     started.push(room.network.followClient('haproxy', arguments_, () => undefined));
     await until('HAProxy', 10_000, () => existsSync(socket()));
-  }, 120_000);
+  });
 
   afterAll(async () => {
     for (const child of started) child.kill('SIGKILL');
     await room.close();
-  }, 30_000);
+  });
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(answers.slice(-20), room.logs());
@@ -125,7 +127,7 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
     await untilStates('web', { m2: /^UP/ });
     await until('answers of m2 again', 20_000, () => answers.slice(since).includes('m2'));
     expect(answers.slice(before).filter((line) => line.startsWith('failed'))).toEqual([]);
-  }, 120_000);
+  });
 
   test('routes to the primary only, also after a failover', async () => {
     const first = await promoted();
@@ -137,5 +139,5 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
       return now !== first && now;
     });
     await untilStates('db', { [first]: /^DOWN/, [next]: /^UP/ });
-  }, 120_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,18 +8,13 @@ import { startWebClient, WEB_SERVER } from '../../harness/clients/web-traffic.ts
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
-import { until } from '../../harness/timing.ts';
+import { scaled, until } from '../../harness/timing.ts';
 
 const reason =
   namespacesSkipReason() ?? (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed');
 if (reason) console.warn(`a pool in a cluster: skipped, ${reason}`);
 
-const noChange =
-  process.env.HOLDFAST_EVENTS !== 'all'
-    ? 'it runs with HOLDFAST_EVENTS=all'
-    : existsSync('/usr/sbin/haproxy')
-      ? undefined
-      : 'HAProxy is not installed';
+const noChange = existsSync('/usr/sbin/haproxy') ? undefined : 'HAProxy is not installed';
 if (noChange) console.log(`another back end for a running pool: skipped, ${noChange}`);
 
 /**
@@ -66,12 +63,12 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
       60_000,
       () => [...new Set(answers.slice(-20))].sort().join() === 'm1,m2,m3',
     );
-  }, 120_000);
+  });
 
   afterAll(async () => {
     client?.kill('SIGKILL');
     await room.close();
-  }, 30_000);
+  });
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(answers.slice(-20), room.logs());
@@ -85,7 +82,7 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     await until('the others alone', 30_000, async () => !(await next(10)).includes(other));
     // A server stops getting new clients before it has left the pool, so poll the status.
     await expect
-      .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: 60_000 })
+      .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: scaled(60_000) })
       .toContain(`balancer on ${front}: ${VIRTUAL_IP}:80, 2 of 2 servers receiving traffic`);
     const typo = room.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
     await expect(typo).rejects.toThrow('has no valid IP address');
@@ -93,10 +90,11 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     await until(`answers of ${other}`, 30_000, async () => (await next(10)).includes(other));
     expect(await director()).toBe(front);
     expect(failures(since)).toEqual([]);
-  }, 120_000);
+  });
 
   test.skipIf(noChange !== undefined)(
     'no request fails while the backend changes to HAProxy and back',
+    { tags: 'soak' },
     async () => {
       const since = answers.length;
       const front = room.machine(await director());
@@ -111,7 +109,6 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
       }
       expect(failures(since)).toEqual([]);
     },
-    150_000,
   );
 
   test('clients are served again after the virtual IP moves and after its node is lost', async () => {
@@ -128,5 +125,5 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     await until('answers alone', 30_000, async () =>
       (await next(40)).every((line) => !line.startsWith('failed')),
     );
-  }, 120_000);
+  });
 });

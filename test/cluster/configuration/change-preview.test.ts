@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,11 +16,11 @@ import { ResourceStop } from '../../../packages/cli/src/commands/resource/stop.t
 import { Simulate } from '../../../packages/cli/src/commands/simulate.ts';
 import { type Outcome, type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 
 /** Tests the validation and the preview that the command line shows before it changes a running cluster. */
 describe('changes to a running cluster', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let member: DevMember;
   let directory = '';
 
@@ -42,8 +44,8 @@ describe('changes to a running cluster', () => {
         operation: `starting ${id}`,
         problem: () => 'it does not run',
       });
-  }, 90_000);
-  afterAll(() => cluster?.stop(), 60_000);
+  });
+  afterAll(() => cluster?.close());
   afterEach(() => {
     process.exitCode = 0;
   });

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -70,9 +73,9 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
     await room.configure(baseConfiguration(room).split('primitive vip')[0] ?? '');
     await put(resources(1));
     await expectOnlyRunning(running(1));
-  }, 240_000);
+  });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   const client = () => room.machines[0]!.client;
 
@@ -126,18 +129,18 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
   test('changed parameters replace the old instances', async () => {
     await put(resources(2));
     await expectOnlyRunning(running(2));
-  }, 120_000);
+  });
 
   test('changed parameters replace the old instances even if every daemon restarts meanwhile', async () => {
     await put(resources(3));
     await restartAll();
     await expectOnlyRunning(running(3));
-  }, 180_000);
+  });
 
   test('changed agents replace the old instances', async () => {
     await put(resources(4, 'second'));
     await expectOnlyRunning(running(4));
-  }, 120_000);
+  });
 
   test('renamed resources run once each, under their new names', async () => {
     const ids = ['address', 'disk', 'job', 'store', 'strict'];
@@ -154,7 +157,7 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
       'new-store',
       'new-strict',
     ]);
-  }, 240_000);
+  });
 
   test('deleted resources stop even if every daemon restarts meanwhile', async () => {
     await editConfiguration(client(), (draft) =>
@@ -162,7 +165,7 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
     );
     await restartAll();
     await expectOnlyRunning([]);
-  }, 180_000);
+  });
 
   test('clones with notify=true run once even if the agent lacks notify, and stop when deleted', async () => {
     const began = Date.now();
@@ -203,7 +206,7 @@ clone deaf-clone deaf meta notify=true clone-max=1
     await editConfiguration(client(), (draft) => draft.delete(ids.flatMap((id) => [`${id}-clone`, id])));
     await until('their end', 60_000, async () => (await states()).length === 0);
     await expectOnlyRunning([]);
-  }, 180_000);
+  });
 
   test('a resource with a misspelled parameter causes no fencing and can be deleted', async () => {
     await editConfiguration(
@@ -226,5 +229,5 @@ clone deaf-clone deaf meta notify=true clone-max=1
     await pause(10_000);
     await editConfiguration(client(), (draft) => draft.delete(['typo']));
     await expectOnlyRunning([]);
-  }, 120_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -10,7 +12,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('a cluster created by cluster init', () => {
   beforeAll(async () => {
     daemon = new UnitDaemon();
     await daemon.initCluster();
-  }, 60_000);
+  });
   afterAll(() => daemon?.destroy());
   const shown = () => daemon.holdfast(['configure', 'show']).stdout;
 

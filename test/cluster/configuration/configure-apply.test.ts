@@ -1,19 +1,20 @@
+// @module-tag system
+
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { encodeJoinToken } from '../../../packages/daemon/src/join/join-token.ts';
 import { readTokenBody, splitJoinToken } from '../../../packages/protocol/src/join-token.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST } from '../../harness/paths.ts';
 
 const FILES = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s\nproperty fencing-enabled=false\n';
 
-describe('a cluster that is run from files', { timeout: 60_000 }, () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+describe('a cluster that is run from files', () => {
+  let cluster: LoopbackCluster;
 
   function holdfast(line: string, input = ''): { code: number | null; output: string } {
     const env = { ...process.env, HOLDFAST_SOCKET: cluster.record.members[0]?.socket };
-    const program = join(ROOT, 'packages/cli/dist/bundle/holdfast');
+    const program = HOLDFAST;
     const { status, stdout, stderr } = spawnSync(program, line.split(' '), { env, input, encoding: 'utf8' });
     return { code: status, output: stdout + stderr };
   }
@@ -21,9 +22,9 @@ describe('a cluster that is run from files', { timeout: 60_000 }, () => {
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ nodes: 1 });
-  }, 60_000);
+  });
 
-  afterAll(() => cluster?.stop(), 60_000);
+  afterAll(() => cluster?.close());
 
   test('init completes a cluster that was never configured, and then changes nothing', () => {
     const init = `cluster init --name ${json('status').cluster.name}`;

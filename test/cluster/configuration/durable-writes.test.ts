@@ -1,9 +1,12 @@
+// @module-tag system
+// @module-tag scalable
+
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { signalProcess } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { randomNumbers } from '../random/random-numbers.ts';
 
@@ -18,12 +21,12 @@ function writeOf(id: string): ConfigurationChange {
 }
 
 describe('configuration writes under kill -9', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ restartDelayMs: 50 });
-  }, 60_000);
-  afterAll(() => cluster?.stop(), 30_000);
+  });
+  afterAll(() => cluster?.close());
 
   test(`${KILLS} kills at random moments lose no acknowledged write, and every store reopens`, async () => {
     const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
@@ -71,5 +74,5 @@ describe('configuration writes under kill -9', () => {
       expect(log.split('\n').filter((line) => line.includes('"daemon-failed"'))).toEqual([]);
     }
     console.log(`${acknowledged.length} acknowledged writes, ${KILLS} kills, seed ${seed}`);
-  }, 900_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,16 +11,14 @@ import { ResourceParam } from '../../../packages/cli/src/commands/resource/param
 import { type Outcome, type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { until } from '../../harness/timing.ts';
 
-const CASES = join(process.env.HOLDFAST_SHARED ?? join(ROOT, '../shared'), 'field-cases');
+const CASES = join(import.meta.dirname, 'testdata');
 const skipped = isMissing(
   {
     root: process.getuid?.() === 0,
     'resource-agents': existsSync('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'),
-    'the field cases': existsSync(CASES),
   },
   'field cases on a running cluster',
 );
@@ -27,16 +27,16 @@ const SLEEPER = ['-x', '-f', '/bin/sleep 7777'];
 
 /** Checks the host's real state after configuration changes. One node suffices, as all would share the host. */
 describe.skipIf(skipped)('field cases on a running cluster', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-field-'));
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ nodes: 1 });
-  }, 60_000);
+  });
   afterAll(async () => {
-    await cluster?.stop();
+    await cluster?.close();
     rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+  });
   afterEach(() => {
     process.exitCode = 0;
   });
@@ -75,7 +75,7 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     await run(ConfigureDelete, 'vip');
     await settled(undefined);
     expect(addresses()).toEqual([]);
-  }, 120_000);
+  });
 
   test('deleting a resource stops its process', async () => {
     const file = join(directory, 'delete-running.crm');
@@ -88,23 +88,19 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
     await run(ConfigureDelete, 'napper');
     await settled(undefined);
     expect(sleeps()).toBe(false);
-  }, 60_000);
+  });
 
   test.each([
     ['notify-status-stopped', 'g1', 'Stateful-g1.state'],
     ['notify-never-stopped', 'h7', 'Stateful-h7.state'],
     ['notify-unimplemented', 'e1', 'Dummy-e1.state'],
-  ])(
-    '%s: a notification does not change the recorded state of a resource',
-    async (name, resource, file) => {
-      const state = join(cluster.record.members[0]!.agentsDirectory, file);
-      await run(ConfigureLoad, 'replace', join(CASES, `${name}.crm`));
-      await settled('Started');
-      expect(existsSync(state)).toBe(true);
-      await run(ConfigureDelete, `c${resource}`, resource);
-      await settled(undefined);
-      expect(existsSync(state)).toBe(false);
-    },
-    60_000,
-  );
+  ])('%s: a notification does not change the recorded state of a resource', async (name, resource, file) => {
+    const state = join(cluster.record.members[0]!.agentsDirectory, file);
+    await run(ConfigureLoad, 'replace', join(CASES, `${name}.crm`));
+    await settled('Started');
+    expect(existsSync(state)).toBe(true);
+    await run(ConfigureDelete, `c${resource}`, resource);
+    await settled(undefined);
+    expect(existsSync(state)).toBe(false);
+  });
 });

@@ -1,10 +1,13 @@
+// @module-tag system
+// @module-tag slow
+
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange, HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { largeChange } from '../../bench/main-loop/large-change.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 
 /** The detection timeout. A change this large takes seconds on a busy host, and must not cause a suspicion. */
@@ -38,15 +41,15 @@ function change(resources: number, description: string): { readonly change: Conf
 }
 
 describe('a configuration with thousands of resources', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let members: readonly DevMember[];
 
   beforeAll(async () => {
     const settings = { detectionTimeoutMs: DETECTION_MS, logLevel: 'debug' };
     cluster = await startLoopbackCluster({ settings });
     members = cluster.record.members;
-  }, 60_000);
-  afterAll(() => cluster?.stop(), 60_000);
+  });
+  afterAll(() => cluster?.close());
 
   /** Returns the three nodes, with the leader first. */
   async function byRole(): Promise<readonly [DevMember, DevMember, DevMember]> {
@@ -82,7 +85,7 @@ describe('a configuration with thousands of resources', () => {
         expect(text.split(`via ${via.name}`)).toHaveLength(1001);
       }
     }
-  }, 180_000);
+  });
 
   test('of 20 MB is committed as one change through a follower', async () => {
     const [leader, via, reader] = await byRole();
@@ -101,7 +104,7 @@ describe('a configuration with thousands of resources', () => {
     });
     expect(status.nodes.every(({ state }) => state === 'online')).toBe(true);
     expect(status.resources).toHaveLength(LARGE.resources);
-  }, 180_000);
+  });
 
   test('is rejected above the size limit, and nothing of it is applied', async () => {
     const [, via, reader] = await byRole();
@@ -117,5 +120,5 @@ describe('a configuration with thousands of resources', () => {
     expect(codes).toEqual(['CONFIG_TOO_LARGE', 'REQUEST_TOO_LARGE']);
     const text = JSON.stringify(await clientOf(reader).configuration({ timeoutMs: 30_000 }));
     expect(text).not.toContain('xxxxxxxx');
-  }, 180_000);
+  });
 });

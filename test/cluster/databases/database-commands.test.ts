@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -11,7 +13,6 @@ import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 import { WriteObserver } from './fixtures/write-observer.ts';
 
-const IS_SHORT = process.env.HOLDFAST_EVENTS !== 'all';
 const LONGEST_MS = 600_000;
 
 const CASES = [
@@ -39,109 +40,112 @@ const CASES = [
 ] as const;
 
 for (const { name, database, clone, server, settings, data, limit, lowersPrimaryFirst } of CASES) {
-  const reason =
-    namespacesSkipReason() ??
-    (existsSync(server) ? undefined : `${name} is not installed`) ??
-    (IS_SHORT && database !== holdfastPostgres ? 'it takes minutes (npm run test:soak)' : undefined);
+  const reason = namespacesSkipReason() ?? (existsSync(server) ? undefined : `${name} is not installed`);
   if (reason) console.warn(`db commands on ${name}: skipped, ${reason}`);
 
-  describe.skipIf(reason)(`db commands on ${name}`, { timeout: LONGEST_MS }, () => {
-    const databases = new DatabaseCluster(database);
-    const { room } = databases;
-    const id = database.resource;
-    let observer: WriteObserver;
+  describe.skipIf(reason)(
+    `db commands on ${name}`,
+    { tags: database === holdfastPostgres ? [] : 'soak' },
+    () => {
+      const databases = new DatabaseCluster(database);
+      const { room } = databases;
+      const id = database.resource;
+      let observer: WriteObserver;
 
-    /** Runs a command on a node and returns its output, with the exit status as the last line. */
-    const run = (machine: Machine, command: string) =>
-      machine.holdfast(`${command} 2>&1; echo "exit $?"`, LONGEST_MS);
-    const limitOn = async (machine: Machine) => Number(await machine.exec(limit[0], ...limit.slice(1)));
-    const configure = (line: string, machines: readonly Machine[] = room.machines) => {
-      for (const { disk } of machines) appendFileSync(join(disk, settings), `${line}\n`);
-    };
-    const awaitHealthy = () =>
-      until('a primary with two synchronous replicas', 180_000, async () => {
-        const primary = room.machine(await databases.ready());
-        const text = await primary.holdfast('db status');
-        if (text.match(/synchronous/g)?.length !== 2 || !text.includes('any one of')) throw new Error(text);
-        const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
-        return { primary, replica, other };
+      /** Runs a command on a node and returns its output, with the exit status as the last line. */
+      const run = (machine: Machine, command: string) =>
+        machine.holdfast(`${command} 2>&1; echo "exit $?"`, LONGEST_MS);
+      const limitOn = async (machine: Machine) => Number(await machine.exec(limit[0], ...limit.slice(1)));
+      const configure = (line: string, machines: readonly Machine[] = room.machines) => {
+        for (const { disk } of machines) appendFileSync(join(disk, settings), `${line}\n`);
+      };
+      const awaitHealthy = () =>
+        until('a primary with two synchronous replicas', 180_000, async () => {
+          const primary = room.machine(await databases.ready());
+          const text = await primary.holdfast('db status');
+          if (text.match(/synchronous/g)?.length !== 2 || !text.includes('any one of')) throw new Error(text);
+          const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+          return { primary, replica, other };
+        });
+      /** Runs a command while clients write, and checks that no commit is lost and no constraint is left. */
+      const underLoad = async (machine: Machine, command: string) => {
+        let output = '';
+        const { lost, awayMs } = await databases.underWriteLoad(async () => {
+          output = await run(machine, command);
+        });
+        console.log(`${command}: no writes for ${awayMs} ms\n${output}`);
+        expect(lost).toEqual([]);
+        expect(observer.overlaps()).toEqual([]);
+        expect(await machine.holdfast('configure show')).not.toContain('cli-');
+        return output;
+      };
+
+      beforeAll(async () => {
+        await databases.open();
+        observer = new WriteObserver(room.machines, database);
       });
-    /** Runs a command while clients write, and checks that no commit is lost and no constraint is left. */
-    const underLoad = async (machine: Machine, command: string) => {
-      let output = '';
-      const { lost, awayMs } = await databases.underWriteLoad(async () => {
-        output = await run(machine, command);
+      afterAll(async () => {
+        observer.stop();
+        await databases.close();
       });
-      console.log(`${command}: no writes for ${awayMs} ms\n${output}`);
-      expect(lost).toEqual([]);
-      expect(observer.overlaps()).toEqual([]);
-      expect(await machine.holdfast('configure show')).not.toContain('cli-');
-      return output;
-    };
+      afterEach((context) => {
+        if (context.task.result?.state === 'fail') console.error(room.logs(40));
+      });
 
-    beforeAll(async () => {
-      await databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 });
-      observer = new WriteObserver(room.machines, database);
-    }, 180_000);
-    afterAll(async () => {
-      observer.stop();
-      await databases.close();
-    }, 90_000);
-    afterEach((context) => {
-      if (context.task.result?.state === 'fail') console.error(room.logs(40));
-    });
-
-    test('a switchover promotes the named replica, and the virtual IP follows', async () => {
-      const { primary, other } = await awaitHealthy();
-      expect(await underLoad(primary, `db switchover --to ${other.name}`)).toContain('exit 0');
-      expect(await databases.promoted()).toBe(other.name);
-      expect(await room.holderOf('vip')).toBe(other.name);
-      expect(await run(primary, `db switchover ${clone} --to ${other.name}`)).toMatch(
-        /already the primary.*exit 0/s,
-      );
-      expect(await run(primary, `db reinit ${other.name}`)).toMatch(/is the primary.*exit 1/s);
-      expect(await run(primary, 'db switchover --to nowhere')).toContain('exit 105');
-    });
-
-    test.skipIf(IS_SHORT).each(['move', 'node'])(
-      'a %s drill returns the primary to its node',
-      async (kind) => {
+      test('a switchover promotes the named replica, and the virtual IP follows', async () => {
         const { primary, other } = await awaitHealthy();
-        const output = await underLoad(other, `drill ${id} --kind ${kind} --yes`);
-        expect(output).toContain('exit 0');
-        expect(output).not.toContain('no downtime');
-        expect((await awaitHealthy()).primary.name).toBe(primary.name);
-        expect((await room.status()).failures).toEqual([]);
-      },
-    );
-
-    test.skipIf(IS_SHORT)('commands that cannot succeed are refused, and change nothing', async () => {
-      const { primary, replica, other } = await awaitHealthy();
-      const refuses = async (command: string, problem: string) =>
-        expect((await run(primary, `${command} --wait 2`)).replace(/\s+/g, ' ')).toMatch(
-          new RegExp(`${problem}.*exit 1 $`),
+        expect(await underLoad(primary, `db switchover --to ${other.name}`)).toContain('exit 0');
+        expect(await databases.promoted()).toBe(other.name);
+        expect(await room.holderOf('vip')).toBe(other.name);
+        expect(await run(primary, `db switchover ${clone} --to ${other.name}`)).toMatch(
+          /already the primary.*exit 0/s,
         );
-      await room.configure(`location never ${clone} role=Promoted -inf: ${replica.name}`);
-      await refuses(`db switchover --to ${replica.name}`, 'constraints prevent promotion');
-      expect(await run(primary, 'db switchover --dry-run')).toContain(`to ${other.name}`);
-      await room.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
-      await refuses('db switchover', 'would move the primary back');
-      await primary.holdfast('configure delete never rather');
-      for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
-        await primary.holdfast(what);
-        const status = await primary.holdfast('db status');
-        expect(status).toContain('may be out of date');
-        expect(status).not.toMatch(new RegExp(`safe to lose:.*${primary.name}`));
-        for (const command of ['switchover', 'restart', `reinit ${replica.name}`])
-          await refuses(`db ${command}`, 'maintenance');
-        await primary.holdfast(what === 'maintenance on' ? 'maintenance off' : `node ready ${replica.name}`);
-      }
-      expect(await databases.promoted()).toBe(primary.name);
-    });
+        expect(await run(primary, `db reinit ${other.name}`)).toMatch(/is the primary.*exit 1/s);
+        expect(await run(primary, 'db switchover --to nowhere')).toContain('exit 105');
+      });
 
-    test.skipIf(IS_SHORT)(
-      'a switchover that is interrupted after the demotion does not switch back',
-      async () => {
+      test.each(['move', 'node'])(
+        'a %s drill returns the primary to its node',
+        { tags: 'soak' },
+        async (kind) => {
+          const { primary, other } = await awaitHealthy();
+          const output = await underLoad(other, `drill ${id} --kind ${kind} --yes`);
+          expect(output).toContain('exit 0');
+          expect(output).not.toContain('no downtime');
+          expect((await awaitHealthy()).primary.name).toBe(primary.name);
+          expect((await room.status()).failures).toEqual([]);
+        },
+      );
+
+      test('commands that cannot succeed are refused, and change nothing', { tags: 'soak' }, async () => {
+        const { primary, replica, other } = await awaitHealthy();
+        const refuses = async (command: string, problem: string) =>
+          expect((await run(primary, `${command} --wait 2`)).replace(/\s+/g, ' ')).toMatch(
+            new RegExp(`${problem}.*exit 1 $`),
+          );
+        await room.configure(`location never ${clone} role=Promoted -inf: ${replica.name}`);
+        await refuses(`db switchover --to ${replica.name}`, 'constraints prevent promotion');
+        expect(await run(primary, 'db switchover --dry-run')).toContain(`to ${other.name}`);
+        await room.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
+        await refuses('db switchover', 'would move the primary back');
+        await primary.holdfast('configure delete never rather');
+        for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
+          await primary.holdfast(what);
+          const status = await primary.holdfast('db status');
+          expect(status).toContain('may be out of date');
+          expect(status).not.toMatch(new RegExp(`safe to lose:.*${primary.name}`));
+          for (const command of ['switchover', 'restart', `reinit ${replica.name}`])
+            await refuses(`db ${command}`, 'maintenance');
+          await primary.holdfast(
+            what === 'maintenance on' ? 'maintenance off' : `node ready ${replica.name}`,
+          );
+        }
+        expect(await databases.promoted()).toBe(primary.name);
+      });
+
+      test('a switchover that is interrupted after the demotion does not switch back', {
+        tags: 'soak',
+      }, async () => {
         const { primary, replica } = await awaitHealthy();
         const { lost } = await databases.underWriteLoad(async () => {
           const pidFile = '/run/switchover.pid';
@@ -159,36 +163,35 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           expect(await databases.promoted()).toBe(replica.name);
         await awaitHealthy();
         expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
-      },
-    );
-
-    test.skipIf(IS_SHORT)('the running database can be renamed, and renamed back', async () => {
-      const { primary } = await awaitHealthy();
-      const { lost } = await databases.underWriteLoad(async () => {
-        for (const [from, to] of [
-          [id, 'orders'],
-          ['orders', id],
-        ]) {
-          await primary.holdfast(`configure rename ${from} ${to} --force --yes`, LONGEST_MS);
-          await until(`a primary of ${to}`, 180_000, async () => {
-            const { resources } = await room.status();
-            const isPromoted = resources
-              .find((each) => each.id === to)
-              ?.copies?.some(({ role }) => role === 'Promoted');
-            return isPromoted && (await primary.holdfast('db status')).includes('any one of');
-          });
-          expect((await primary.holdfast('configure show')).match(/replication-of-\w+=/g)).toEqual([
-            `replication-of-${to}=`,
-          ]);
-        }
       });
-      expect(lost).toEqual([]);
-      expect(observer.overlaps()).toEqual([]);
-    });
 
-    test.skipIf(IS_SHORT)(
-      'a replica takes over from a primary that died while its daemon was down',
-      async () => {
+      test('the running database can be renamed, and renamed back', { tags: 'soak' }, async () => {
+        const { primary } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
+          for (const [from, to] of [
+            [id, 'orders'],
+            ['orders', id],
+          ]) {
+            await primary.holdfast(`configure rename ${from} ${to} --force --yes`, LONGEST_MS);
+            await until(`a primary of ${to}`, 180_000, async () => {
+              const { resources } = await room.status();
+              const isPromoted = resources
+                .find((each) => each.id === to)
+                ?.copies?.some(({ role }) => role === 'Promoted');
+              return isPromoted && (await primary.holdfast('db status')).includes('any one of');
+            });
+            expect((await primary.holdfast('configure show')).match(/replication-of-\w+=/g)).toEqual([
+              `replication-of-${to}=`,
+            ]);
+          }
+        });
+        expect(lost).toEqual([]);
+        expect(observer.overlaps()).toEqual([]);
+      });
+
+      test('a replica takes over from a primary that died while its daemon was down', {
+        tags: 'soak',
+      }, async () => {
         const { primary } = await awaitHealthy();
         const { lost } = await databases.underWriteLoad(async () => {
           await primary.holdfast('maintenance on');
@@ -213,12 +216,11 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         expect(observer.overlaps()).toEqual([]);
         expect(await databases.promoted()).not.toBe(primary.name);
         await primary.holdfast(`node online ${primary.name}`);
-      },
-    );
+      });
 
-    test.skipIf(IS_SHORT)(
-      'a node that was off during a rename returns without restarting the others',
-      async () => {
+      test('a node that was off during a rename returns without restarting the others', {
+        tags: 'soak',
+      }, async () => {
         const { primary, replica, other } = await awaitHealthy();
         const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
         const shows = (pattern: RegExp) =>
@@ -240,51 +242,52 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         await shows(/any one of m\d, m\d, m\d/);
         expect(await pids()).toEqual(before);
         await primary.holdfast(`configure rename orders ${id} --force --yes`, LONGEST_MS);
-      },
-    );
-
-    test.skipIf(IS_SHORT)('the database recovers from the deletion of its replication record', async () => {
-      const { primary } = await awaitHealthy();
-      const { lost } = await databases.underWriteLoad(async () => {
-        await primary.holdfast(`configure delete replication-of-${id}`);
-        await until('a new record', 120_000, async () =>
-          (await primary.holdfast('configure show')).includes(`replication-of-${id}=`),
-        );
       });
-      expect(lost).toEqual([]);
-      await primary.holdfast(`resource cleanup ${id}`);
-      await awaitHealthy();
-      expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
-    });
 
-    test.skipIf(IS_SHORT)('a restart raises a setting with one switchover', async () => {
-      const { primary } = await awaitHealthy();
-      configure('max_connections = 170');
-      await until('the pending restart', 30_000, async () => {
-        return (
-          (await primary.holdfast('db status')).match(/restart pending \(max_connections=170\)/g)?.length ===
-          3
-        );
+      test('the database recovers from the deletion of its replication record', {
+        tags: 'soak',
+      }, async () => {
+        const { primary } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
+          await primary.holdfast(`configure delete replication-of-${id}`);
+          await until('a new record', 120_000, async () =>
+            (await primary.holdfast('configure show')).includes(`replication-of-${id}=`),
+          );
+        });
+        expect(lost).toEqual([]);
+        await primary.holdfast(`resource cleanup ${id}`);
+        await awaitHealthy();
+        expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
       });
-      const output = await underLoad(primary, 'db restart');
-      expect(output).toContain('exit 0');
-      expect(output.match(/switching over/g)).toHaveLength(1);
-      expect(await Promise.all(room.machines.map(limitOn))).toEqual([170, 170, 170]);
-      expect(await primary.holdfast('db status')).not.toContain('pending');
-      expect(await primary.holdfast('db status')).not.toContain('do not wait for any replica');
-    });
 
-    test.skipIf(IS_SHORT)('a restart lowers a setting', async () => {
-      const { primary } = await awaitHealthy();
-      configure('max_connections = 60');
-      expect(await underLoad(primary, 'db restart')).toContain('exit 0');
-      expect(await Promise.all(room.machines.map(limitOn))).toEqual([60, 60, 60]);
-      expect((await databases.promoted()) === primary.name).toBe(lowersPrimaryFirst);
-    });
+      test('a restart raises a setting with one switchover', { tags: 'soak' }, async () => {
+        const { primary } = await awaitHealthy();
+        configure('max_connections = 170');
+        await until('the pending restart', 30_000, async () => {
+          return (
+            (await primary.holdfast('db status')).match(/restart pending \(max_connections=170\)/g)
+              ?.length === 3
+          );
+        });
+        const output = await underLoad(primary, 'db restart');
+        expect(output).toContain('exit 0');
+        expect(output.match(/switching over/g)).toHaveLength(1);
+        expect(await Promise.all(room.machines.map(limitOn))).toEqual([170, 170, 170]);
+        expect(await primary.holdfast('db status')).not.toContain('pending');
+        expect(await primary.holdfast('db status')).not.toContain('do not wait for any replica');
+      });
 
-    test.skipIf(IS_SHORT)(
-      'a restart does not switch over when only the primary has a changed setting',
-      async () => {
+      test('a restart lowers a setting', { tags: 'soak' }, async () => {
+        const { primary } = await awaitHealthy();
+        configure('max_connections = 60');
+        expect(await underLoad(primary, 'db restart')).toContain('exit 0');
+        expect(await Promise.all(room.machines.map(limitOn))).toEqual([60, 60, 60]);
+        expect((await databases.promoted()) === primary.name).toBe(lowersPrimaryFirst);
+      });
+
+      test('a restart does not switch over when only the primary has a changed setting', {
+        tags: 'soak',
+      }, async () => {
         const { primary } = await awaitHealthy();
         configure('max_connections = 180', [primary]);
         // PostgreSQL standbys must run with the primary's value, so the value in their own files stays pending.
@@ -295,45 +298,47 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         expect(await databases.promoted()).toBe(primary.name);
         expect(await limitOn(primary)).toBe(180);
         configure('max_connections = 180');
-      },
-    );
+      });
 
-    test.skipIf(IS_SHORT)('a restart stops at the first server that does not start', async () => {
-      const { primary, replica, other } = await awaitHealthy();
-      const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
-      const before = await pids();
-      const path = join(replica.disk, settings);
-      const sound = readFileSync(path, 'utf8');
-      configure(database === holdfastPostgres ? "shared_preload_libraries = 'absent'" : 'absent_option = 1', [
-        replica,
-      ]);
-      expect(await underLoad(primary, 'db restart')).toMatch(
-        new RegExp(`on ${replica.name} failed.*exit 1\n`, 's'),
-      );
-      expect(await pids()).toEqual(before);
-      writeFileSync(path, sound);
-      await primary.holdfast(`resource cleanup ${id}`);
-    });
+      test('a restart stops at the first server that does not start', { tags: 'soak' }, async () => {
+        const { primary, replica, other } = await awaitHealthy();
+        const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
+        const before = await pids();
+        const path = join(replica.disk, settings);
+        const sound = readFileSync(path, 'utf8');
+        configure(
+          database === holdfastPostgres ? "shared_preload_libraries = 'absent'" : 'absent_option = 1',
+          [replica],
+        );
+        expect(await underLoad(primary, 'db restart')).toMatch(
+          new RegExp(`on ${replica.name} failed.*exit 1\n`, 's'),
+        );
+        expect(await pids()).toEqual(before);
+        writeFileSync(path, sound);
+        await primary.holdfast(`resource cleanup ${id}`);
+      });
 
-    test.skipIf(IS_SHORT)('reinit replaces a replica that does not start, and keeps its data', async () => {
-      const { primary, replica } = await awaitHealthy();
-      await primary.holdfast(`node standby ${replica.name}`);
-      await until('the stop', 60_000, async () => !(await databases.roles()).has(replica.name));
-      writeFileSync(join(replica.disk, data.parent, data.name, data.vital), 'damaged');
-      await primary.holdfast(`node online ${replica.name}`);
-      await until('the failure', 120_000, async () =>
-        (await room.status()).failures.some(({ node }) => node === replica.name),
-      );
-      expect(await run(primary, `db reinit ${replica.name}`)).toContain('exit 0');
-      const aside = readdirSync(join(replica.disk, data.parent)).filter((each) => each.includes('.aside-'));
-      expect(aside).toHaveLength(1);
-      await awaitHealthy();
-      expect(await underLoad(primary, `db switchover --to ${replica.name}`)).toContain('exit 0');
-    });
+      test('reinit replaces a replica that does not start, and keeps its data', {
+        tags: 'soak',
+      }, async () => {
+        const { primary, replica } = await awaitHealthy();
+        await primary.holdfast(`node standby ${replica.name}`);
+        await until('the stop', 60_000, async () => !(await databases.roles()).has(replica.name));
+        writeFileSync(join(replica.disk, data.parent, data.name, data.vital), 'damaged');
+        await primary.holdfast(`node online ${replica.name}`);
+        await until('the failure', 120_000, async () =>
+          (await room.status()).failures.some(({ node }) => node === replica.name),
+        );
+        expect(await run(primary, `db reinit ${replica.name}`)).toContain('exit 0');
+        const aside = readdirSync(join(replica.disk, data.parent)).filter((each) => each.includes('.aside-'));
+        expect(aside).toHaveLength(1);
+        await awaitHealthy();
+        expect(await underLoad(primary, `db switchover --to ${replica.name}`)).toContain('exit 0');
+      });
 
-    test.skipIf(IS_SHORT)(
-      'the database returns when the command and the target are lost in a switchover',
-      async () => {
+      test('the database returns when the command and the target are lost in a switchover', {
+        tags: 'soak',
+      }, async () => {
         const { primary, replica } = await awaitHealthy();
         const { lost } = await databases.underWriteLoad(async () => {
           const command = run(replica, `db switchover --to ${replica.name}`).catch(() => '');
@@ -353,7 +358,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         await primary.holdfast(`resource clear ${clone}`);
         await awaitHealthy();
         expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
-      },
-    );
-  });
+      });
+    },
+  );
 }

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { appendFileSync, chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -9,9 +11,7 @@ import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 import { WriteObserver } from './fixtures/write-observer.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed');
 if (reason) console.warn(`acknowledged commits of MariaDB: skipped, ${reason}`);
 
 const SETTINGS = `
@@ -85,13 +85,13 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }
 
   beforeAll(async () => {
-    await databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 });
+    await databases.open();
     observer = new WriteObserver(room.machines, databases.database);
-  }, 180_000);
+  });
   afterAll(async () => {
     observer.stop();
     await databases.close();
-  }, 30_000);
+  });
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(40));
     expect(observer.overlaps()).toEqual([]);
@@ -107,7 +107,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     });
     expect(lost).toEqual([]);
     expect(awayMs).toBeLessThan(50_000);
-  }, 400_000);
+  });
 
   test('when all nodes lose power while the replicas lag, and the replicas boot first', async () => {
     await awaitHealthy();
@@ -128,7 +128,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       await room.boot(room.machine(primary));
     });
     expect(lost).toEqual([]);
-  }, 400_000);
+  });
 
   test('when the replicas have stopped with an error, which the status reports', async () => {
     await awaitHealthy();
@@ -157,7 +157,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     });
     expect(lost).toEqual([]);
     await awaitHealthy();
-  }, 400_000);
+  });
 
   test('and promotes a replica that was stopped cleanly, without the old primary', async () => {
     const primary = await awaitHealthy();
@@ -172,7 +172,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await next.holdfast('resource start db --wait 0');
     await until('the third node to be promoted', 90_000, () => databases.promoted());
     await next.holdfast(`node online ${primary.name} ${next.name}`);
-  }, 400_000);
+  });
 
   test('and runs scheduled events on the primary only, across a switchover', async () => {
     const first = await awaitHealthy();
@@ -199,7 +199,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await until('more ticks', 20_000, async () => (await ticks()) > counted + 2);
     const paused = "select status = 'ENABLED' from information_schema.events where event_name = 'paused'";
     expect([await sql(next, paused), asides()]).toEqual(['0', before]);
-  }, 400_000);
+  });
 
   test('and releases a commit whose acknowledgement was lost', async () => {
     const primary = await awaitHealthy();
@@ -226,7 +226,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await primary.holdfast('maintenance off');
     await until('the commit', 30_000, async () => (await rows()) === '1');
     expect((await awaitHealthy()).name).toBe(primary.name);
-  }, 200_000);
+  });
 
   test('and resumes commits with synchronous=strict when a replica returns', async () => {
     // The change restarts the servers.
@@ -271,7 +271,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     expect([await statusOf('status'), await statusOf('no_times')]).toEqual(['ON', timesOff]);
     await primary.holdfast(`node online ${second.name}`);
     await setMode('on');
-  }, 300_000);
+  });
 
   test('and copies a row of 10 MB to a new replica', async () => {
     const primary = await awaitHealthy();
@@ -288,7 +288,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     expect(await sql(replica, 'select length(a), @@max_allowed_packet from app.files')).toBe(
       '10000000\t16777216',
     );
-  }, 400_000);
+  });
 
   test('and replicates over TLS, with the certificate verified', async () => {
     for (const replica of replicasOf((await awaitHealthy()).name)) {
@@ -296,7 +296,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       for (const field of ['Slave_IO_Running', 'Master_SSL_Allowed', 'Master_SSL_Verify_Server_Cert'])
         expect(status).toContain(`${field}: Yes`);
     }
-  }, 200_000);
+  });
 
   test("and switches over when the primary's disk is nearly full", async () => {
     const [small = room.machine('m1')] = replicasOf((await awaitHealthy()).name);
@@ -321,5 +321,5 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       );
     });
     expect(lost).toEqual([]);
-  }, 500_000);
+  });
 });

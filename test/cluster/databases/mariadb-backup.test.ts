@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -10,8 +12,7 @@ import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 const TOOL = '/usr/bin/mariadb-backup';
 const reason =
   namespacesSkipReason() ??
-  (existsSync('/usr/sbin/mariadbd') && existsSync(TOOL) ? undefined : 'mariadb-backup is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  (existsSync('/usr/sbin/mariadbd') && existsSync(TOOL) ? undefined : 'mariadb-backup is not installed');
 if (reason) console.warn(`MariaDB replicas from backups: skipped, ${reason}`);
 
 const LARGE_ROW = `
@@ -105,8 +106,8 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     await sql(primary, LARGE_ROW);
     checksum = await sql(primary, CHECKSUM);
     expect(checksum).toMatch(/^10000000\t/);
-  }, 180_000);
-  afterAll(() => databases.close(), 30_000);
+  });
+  afterAll(() => databases.close());
   afterEach(async (context) => {
     if (context.task.result?.state !== 'fail') return;
     const logs = room.machines.map((each) =>
@@ -121,7 +122,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     expect(await rebuildAndFailOver(await nodes())).toMatch(
       /^holdfast: finished copying the data .* from mariadb-backup$/,
     );
-  }, 300_000);
+  });
 
   test.each([
     ['killed', (primary: Machine) => databases.killServer(primary.name)],
@@ -130,26 +131,22 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       'demoted',
       (primary: Machine, other: Machine) => primary.holdfast(`db switchover --to ${other.name}`, 90_000),
     ],
-  ])(
-    'of the next primary when the first one is %s during the transfer',
-    async (_how, event) => {
-      const { primary, replica, other } = await nodes();
-      await replica.script(STALL);
-      await rebuildUnderWrites(replica, async () => {
-        await midTransfer(replica);
-        await until('one synchronous replica', 60_000, async () =>
-          new RegExp(`commits wait for (1 of )?${other.name}(?!,)`).test(await status(primary)),
-        );
-        expect(logOf(replica)).not.toContain('finished copying the data at');
-        await event(primary, other);
-        await until('the failover', 60_000, async () => (await databases.promoted()) === other.name);
-        await replica.script(NO_FIREWALL);
-        if (!primary.poweredOn) await room.boot(primary);
-      });
-      expect(await primary.script('pgrep -c -x mariadb-backup || true')).toBe('0\n');
-    },
-    300_000,
-  );
+  ])('of the next primary when the first one is %s during the transfer', async (_how, event) => {
+    const { primary, replica, other } = await nodes();
+    await replica.script(STALL);
+    await rebuildUnderWrites(replica, async () => {
+      await midTransfer(replica);
+      await until('one synchronous replica', 60_000, async () =>
+        new RegExp(`commits wait for (1 of )?${other.name}(?!,)`).test(await status(primary)),
+      );
+      expect(logOf(replica)).not.toContain('finished copying the data at');
+      await event(primary, other);
+      await until('the failover', 60_000, async () => (await databases.promoted()) === other.name);
+      await replica.script(NO_FIREWALL);
+      if (!primary.poweredOn) await room.boot(primary);
+    });
+    expect(await primary.script('pgrep -c -x mariadb-backup || true')).toBe('0\n');
+  });
 
   test('again when its own server is killed during the transfer', async () => {
     const { replica } = await nodes();
@@ -162,14 +159,14 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       await replica.script(NO_FIREWALL);
     });
     expect(log).toContain('from mariadb-backup');
-  }, 300_000);
+  });
 
   test('or from a dump when the primary lacks the tool', async () => {
     const { primary, replica } = await nodes();
     await primary.exec('mount', '--bind', '/dev/null', TOOL);
     const log = await rebuildUnderWrites(replica).finally(() => primary.exec('umount', TOOL));
     expect(log).toMatch(/error on the primary: cannot find mariadb-backup.*\n.*from a dump/);
-  }, 300_000);
+  });
 
   test('or from a dump when the backup blocks the primary', async () => {
     const { primary, replica } = await nodes();
@@ -186,7 +183,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       ).finally(() => client.stdin?.end());
     });
     expect(log).toMatch(/sessions waited for the backup lock for 10 s\n.*from a dump/);
-  }, 300_000);
+  });
 
   describe('that create_replica_command restores', () => {
     /** Takes a backup of the replica's own server and installs `script` as its restore command. */
@@ -198,7 +195,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     beforeAll(async () => {
       await room.machine('m1').holdfast("resource param db set create_replica_command 'sh /srv/restore.sh'");
       await pause(5000);
-    }, 60_000);
+    });
 
     test('in longer than any operation timeout, and takes over without losing a commit', async () => {
       const all = await nodes();
@@ -209,7 +206,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
         /^holdfast: finished copying the data .* from create_replica_command$/,
       );
       expect(existsSync(join(all.replica.disk, 'mysql.restored'))).toBe(false);
-    }, 400_000);
+    });
 
     test('or from a dump when the command fails and a firewall blocks the port', async () => {
       const { primary, replica } = await nodes();
@@ -223,7 +220,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
         ),
       ).finally(() => replica.script(NO_FIREWALL));
       expect(log).toMatch(/the primary did not connect to \S+ port 4444 within 20 s\n.*from a dump/);
-    }, 300_000);
+    });
 
     const position = (gtid: string) => `printf 'binlog.000001\\t4\\t${gtid}\\n' > xtrabackup_binlog_info`;
     test.each([
@@ -235,21 +232,17 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
         'truncate -s 100 ibdata1',
         'the server failed to start from the last backup of this type',
       ],
-    ])(
-      'unless the backup %s',
-      async (_what, damage, message) => {
-        const { primary, replica } = await nodes();
-        await until('one binary log', 60_000, async () => {
-          await sql(
-            primary,
-            'flush local binary logs; do sleep(1); purge binary logs before now() + interval 1 day',
-          );
-          return !(await sql(primary, 'show binary logs')).includes('binlog.000001');
-        });
-        await provide(replica, `${RESTORE} && cd "$HOLDFAST_DATADIR" && ${damage}`);
-        expect(await rebuild(replica)).toMatch(new RegExp(`${message}.*\\n.*from mariadb-backup`));
-      },
-      300_000,
-    );
+    ])('unless the backup %s', async (_what, damage, message) => {
+      const { primary, replica } = await nodes();
+      await until('one binary log', 60_000, async () => {
+        await sql(
+          primary,
+          'flush local binary logs; do sleep(1); purge binary logs before now() + interval 1 day',
+        );
+        return !(await sql(primary, 'show binary logs')).includes('binlog.000001');
+      });
+      await provide(replica, `${RESTORE} && cd "$HOLDFAST_DATADIR" && ${damage}`);
+      expect(await rebuild(replica)).toMatch(new RegExp(`${message}.*\\n.*from mariadb-backup`));
+    });
   });
 });

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { existsSync, readdirSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
@@ -6,9 +8,7 @@ import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed');
 if (reason) console.warn(`failures of MariaDB: skipped, ${reason}`);
 
 /** Creates a database that predates the cluster and has no binary log. */
@@ -38,8 +38,8 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     return (await room.machine(name).exec('timeout', '5', 'mariadb', ...args)).trim();
   }
 
-  beforeAll(() => databases.open(), 180_000);
-  afterAll(() => databases.close(), 30_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
   });
@@ -47,7 +47,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
   test('adopts the existing data of one node and copies it to the others', async () => {
     expect(await databases.ready()).toBe('m1');
     for (const { name } of room.machines) expect(await sql(name, 'select value from old.kept')).toBe('7');
-  }, 150_000);
+  });
 
   test('sets aside the data of a replica that was written to directly', async () => {
     const promoted = await databases.ready();
@@ -59,7 +59,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     );
     expect(await databases.ready()).toBe(promoted);
     expect(await sql(stray, 'select value from old.kept')).toBe('7');
-  }, 240_000);
+  });
 
   test('blocks writes without replicas if synchronous=strict, and accepts them otherwise', async () => {
     const mayWrite = async (synchronous: 'strict' | 'on') => {
@@ -78,7 +78,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     };
     expect(await mayWrite('strict')).toBe(false);
     expect(await mayWrite('on')).toBe(true);
-  }, 300_000);
+  });
 
   test('promotes no replica while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
@@ -95,5 +95,5 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     for (const name of [promoted, second]) await room.machine(promoted).holdfast(`node online ${name}`);
     await databases.ready();
     expect(await sql(first, 'select count(*) from old.alone')).toBe('0');
-  }, 300_000);
+  });
 });

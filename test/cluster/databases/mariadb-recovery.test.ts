@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -8,18 +10,15 @@ import { ENGINES } from './random/engines.ts';
 import { RECOVERY_MS, TestedCluster } from './random/tested-cluster.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed');
 if (reason) console.warn(`recovery of MariaDB: skipped, ${reason}`);
 
-const TEST_MS = 2 * RECOVERY_MS;
 /** Longer than every timeout of the resource. */
 const LONG_SECONDS = 65;
 const MAX_CONNECTIONS = 20;
 const ROOT = ['mariadb', '-n', '-S/run/mysqld/mysqld.sock'] as const;
 
-describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: TEST_MS }, () => {
+describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
   const cluster = new TestedCluster(ENGINES.find(({ name }) => name === 'MariaDB')!);
   const { room, query } = cluster;
   let primary: Machine;
@@ -101,23 +100,23 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     expect(await recovered()).toBe(primary);
   }
 
-  beforeAll(() => cluster.open(), RECOVERY_MS);
+  beforeAll(() => cluster.open());
   afterAll(async () => {
     cluster.stopClients();
     await cluster.close();
-  }, 150_000);
+  });
   beforeEach(async () => {
     await room.machine('m1').holdfast('resource cleanup db');
     primary = await cluster.awaitHealthy();
     replicas = room.machines.filter((node) => node !== primary) as typeof replicas;
     cluster.removeSetAside();
-  }, TEST_MS);
+  });
   afterEach(async (context) => {
     room.keepsFiles ||= context.task.result?.state === 'fail';
     if (context.task.result?.state === 'fail') console.error(`Logs and data are in ${room.directory}.`);
     await cleanUp();
     expect(cluster.observer.overlaps()).toEqual([]);
-  }, 60_000);
+  });
 
   test("switches over when the primary's disk is full", async () => {
     await blockBinaryLog();

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { randomBytes } from 'node:crypto';
 import { chownSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +16,6 @@ const reason =
   namespacesSkipReason() ??
   (MONGODB_DIRECTORY ? undefined : 'there is no mongod in PATH or HOLDFAST_MONGODB');
 if (reason) console.warn(`MongoDB replica sets: skipped, ${reason}`);
-const isAll = process.env.HOLDFAST_EVENTS === 'all';
-if (!isAll) console.log('failures of a MongoDB replica set: skipped, they run with HOLDFAST_EVENTS=all');
 
 const CLIENT = join(import.meta.dirname, 'fixtures/mongodb-client.ts');
 const NOBODY = 65_534;
@@ -96,7 +97,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   }
 
   beforeAll(async () => {
-    await room.open(3, { heartbeatIntervalMs: 500, detectionTimeoutMs: 4000, stopTimeoutMs: 60_000 });
+    await room.open(3, { stopTimeoutMs: 60_000 });
     const pem = await run('sh', ['-c', CERTIFICATE]);
     writeFileSync(certificate, pem);
     // The key has several lines, as in the output of "openssl rand -base64 756".
@@ -107,8 +108,8 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
         chownSync(join(disk, name), NOBODY, NOBODY);
       }
     }
-  }, 120_000);
-  afterAll(() => room.close(), 30_000);
+  });
+  afterAll(() => room.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(12));
   });
@@ -133,7 +134,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     setId = settings.replicaSetId;
     await prints('status', 'The cluster can survive the failure of any 1 of 3 nodes');
     console.log(await holdfast('db status'));
-  }, 240_000);
+  });
 
   test("steps down when the primary's node is put in standby, and then warns about its majority", async () => {
     const primary = await awaitHealthy();
@@ -151,9 +152,9 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     await prints(`node standby ${next.name} --dry-run`, 'mongo has no majority for writes (1 of 3');
     console.log(await holdfast('status || true'), await holdfast('db status'));
     await online(primary);
-  }, 240_000);
+  });
 
-  describe.runIf(isAll)('keeps every acknowledged write', { timeout: 400_000 }, () => {
+  describe('keeps every acknowledged write', () => {
     test('when the primary loses power, and does not count its vote meanwhile', async () => {
       await underWrites(async (primary) => {
         room.power.keepsOff.add(primary.name);
@@ -169,7 +170,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       for (const machine of room.machines) await room.boot(machine);
     });
 
-    test('when all nodes lose power, and the secondaries boot first', async () => {
+    test('when all nodes lose power, and the secondaries boot first', { tags: 'soak' }, async () => {
       await underWrites(async (primary) => {
         await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
         room.power.keepsOff.add(primary.name);
@@ -179,14 +180,16 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       for (const machine of room.machines) await room.boot(machine);
     });
 
-    test('when the primary is cut off from the other nodes, but not from its clients', async () => {
+    test('when the primary is cut off from the other nodes, but not from its clients', {
+      tags: 'soak',
+    }, async () => {
       await underWrites(async (primary) => {
-        await room.network.cut(primary, ['link0', 'link1']);
+        await room.cut(primary);
         await until('its fencing', 60_000, () => !primary.poweredOn);
       });
     });
 
-    test('when the primary hangs, which is killed and started again', async () => {
+    test('when the primary hangs, which is killed and started again', { tags: 'soak' }, async () => {
       await underWrites(async (primary) => {
         const pid = pidOf(primary);
         await primary.exec('kill', '-STOP', pid);
@@ -196,7 +199,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await holdfast('resource cleanup mongo');
     });
 
-    test('when a member is wiped, which synchronizes again', async () => {
+    test('when a member is wiped, which synchronizes again', { tags: 'soak' }, async () => {
       await underWrites(async (primary) => {
         await standby(primary);
         rmSync(dataOf(primary), { recursive: true });
@@ -205,7 +208,9 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       });
     });
 
-    test('in maintenance mode and across a restart of the daemons, with the same processes', async () => {
+    test('in maintenance mode and across a restart of the daemons, with the same processes', {
+      tags: 'soak',
+    }, async () => {
       await underWrites(async () => {
         const pids = room.machines.map(pidOf);
         await holdfast('maintenance on');
@@ -223,7 +228,9 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       });
     });
 
-    test('when no node has its data mounted: the members stop one at a time, and no second set is initiated', async () => {
+    test('when no node has its data mounted: the members stop one at a time, and no second set is initiated', {
+      tags: 'soak',
+    }, async () => {
       await underWrites(async () => {
         const [first = 0, second = 0, third = 0] = await stopAll();
         expect(Math.min(second - first, third - second)).toBeGreaterThan(3000);
@@ -247,7 +254,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await prints('configure show', /replication-of-mongo="?initiated=true/);
     });
 
-    test('when a member is removed and an empty node is added, both by hand', async () => {
+    test('when a member is removed and an empty node is added, both by hand', { tags: 'soak' }, async () => {
       await underWrites(async (primary) => {
         const [node = primary] = othersThan(primary);
         const host = `${node.name}:27017`;
@@ -272,21 +279,19 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     });
   });
 
-  test.runIf(isAll)(
-    'is initiated again, once, when all nodes are empty and the record is deleted',
-    async () => {
-      await stopAll();
-      for (const machine of room.machines) rmSync(dataOf(machine), { recursive: true });
-      await holdfast('resource start mongo --wait 0');
-      await prints('db status', /(the server is waiting for a member that has the replica set data.*){3}/);
-      // From here on, the monitors of all three nodes race to initiate the set.
-      await holdfast('configure delete replication-of-mongo');
-      await awaitHealthy();
-      const initiations = ({ disk }: Machine) =>
-        readFileSync(join(disk, 'mongo.log'), 'utf8').match(/replSetInitiate admin command received/g) ?? [];
-      // One of the two initiations is from the first start.
-      expect(room.machines.flatMap(initiations)).toHaveLength(2);
-    },
-    400_000,
-  );
+  test('is initiated again, once, when all nodes are empty and the record is deleted', {
+    tags: 'soak',
+  }, async () => {
+    await stopAll();
+    for (const machine of room.machines) rmSync(dataOf(machine), { recursive: true });
+    await holdfast('resource start mongo --wait 0');
+    await prints('db status', /(the server is waiting for a member that has the replica set data.*){3}/);
+    // From here on, the monitors of all three nodes race to initiate the set.
+    await holdfast('configure delete replication-of-mongo');
+    await awaitHealthy();
+    const initiations = ({ disk }: Machine) =>
+      readFileSync(join(disk, 'mongo.log'), 'utf8').match(/replSetInitiate admin command received/g) ?? [];
+    // One of the two initiations is from the first start.
+    expect(room.machines.flatMap(initiations)).toHaveLength(2);
+  });
 });

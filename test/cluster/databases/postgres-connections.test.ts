@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,9 +12,7 @@ import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed');
 if (reason) console.warn(`passwords and connection limits of PostgreSQL: skipped, ${reason}`);
 
 const MAX_CONNECTIONS = 10;
@@ -66,8 +66,8 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
       return primary;
     });
 
-  beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
-  afterAll(() => databases.close(), 90_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(40));
   });
@@ -109,7 +109,7 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
     }
     expect((await awaitHealthy()).name).toBe(primary.name);
     expect(await serverPids()).toEqual(before);
-  }, 300_000);
+  });
 
   test('a changed replication password needs no restart, and a failover works with it', async () => {
     const primary = await awaitHealthy();
@@ -132,5 +132,5 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
     expect(await serverPids()).toEqual(before);
     expect((await databases.underWriteLoad(() => databases.killServer(primary.name))).lost).toEqual([]);
     expect((await awaitHealthy()).name).not.toBe(primary.name);
-  }, 400_000);
+  });
 });

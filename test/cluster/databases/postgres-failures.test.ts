@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
@@ -7,9 +9,7 @@ import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed');
 if (reason) console.warn(`failures of PostgreSQL: skipped, ${reason}`);
 
 /** Moves the WAL of the first node to a small file system of its own. */
@@ -42,8 +42,8 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     });
   const databaseStatus = (name: string) => room.machine(name).holdfast('db status pg');
 
-  beforeAll(() => databases.open(), 180_000);
-  afterAll(() => databases.close(), 90_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
   });
@@ -58,7 +58,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     expect(report).toMatch(new RegExp(`${promoted}\\s+primary\\s+\\d+:0/[0-9A-F]+`));
     expect(report.match(/replica .*replicating from .*; synchronous/g)).toHaveLength(2);
     expect(report).toContain('0 bytes lost');
-  }, 150_000);
+  });
 
   test('keeps the primary whose WAL disk is nearly full until a standby with space can take over safely', async () => {
     const promoted = await databases.ready();
@@ -82,7 +82,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     expect(found).toBe('written_without_room\n');
     await machine.script('rm /srv/pg/small/full');
     await databases.repair(promoted);
-  }, 300_000);
+  });
 
   test('has one primary after a standby was promoted by hand, and sets aside the writes made there', async () => {
     const promoted = await databases.ready();
@@ -103,7 +103,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     expect(await databases.promoted()).toBe(promoted);
     expect(follows).toMatch(new RegExp(`saved in ${stray}:/srv/pg/data.lost-`));
     expect(await sql(stray, `select to_regclass('written_by_hand') is null`)).toBe('t\n');
-  }, 240_000);
+  });
 
   test('promotes no standby while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
@@ -121,7 +121,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     expect(await databases.ready().catch(() => undefined)).toBe(promoted);
     expect(await sql(promoted, `select to_regclass('written_alone')`)).toBe('written_alone\n');
     await runWithRetry(promoted, `node online ${second}`);
-  }, 300_000);
+  });
 
   test('waits for the last primary even if the replication record was deleted', async () => {
     const promoted = await databases.ready();
@@ -142,5 +142,5 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     expect(await databaseStatus(promoted)).toContain(`${promoted} may have newer commits`);
     await runWithRetry(promoted, `node online ${promoted}`);
     expect(await sql(await databases.ready(), `select to_regclass('written_last')`)).toBe('written_last\n');
-  }, 300_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,9 +12,7 @@ import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed');
 if (reason) console.warn(`slots, tablespaces and the lag limit of PostgreSQL: skipped, ${reason}`);
 const version = reason
   ? 0
@@ -48,8 +48,8 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
       return primary;
     });
 
-  beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
-  afterAll(() => databases.close(), 90_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(40));
   });
@@ -70,48 +70,44 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     await successor.holdfast(`node online ${away.name}`);
     await awaitHealthy();
     expect(room.machines.flatMap(asidesOf)).toEqual([]);
-  }, 300_000);
+  });
 
-  test.skipIf(version < 17)(
-    'a logical slot survives a switchover and a failover',
-    async () => {
-      let primary = await awaitHealthy();
-      await sql(primary, 'create table events (v integer)');
-      await sql(
-        primary,
-        "select pg_create_logical_replication_slot('feed', 'test_decoding', failover => true)",
+  test.skipIf(version < 17)('a logical slot survives a switchover and a failover', async () => {
+    let primary = await awaitHealthy();
+    await sql(primary, 'create table events (v integer)');
+    await sql(
+      primary,
+      "select pg_create_logical_replication_slot('feed', 'test_decoding', failover => true)",
+    );
+    const consume = (machine: Machine) =>
+      sql(machine, "select data from pg_logical_slot_get_changes('feed', null, null)");
+    const isReady =
+      "select synced and not temporary and invalidation_reason is null from pg_replication_slots where slot_name = 'feed'";
+    const switchover = async () => {
+      await primary.holdfast(`node standby ${primary.name}`);
+      await until(
+        'another primary',
+        60_000,
+        async () => ![undefined, primary.name].includes(await databases.promoted()),
       );
-      const consume = (machine: Machine) =>
-        sql(machine, "select data from pg_logical_slot_get_changes('feed', null, null)");
-      const isReady =
-        "select synced and not temporary and invalidation_reason is null from pg_replication_slots where slot_name = 'feed'";
-      const switchover = async () => {
-        await primary.holdfast(`node standby ${primary.name}`);
-        await until(
-          'another primary',
-          60_000,
-          async () => ![undefined, primary.name].includes(await databases.promoted()),
-        );
-        await primary.holdfast(`node online ${primary.name}`);
-      };
-      for (const [value, event] of [switchover, () => databases.killServer(primary.name)].entries()) {
-        await until('the slot on both standbys', 120_000, async () => {
-          await sql(primary, 'select pg_current_xact_id(), pg_log_standby_snapshot()');
-          await consume(primary);
-          return (await Promise.all(standbysOf(primary).map((each) => sql(each, isReady)))).join() === 't,t';
-        });
-        expect((await sql(primary, 'show synchronized_standby_slots')).split(',')).toHaveLength(2);
-        await sql(primary, `insert into events values (${value})`);
-        const before = primary;
-        await event();
-        await until('another primary', 60_000, async () => (await databases.ready()) !== before.name);
-        primary = await awaitHealthy();
-        expect(await consume(primary)).toContain(`events: INSERT: v[integer]:${value}`);
-      }
-      await sql(primary, "select pg_drop_replication_slot('feed')");
-    },
-    500_000,
-  );
+      await primary.holdfast(`node online ${primary.name}`);
+    };
+    for (const [value, event] of [switchover, () => databases.killServer(primary.name)].entries()) {
+      await until('the slot on both standbys', 120_000, async () => {
+        await sql(primary, 'select pg_current_xact_id(), pg_log_standby_snapshot()');
+        await consume(primary);
+        return (await Promise.all(standbysOf(primary).map((each) => sql(each, isReady)))).join() === 't,t';
+      });
+      expect((await sql(primary, 'show synchronized_standby_slots')).split(',')).toHaveLength(2);
+      await sql(primary, `insert into events values (${value})`);
+      const before = primary;
+      await event();
+      await until('another primary', 60_000, async () => (await databases.ready()) !== before.name);
+      primary = await awaitHealthy();
+      expect(await consume(primary)).toContain(`events: INSERT: v[integer]:${value}`);
+    }
+    await sql(primary, "select pg_drop_replication_slot('feed')");
+  });
 
   test('a replica with a tablespace is rebuilt, and the old tablespace is kept with the old data', async () => {
     const primary = await awaitHealthy();
@@ -128,7 +124,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     const [data = '', space] = asidesOf(standby).sort();
     const links = join(standby.disk, 'pg', data, 'pg_tblspc');
     expect(readdirSync(links).map((name) => readlinkSync(join(links, name)))).toEqual([`/srv/pg/${space}`]);
-  }, 300_000);
+  });
 
   test('status says when no standby is within the lag limit, and a failover works when one is', async () => {
     const first = await awaitHealthy();
@@ -160,5 +156,5 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     await until('the rows on a new primary', 60_000, async () =>
       (await databases.queryPrimary('select count(*) from large;')).includes('100000'),
     );
-  }, 400_000);
+  });
 });

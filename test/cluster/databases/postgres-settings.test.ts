@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -9,9 +11,7 @@ import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from './fixtures/postgres.ts';
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed');
 if (reason) console.warn(`settings of PostgreSQL: skipped, ${reason}`);
 
 /** Imitates a database that predates the cluster, with an unlogged table and a leftover recovery target. */
@@ -45,8 +45,8 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
     return awaitHealthy();
   };
 
-  beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
-  afterAll(() => databases.close(), 90_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(40));
   });
@@ -54,7 +54,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   test('unlogged tables survive the first start and a restart', async () => {
     expect(await sql(await awaitHealthy(), 'select count(*) from cache')).toBe('1000');
     expect(await sql(await restart(), 'select count(*) from cache')).toBe('1000');
-  }, 300_000);
+  });
 
   test('max_connections can be lowered', async () => {
     await awaitHealthy();
@@ -63,7 +63,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
     expect(await sql(await restart(), 'show max_connections')).toBe('50');
     await restart();
     for (const machine of room.machines) expect(await sql(machine, 'show max_connections')).toBe('50');
-  }, 300_000);
+  });
 
   test('max_connections can be raised on the primary alone, and a failover still works', async () => {
     await sql(await awaitHealthy(), 'alter system set max_connections = 120');
@@ -79,7 +79,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
     const { lost } = await databases.underWriteLoad(() => room.powerOff(primary));
     expect(lost).toEqual([]);
     await awaitHealthy();
-  }, 400_000);
+  });
 
   test('paused standbys cause a warning, and the primary is not safe to lose', async () => {
     const primary = await awaitHealthy();
@@ -93,7 +93,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
       return true;
     });
     for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_resume()');
-  }, 300_000);
+  });
 
   test('standbys that were locked out for over a minute keep their data', async () => {
     const primary = await awaitHealthy();
@@ -113,5 +113,5 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
     await sql(primary, 'select pg_reload_conf()');
     await awaitHealthy();
     expect(asides()).toEqual(before);
-  }, 400_000);
+  });
 });

@@ -1,3 +1,6 @@
+// @module-tag soak
+// @module-tag exclusive
+
 import { existsSync } from 'node:fs';
 import { describe, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';

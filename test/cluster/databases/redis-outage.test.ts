@@ -1,8 +1,10 @@
+// @module-tag soak
+
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { until } from '../../harness/timing.ts';
+import { scaled, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { AGENTS } from './fixtures/durability-suite.ts';
 import { redis } from './fixtures/redis.ts';
@@ -15,8 +17,8 @@ describe.skipIf(reason)('Redis after a failure of all nodes', () => {
   const databases = new DatabaseCluster(redis);
   const { room } = databases;
 
-  beforeAll(() => databases.open(), 180_000);
-  afterAll(() => databases.close(), 30_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
   });
@@ -39,6 +41,6 @@ describe.skipIf(reason)('Redis after a failure of all nodes', () => {
     for (const machine of others) await runWithRetry(machine, 'node online');
     await databases.ready();
     // Poll, because the agent closes client connections whenever an instance gets a new primary.
-    await expect.poll(() => databases.queryPrimary('smembers kept'), { timeout: 20_000 }).toBe('7\n');
-  }, 500_000);
+    await expect.poll(() => databases.queryPrimary('smembers kept'), { timeout: scaled(20_000) }).toBe('7\n');
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -11,16 +13,14 @@ import { PROGRAMS } from './fixtures/postgres.ts';
 const WATCH_MS = 35_000;
 
 const reason =
-  namespacesSkipReason() ??
-  (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  namespacesSkipReason() ?? (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed');
 if (reason) console.warn(`a renamed database: skipped, ${reason}`);
 
-describe.skipIf(reason)('a renamed PostgreSQL database', { timeout: 400_000 }, () => {
+describe.skipIf(reason)('a renamed PostgreSQL database', () => {
   const databases = new DatabaseCluster(holdfastPostgres);
   const { room } = databases;
-  beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
-  afterAll(() => databases.close(), 90_000);
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
 
   test('waits for the only node that has the newest commits', async () => {
     const primary = room.machine(await databases.ready());

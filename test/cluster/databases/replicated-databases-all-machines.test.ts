@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
@@ -12,10 +14,7 @@ const DATABASES = [
   { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },
   { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd' },
 ];
-const LONGEST_MS = 600_000;
-const reason =
-  namespacesSkipReason() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+const reason = namespacesSkipReason();
 if (reason) console.warn(`databases whose machines are all in trouble: skipped, ${reason}`);
 
 /** These failures involve more than the primary's node. */
@@ -29,12 +28,12 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
     if (isMissing) return;
     await databases.open();
     observer = new WriteObserver(room.machines, database);
-  }, 180_000);
+  });
 
   afterAll(async () => {
     observer?.stop();
     if (!isMissing) await databases.close();
-  }, 90_000);
+  });
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(60));
@@ -62,7 +61,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       let first = '';
       const { lost } = await databases.underWriteLoad(async (promoted) => {
         first = promoted;
-        await room.network.cut(room.machine(promoted), ['link0', 'link1']);
+        await room.cut(room.machine(promoted));
         await until('a promoted copy elsewhere', 120_000, async () => {
           const next = await databases.promoted();
           return next !== undefined && next !== promoted;
@@ -70,11 +69,10 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       });
       expect(lost).toEqual([]);
       expectOneWriter();
-      await room.network.heal(room.machine(first), ['link0', 'link1']);
+      await room.heal(room.machine(first));
       await databases.repair(first);
       await expectLossReported();
     },
-    LONGEST_MS,
   );
 
   test.skipIf(isMissing)(
@@ -88,6 +86,5 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       expectOneWriter();
       await expectLossReported();
     },
-    LONGEST_MS,
   );
 });

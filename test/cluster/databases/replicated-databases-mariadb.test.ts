@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { AGENTS, testDurability } from './fixtures/durability-suite.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 import { mariadb, stallReplica } from './fixtures/mariadb.ts';
@@ -8,15 +11,18 @@ const SERVER = '/usr/sbin/mariadbd';
 testDurability('MariaDB with ocf:holdfast:mariadb', {
   database: holdfastMariadb,
   needs: [SERVER],
+  tagsOf: (event) => (event === 'power' || event === 'server' ? [] : ['soak']),
   handicap: stallReplica,
 });
 testDurability('MariaDB with its unchanged agent', {
   database: mariadb,
   needs: [SERVER, `${AGENTS}/mariadb`, '/usr/bin/bc'],
+  tagsOf: () => ['soak'],
   handicap: stallReplica,
 });
 testDurability('MariaDB with the unchanged agent of MySQL', {
   database: mysql,
   needs: [SERVER, `${AGENTS}/mysql`],
+  tagsOf: () => ['soak'],
   handicap: delayApply,
 });

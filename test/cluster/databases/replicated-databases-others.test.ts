@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { AGENTS, testDurability } from './fixtures/durability-suite.ts';
 import { galera, PROVIDER } from './fixtures/galera.ts';
 import { rabbitmq } from './fixtures/rabbitmq.ts';
@@ -14,6 +16,4 @@ testDurability('Galera with its unchanged agent', {
 testDurability('RabbitMQ with its unchanged agent', {
   database: rabbitmq,
   needs: ['/usr/sbin/rabbitmq-server', `${AGENTS}/rabbitmq-cluster`, '/usr/lib/python3/dist-packages/pika'],
-  // No event is tested by default, because RabbitMQ's first start alone takes minutes.
-  events: [],
 });

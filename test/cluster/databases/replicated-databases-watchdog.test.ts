@@ -1,8 +1,10 @@
+// @module-tag soak
+
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
-import { until } from '../../harness/timing.ts';
+import { SHIPPED_TIMING, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
@@ -13,10 +15,7 @@ const DATABASES = [
   { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres`, process: 'postgres' },
   { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd', process: 'mariadbd' },
 ];
-const LONGEST_MS = 600_000;
-const reason =
-  namespacesSkipReason() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+const reason = namespacesSkipReason();
 if (reason) console.warn(`databases on machines with a watchdog: skipped, ${reason}`);
 
 /** The fence device is down throughout, so the other nodes can rely only on the watchdog timeout. */
@@ -53,17 +52,17 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
 
     beforeAll(async () => {
       if (isMissing) return;
-      await databases.open({ watchdog: WatchdogDevice.path });
+      await databases.open({ ...SHIPPED_TIMING, watchdog: WatchdogDevice.path });
       room.power.dead = true;
       observer = new WriteObserver(room.machines, database);
       await until('armed watchdogs', 60_000, () => devices.every(({ isArmed }) => isArmed));
-    }, 180_000);
+    });
 
     afterAll(async () => {
       observer?.stop();
       for (const device of devices) device.stop();
       if (!isMissing) await databases.close();
-    }, 90_000);
+    });
 
     afterEach((context) => {
       if (context.task.result?.state === 'fail') console.error(room.logs(60));
@@ -86,7 +85,6 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
         await databases.repair(first);
         await until('its watchdog', 60_000, () => deviceOf(first)?.isArmed);
       },
-      LONGEST_MS,
     );
 
     test.skipIf(isMissing)(
@@ -102,7 +100,6 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
         expect(await databases.promoted()).not.toBe(first);
         expect(observer?.overlaps()).toEqual([]);
       },
-      LONGEST_MS,
     );
   },
 );

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { AGENTS, testDurability } from './fixtures/durability-suite.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
 import { paf } from './fixtures/paf.ts';
@@ -8,10 +11,14 @@ const SERVER = `${PROGRAMS}/postgres`;
 testDurability('PostgreSQL with ocf:holdfast:postgres', {
   database: holdfastPostgres,
   needs: [SERVER],
-  events: ['server', 'power', 'switch', 'daemons'],
 });
 testDurability('PostgreSQL with its unchanged agent', {
   database: postgres,
   needs: [SERVER, `${AGENTS}/pgsql`],
+  tagsOf: (event) => (event === 'power' ? [] : ['soak']),
 });
-testDurability('PostgreSQL with PAF, unchanged', { database: paf, needs: [SERVER, `${AGENTS}/pgsqlms`] });
+testDurability('PostgreSQL with PAF, unchanged', {
+  database: paf,
+  needs: [SERVER, `${AGENTS}/pgsqlms`],
+  tagsOf: () => ['soak'],
+});

@@ -19,11 +19,9 @@ import { ROOT } from '../../harness/paths.ts';
 /** Groups of examples that run one after another on the same hosts, with the number of hosts. */
 export const EXAMPLE_GROUPS = {
   pairs: { machines: 2, names: ['hot-standby', 'mutual-takeover', 'balancer-pair', 'haproxy-pair'] },
-  databases: { machines: 3, names: ['redis', 'postgres', 'mariadb', 'web-with-database'] },
-  others: {
-    machines: 4,
-    names: ['spares', 'health-check', 'web-pool', 'read-only-clones', 'nfs-user-space'],
-  },
+  web: { machines: 3, names: ['web-pool', 'web-with-database'] },
+  databases: { machines: 3, names: ['redis', 'postgres', 'mariadb'] },
+  others: { machines: 4, names: ['spares', 'health-check', 'read-only-clones', 'nfs-user-space'] },
 } as const;
 
 /** Tests examples from an outside client: first a planned move off the active node, then a power loss. */
@@ -47,16 +45,15 @@ export function testExampleGroup({
       const place = join(directory, 'machines');
       const options = { directory: place, root: ROOT, clusterName: 'designs', nodes, diskMib };
       machines = await startContainerCluster({ ...options, progress: log });
-    }, 300_000);
+    });
 
     afterAll(async () => {
       await machines?.stop();
       rmSync(directory, { recursive: true, force: true });
-    }, 60_000);
+    });
 
     test.for([...names])(
       '%s recovers after a planned move and after the loss of its node',
-      { timeout: 400_000 },
       async (name, { skip }) => {
         const tried = designs.get(name)!;
         const missing = missingPrograms(tried.trial.needs);

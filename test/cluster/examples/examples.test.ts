@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -24,41 +26,32 @@ import { EXAMPLE_GROUPS } from './example-suite.ts';
 const reason = whyNoContainers();
 if (reason) console.warn(`examples on machines: skipped, ${reason}`);
 
-const isAll = process.env.HOLDFAST_EVENTS === 'all';
-if (!isAll) console.log('the first move of a MariaDB database: skipped, it runs with HOLDFAST_EVENTS=all');
-
 describe.skipIf(reason)('the hosts of an example cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-examples-'));
 
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  test.runIf(isAll)(
-    'mariadb keeps all writes when its first primary is put in standby before the replicas have data',
-    async () => {
-      const place = join(directory, 'first-move');
-      const design = readRunnableExample(join(ROOT, 'examples/mariadb'))!;
-      const { record, stop } = await startExample({ ...design, directory: place, root: ROOT });
-      try {
-        const on = (machine: string, ...command: string[]): Promise<string> =>
-          runArgv([...containerPrefix(record.machinesPid, place, machine), ...command], 60_000);
-        const active = async () => activeMachine(await statusOf(record), design.trial);
-        const first = (await active())!;
-        await on(first, 'mariadb', '-e', 'insert into shop.asked values (), (), ()');
-        expect(canBeLost(await statusOf(record), first, design.trial)).toBe(false);
-        await on(first, 'holdfast', 'node', 'standby', first);
-        await until(
-          'another active machine',
-          60_000,
-          async () => ![undefined, first].includes(await active()),
-        );
-        const next = (await active())!;
-        expect((await on(next, 'mariadb', '-sNe', 'select count(*) from shop.asked')).trim()).toBe('3');
-      } finally {
-        await stop();
-      }
-    },
-    200_000,
-  );
+  test('mariadb keeps all writes when its first primary is put in standby before the replicas have data', {
+    tags: 'soak',
+  }, async () => {
+    const place = join(directory, 'first-move');
+    const design = readRunnableExample(join(ROOT, 'examples/mariadb'))!;
+    const { record, stop } = await startExample({ ...design, directory: place, root: ROOT });
+    try {
+      const on = (machine: string, ...command: string[]): Promise<string> =>
+        runArgv([...containerPrefix(record.machinesPid, place, machine), ...command], 60_000);
+      const active = async () => activeMachine(await statusOf(record), design.trial);
+      const first = (await active())!;
+      await on(first, 'mariadb', '-e', 'insert into shop.asked values (), (), ()');
+      expect(canBeLost(await statusOf(record), first, design.trial)).toBe(false);
+      await on(first, 'holdfast', 'node', 'standby', first);
+      await until('another active machine', 60_000, async () => ![undefined, first].includes(await active()));
+      const next = (await active())!;
+      expect((await on(next, 'mariadb', '-sNe', 'select count(*) from shop.asked')).trim()).toBe('3');
+    } finally {
+      await stop();
+    }
+  });
 
   test('the cgroup of a host is removed once its last process has exited', async () => {
     const group = cgroupOf({ directory }, 'late');
@@ -67,45 +60,39 @@ describe.skipIf(reason)('the hosts of an example cluster', () => {
     await once(last.stdout, 'data');
     await removeContainerCgroup({ directory }, 'late');
     expect(existsSync(group)).toBe(false);
-  }, 20_000);
+  });
 
   test.each([
     ['SIGINT', 130],
     // The hosts notice the kill and clean up by themselves.
     ['SIGKILL', null],
-  ] as const)(
-    '%s stops all hosts and leaves nothing behind',
-    async (signal, code) => {
-      const program = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
-      const place = join(directory, 'interrupted');
-      const cluster = spawn(process.execPath, [program, '--example', 'read-only-clones', '--dir', place], {
-        stdio: ['ignore', 'pipe', 'inherit'],
-      });
-      let output = '';
-      cluster.stdout.on('data', (data) => {
-        output += data;
-      });
-      const ended = new Promise((resolve) => cluster.once('exit', resolve));
-      await until('machines that boot', 60_000, () => output.includes('cluster join'));
-      // The host is already on. Booting it twice would leave a second system on its disk and in its cgroup.
-      await controlContainer(place, 'on', 'n1');
-      cluster.kill(signal);
-      expect(await ended).toBe(code);
-      const left = () => ({
-        processes: readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && commandOf(pid).includes(place)),
-        folder: existsSync(place),
-        disks: loopFiles(place),
-        groups: ['n1', 'n2', 'n3'].filter((name) =>
-          existsSync(cgroupOf({ directory: disksOf(place) }, name)),
-        ),
-      });
-      const nothing = { processes: [], folder: false, disks: [], groups: [] };
-      if (signal === 'SIGKILL')
-        await until('the end of all', 30_000, () => isDeepStrictEqual(left(), nothing)).catch(() => {});
-      expect(left()).toEqual(nothing);
-    },
-    120_000,
-  );
+  ] as const)('%s stops all hosts and leaves nothing behind', async (signal, code) => {
+    const program = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
+    const place = join(directory, 'interrupted');
+    const cluster = spawn(process.execPath, [program, '--example', 'read-only-clones', '--dir', place], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    let output = '';
+    cluster.stdout.on('data', (data) => {
+      output += data;
+    });
+    const ended = new Promise((resolve) => cluster.once('exit', resolve));
+    await until('machines that boot', 60_000, () => output.includes('cluster join'));
+    // The host is already on. Booting it twice would leave a second system on its disk and in its cgroup.
+    await controlContainer(place, 'on', 'n1');
+    cluster.kill(signal);
+    expect(await ended).toBe(code);
+    const left = () => ({
+      processes: readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && commandOf(pid).includes(place)),
+      folder: existsSync(place),
+      disks: loopFiles(place),
+      groups: ['n1', 'n2', 'n3'].filter((name) => existsSync(cgroupOf({ directory: disksOf(place) }, name))),
+    });
+    const nothing = { processes: [], folder: false, disks: [], groups: [] };
+    if (signal === 'SIGKILL')
+      await until('the end of all', 30_000, () => isDeepStrictEqual(left(), nothing)).catch(() => {});
+    expect(left()).toEqual(nothing);
+  });
 });
 
 test('every runnable example is tested', () => {

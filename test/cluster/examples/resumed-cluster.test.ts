@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -41,4 +43,4 @@ test('a stopped development cluster resumes with its configuration changes', asy
     await cluster?.stop();
     rmSync(directory, { recursive: true, force: true });
   }
-}, 180_000);
+});

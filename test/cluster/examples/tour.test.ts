@@ -28,7 +28,7 @@ test('the tour: a killed node is detected and fenced, its service fails over, an
     console.log(lines.join('\n'));
     rmSync(directory, { recursive: true, force: true });
   }
-}, 240_000);
+});
 
 test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
   '%s stops a tour and all its daemons',
@@ -67,5 +67,4 @@ test.each(['Ctrl-C, and again', 'a reader that has seen enough'])(
       rmSync(directory, { recursive: true, force: true });
     }
   },
-  150_000,
 );

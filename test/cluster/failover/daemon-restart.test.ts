@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, failResource, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { until } from '../../harness/timing.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 describe('a daemon that is killed and restarts before its node is declared lost', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({
@@ -16,11 +16,11 @@ describe('a daemon that is killed and restarts before its node is declared lost'
       // Failure detection is slow enough for the daemon to restart in time on a busy host.
       settings: { heartbeatIntervalMs: 500, detectionTimeoutMs: 15_000 },
     });
-  }, 60_000);
+  });
 
   afterAll(async () => {
-    await cluster?.stop();
-  }, 30_000);
+    await cluster?.close();
+  });
 
   const statusFrom = (name: string): Promise<StatusReport> =>
     clientOf(cluster.record.members.find((member) => member.name === name)!).status({ timeoutMs: 2000 });
@@ -48,7 +48,7 @@ describe('a daemon that is killed and restarts before its node is declared lost'
       return failCount(status, home) === 1 && homeOf(status) === home;
     });
     const before = cluster.supervisor.pidOf(home);
-    await new Promise((resolve) => setTimeout(resolve, 1000));
+    await pause(1000);
     killMember(cluster.record, home);
     await until('the daemon again', 30_000, () => {
       const pid = cluster.supervisor.pidOf(home);
@@ -61,5 +61,5 @@ describe('a daemon that is killed and restarts before its node is declared lost'
     });
     expect(failCount(after, home)).toBe(1);
     expect(after.fencing.history).toEqual([]);
-  }, 180_000);
+  });
 });

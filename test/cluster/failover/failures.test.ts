@@ -1,7 +1,10 @@
+// @module-tag system
+// @module-tag slow
+
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
 
 const reason = namespacesSkipReason();
 if (reason) console.warn(`cluster failures in network namespaces: skipped, ${reason}`);
@@ -14,7 +17,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await room.open(3);
     await room.configure(baseConfiguration(room));
     await room.settled();
-  }, 120_000);
+  });
 
   afterAll(async () => {
     const failed = room
@@ -23,7 +26,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
       .filter((line) => line.includes('"daemon-failed"'));
     await room.close();
     expect(failed).toEqual([]);
-  }, 30_000);
+  });
 
   afterEach(async (context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());
@@ -31,7 +34,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     expect(room.observer?.running).toBe(true);
     expect(room.observer?.holdersSince(beganMs).size).toBeGreaterThan(0);
     expect(room.observer?.overlapsSince(beganMs)).toEqual([]);
-  }, 90_000);
+  });
 
   /** Waits until the virtual IP runs on a node other than `holder`. */
   async function movedFrom(holder: string): Promise<void> {
@@ -58,7 +61,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await movedFrom(victim);
     expect(room.power.executed.at(-1)).toMatchObject({ machine: victim });
     await answersAgain();
-  }, 90_000);
+  });
 
   test('a new leader is elected when the leader loses power', async () => {
     await holder();
@@ -66,12 +69,12 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await room.powerOff(room.machine(leader));
     await until('another leader', 30_000, async () => (await room.status()).leader !== leader);
     await until('the address', 30_000, () => room.holderOf('vip'));
-  }, 90_000);
+  });
 
   test('a partitioned leader is replaced and fenced', async () => {
     await holder();
     const leader = (await room.status()).leader ?? '';
-    await room.network.cut(room.machine(leader), ['link0', 'link1']);
+    await room.cut(room.machine(leader));
     await until('another leader', 30_000, async () => {
       const others = room.machines.filter((machine) => machine.name !== leader && machine.poweredOn);
       const status = await others[0]?.client.status({ timeoutMs: 1000 });
@@ -80,20 +83,20 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await until(`fencing of ${leader}`, 30_000, () =>
       room.power.executed.some((order) => order.machine === leader && order.atMs > beganMs),
     );
-    await room.network.heal(room.machine(leader), ['link0', 'link1']);
-  }, 90_000);
+    await room.heal(room.machine(leader));
+  });
 
   test('the virtual IP fails over when its node is partitioned', async () => {
     const victim = await holder();
-    await room.network.cut(room.machine(victim), ['link0', 'link1']);
+    await room.cut(room.machine(victim));
     await until('the address on another machine', 30_000, async () => {
       const other = room.machines.find((machine) => machine.name !== victim);
       const status = await other?.client.status({ timeoutMs: 1000 });
       const report = status?.resources.find((resource) => resource.id === 'vip');
       return report?.role === 'Started' && report.nodes[0] !== victim;
     });
-    await room.network.heal(room.machine(victim), ['link0', 'link1']);
-  }, 90_000);
+    await room.heal(room.machine(victim));
+  });
 
   test('cutting one of two links loses no node and moves nothing', async () => {
     // The node that was reset last is already online when only one of its links is up.
@@ -104,7 +107,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     const before = await holder();
     const fences = room.power.executed.length;
     await room.network.cut(room.machine(before), ['link0']);
-    await pause(5_000);
+    await pause(2 * GENEROUS_TIMING.detectionTimeoutMs);
     expect(await room.holderOf('vip')).toBe(before);
     expect((await room.status()).nodes.map((node) => node.state)).toEqual(['online', 'online', 'online']);
     expect(room.power.executed.length).toBe(fences);
@@ -116,7 +119,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     expect(
       events.filter(({ fields }) => fields.resource === 'vip' && fields.operation !== 'monitor'),
     ).toEqual([]);
-  }, 90_000);
+  });
 
   test('fencing works with a device that only one node can reach and an agent without reboot', async () => {
     const victim = await holder();
@@ -136,7 +139,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await until('the address', 30_000, () => room.holderOf('vip'));
     await room.settled();
     await room.configure(configuration);
-  }, 120_000);
+  });
 
   test('a node whose daemon gets SIGSTOP is fenced, and its virtual IP fails over', async () => {
     const victim = await holder();
@@ -144,5 +147,5 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await movedFrom(victim);
     const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
     expect(new Set(reset)).toEqual(new Set([victim]));
-  }, 120_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,14 +41,14 @@ describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
     expect(daemon.holdfast(['configure', 'property', 'cluster-delay=50s'])).toMatchObject({ code: 0 });
     await until('the next trouble', 10_000, () => /ENOSPC/.test(daemon.holdfast(['status', '--all']).stdout));
     expect(await daemon.signal('SIGTERM')).toBe(0);
-  }, 60_000);
+  });
 
   test('exits with an error that names the setting if the state directory is not writable', async () => {
     daemon = new UnitDaemon({ settings: { stateDir: '/sys/holdfast' } });
     await until('its end', 20_000, () => daemon.process.exitCode !== null);
     expect(daemon.process.exitCode).toBe(69);
     expect(log()).toMatch(/cannot use the setting \\"stateDir\\" \(\/sys\/holdfast\) on this host/);
-  }, 30_000);
+  });
 
   test('waits for its link address at startup, and reports that to the log, clients and systemd', async () => {
     const listen = '10.77.9.1:7420';
@@ -96,7 +98,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
     } finally {
       listener.kill('SIGKILL');
     }
-  }, 90_000);
+  });
 });
 
 /** A Python program that prints the `sd_notify` messages of a service. */

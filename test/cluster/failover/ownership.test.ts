@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +8,7 @@ import { promisify } from 'node:util';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
@@ -28,19 +30,19 @@ esac
 echo $1 $OCF_RESKEY_name $HOLDFAST_NODE >> ${CALLS}
 `;
 
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 
 beforeAll(async () => {
   mkdirSync(join(directory, 'test'));
   writeFileSync(join(directory, 'test/svc'), AGENT, { mode: 0o755 });
   const settings = { agentDirs: [directory], heartbeatIntervalMs: 500, detectionTimeoutMs: 15_000 };
   cluster = await startLoopbackCluster({ settings });
-}, 90_000);
+});
 
 afterAll(async () => {
-  await cluster?.stop();
+  await cluster?.close();
   rmSync(directory, { recursive: true, force: true });
-}, 30_000);
+});
 
 function takeCalls(): string[] {
   const calls = readFileSync(CALLS, 'utf8').split('\n').filter(Boolean);

@@ -1,8 +1,10 @@
+// @module-tag soak
+
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { pause, SHIPPED_TIMING, until } from '../../harness/timing.ts';
 import { randomNumbers } from '../random/random-numbers.ts';
 
 const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);
@@ -10,9 +12,7 @@ const LINKS = ['link0', 'link1'] as const;
 /** Maximum time between the first and the last switch port coming back up. Milliseconds. */
 const PORT_SPREAD_MS = 3000;
 
-const reason =
-  namespacesSkipReason() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes many minutes (npm run test:soak)');
+const reason = namespacesSkipReason();
 if (reason) console.warn(`restarted switches: skipped, ${reason}`);
 
 describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one switch', (count) => {
@@ -21,18 +21,18 @@ describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one 
   const random = randomNumbers(seed);
 
   beforeAll(async () => {
-    await room.open(count);
+    await room.open(count, SHIPPED_TIMING);
     // The fence device fails along with the switch. Stickiness keeps other resources from moving as a result.
     await room.configure(`${baseConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
     await until('the virtual IP', 60_000, () => room.holderOf('vip'));
     await room.settled();
-  }, 180_000);
+  });
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(`seed ${seed}`, room.logs(60));
   });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   /** Runs a repair after a random delay. */
   async function later(happen: () => Promise<void> | void): Promise<void> {

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { collectValues } from '../../../packages/admin/src/example/collect-values.ts';
@@ -39,7 +41,7 @@ async function exampleFor(machines: readonly string[], device: string): Promise<
   return text.replace('pool=portal-balancer', `$& network=${addressOf('public', 0)}/24`);
 }
 
-describe.skipIf(reason)('the containers example with podman', { timeout: 300_000 }, () => {
+describe.skipIf(reason)('the containers example with podman', () => {
   const room = new NamespaceCluster();
   let device: string | undefined;
 
@@ -73,12 +75,12 @@ describe.skipIf(reason)('the containers example with podman', { timeout: 300_000
     const defaults = 'rsc_defaults resource-stickiness=1\nop_defaults timeout=60s\n';
     await room.configure(`${baseConfiguration(room)}${defaults}${await exampleFor(names, device)}`);
     await room.settled(WAIT_MS);
-  }, 400_000);
+  });
 
   afterAll(async () => {
     await room.close();
     if (device !== undefined) await run('losetup', ['--detach', device]);
-  }, 60_000);
+  });
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());

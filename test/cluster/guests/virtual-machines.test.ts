@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -27,7 +29,7 @@ let example = '';
 
 /** Loads the example. The guest ignores the power button, and libvirt cannot tell that the hosts share its disk. */
 function configure(migrationTimeout = '10min'): Promise<void> {
-  const fence = `primitive fence stonith:fence_rack params socket="${join(room.directory, 'power.sock')}" \
+  const fence = `primitive fence stonith:fence_rack params socket="${room.powerSocket}" \
     pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list`;
   const guest = example
     .replace('params config=', 'params force_stop=true migrate_options=--unsafe config=')
@@ -102,9 +104,9 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
     await settle();
   }, LONG_MS);
 
-  afterAll(() => room.close(), 60_000);
+  afterAll(() => room.close());
 
-  test('is migrated 20 times without a restart', { timeout: 2 * LONG_MS }, async () => {
+  test('is migrated 20 times without a restart', async () => {
     const { boots } = hosts.observe();
     let index = room.machines.indexOf(room.machine(await settle()));
     for (let count = 0; count < 20; count++) {
@@ -117,7 +119,7 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
     expect(hosts.observe().boots).toBe(boots);
   });
 
-  test('stays on its node while the target refuses it', { timeout: LONG_MS }, async () => {
+  test('stays on its node while the target refuses it', async () => {
     const { source, target, leader } = await castRoles();
     const { boots } = hosts.observe();
     const disk = join(hosts.definition, '../disk');
@@ -150,7 +152,7 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
   test.each([
     ['stays on its node if the transfer times out', '5s', 'keeps running', 0],
     ['is restarted if a hung migration leaves it paused', '20s', 'was restarted', 1],
-  ])('%s', { timeout: LONG_MS }, async (_what, timeout, outcome, restarts) => {
+  ])('%s', async (_what, timeout, outcome, restarts) => {
     await configure(timeout);
     const { source, target, leader } = await castRoles();
     const { boots } = hosts.observe();
@@ -171,7 +173,7 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
   const cases = (['source', 'target', 'leader'] as const).flatMap((role) =>
     STEPS.map((step) => [role, step] as const),
   );
-  test.each(cases)('survives the loss of the %s %s', { timeout: LONG_MS }, async (role, step) => {
+  test.each(cases)('survives the loss of the %s %s', async (role, step) => {
     const roles = await castRoles();
     const { boots } = hosts.observe();
     const fenced = room.power.executed.length;

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag exclusive
+
 import { randomUUID } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -53,30 +56,26 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
   afterAll(stopCluster);
 
   // The keys of two nodes determine which of them dials the other, so every node is tested.
-  test.each(['n1', 'n2', 'n3'])(
-    'a clone of %s exits, and the original keeps running',
-    async (name) => {
-      const original = daemons.get(name)!;
-      const before = readFileSync(first().logFile, 'utf8').length;
-      const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-'));
-      cpSync(join(original.folder, 'state'), join(folder, 'state'), { recursive: true });
-      // On another host, no process would have the PID that is in the lock file.
-      rmSync(join(folder, 'state/store/lock'), { force: true });
-      const incarnationsBefore = incarnations();
-      const copy = start(name, { folder, within: anotherBoot(folder) });
-      expect(await exitCodeOf(copy)).toBe('65');
-      expect(readFileSync(copy.logFile, 'utf8')).toMatch(/"code":"MEMBER_COPIED"/);
-      await pause(3000);
-      expect(original.process.exitCode).toBeNull();
-      // On a busy host any node may be briefly unreachable, with or without a clone.
-      for (const each of daemons.keys())
-        await until(`${each} online`, 20_000, () => stateOf(each, original) === 'online');
-      expect(incarnations()).toEqual(incarnationsBefore);
-      const since = readFileSync(first().logFile, 'utf8').slice(before);
-      expect(since).not.toMatch(/"event":"store-outdated"/);
-    },
-    90_000,
-  );
+  test.each(['n1', 'n2', 'n3'])('a clone of %s exits, and the original keeps running', async (name) => {
+    const original = daemons.get(name)!;
+    const before = readFileSync(first().logFile, 'utf8').length;
+    const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-'));
+    cpSync(join(original.folder, 'state'), join(folder, 'state'), { recursive: true });
+    // On another host, no process would have the PID that is in the lock file.
+    rmSync(join(folder, 'state/store/lock'), { force: true });
+    const incarnationsBefore = incarnations();
+    const copy = start(name, { folder, within: anotherBoot(folder) });
+    expect(await exitCodeOf(copy)).toBe('65');
+    expect(readFileSync(copy.logFile, 'utf8')).toMatch(/"code":"MEMBER_COPIED"/);
+    await pause(3000);
+    expect(original.process.exitCode).toBeNull();
+    // On a busy host any node may be briefly unreachable, with or without a clone.
+    for (const each of daemons.keys())
+      await until(`${each} online`, 20_000, () => stateOf(each, original) === 'online');
+    expect(incarnations()).toEqual(incarnationsBefore);
+    const since = readFileSync(first().logFile, 'utf8').slice(before);
+    expect(since).not.toMatch(/"event":"store-outdated"/);
+  });
 
   test('a replaced node that was left running exits without flooding the logs', async () => {
     const old = daemons.get('n3')!;
@@ -108,7 +107,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
     expect(readFileSync(last.logFile, 'utf8')).toMatch(/"code":"MEMBER_REPLACED"/);
     const after = [first(), old].map((each) => linesOf(each));
     expect(after.map((count, at) => count - before[at]!).filter((added) => added > 40)).toEqual([]);
-  }, 90_000);
+  });
 
   test('a removed node logs who removed it when it restarts, and can rejoin', async () => {
     const old = daemons.get('n2')!;
@@ -118,7 +117,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
     expect(await exitCodeOf(again)).toBe('65');
     expect(readFileSync(again.logFile, 'utf8')).toMatch(/no longer node n2: root on n1 removed it at 20/);
     daemons.set('n2', await admit('n2'));
-  }, 90_000);
+  });
 });
 
 /** Returns a command prefix that runs a daemon with a different boot ID. */

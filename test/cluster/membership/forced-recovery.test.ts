@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,9 +8,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { signalProcess } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { until } from '../../harness/timing.ts';
+import { scaled, until } from '../../harness/timing.ts';
 
 const REASON = 'the other two burned';
 const EXIT_DATA = 65;
@@ -38,7 +40,7 @@ const codeOf = (call: Promise<unknown>) =>
   );
 
 describe('two of three nodes are lost permanently (rule 10)', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let n1: DevMember;
   let n2: DevMember;
   let n3: DevMember;
@@ -46,8 +48,8 @@ describe('two of three nodes are lost permanently (rule 10)', () => {
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ restartDelayMs: 3_600_000 });
     [n1, n2, n3] = cluster.record.members as [DevMember, DevMember, DevMember];
-  }, 60_000);
-  afterAll(() => cluster?.stop(), 30_000);
+  });
+  afterAll(() => cluster?.close());
 
   const recovery = () => ({ survivor: 'n1', operator: 'ann', reason: REASON });
   const lose = (member: DevMember) => {
@@ -89,7 +91,7 @@ describe('two of three nodes are lost permanently (rule 10)', () => {
     expect(shown.uuid).toMatch(/\+1$/);
     expect(shown.recovery).toMatchObject({ epoch: 1, survivor: 'n1', reason: REASON, barred: ['n2', 'n3'] });
     expect(holdfast(n1, 'status').stdout).toContain('Forced recovery made n1 the only voter');
-  }, 90_000);
+  });
 
   test('an excluded node exits at every start, with an error that says what to do', async () => {
     for (const round of [1, 2]) {
@@ -103,12 +105,12 @@ describe('two of three nodes are lost permanently (rule 10)', () => {
     expect(fatalsOf(n2)).toEqual(['MEMBER_BARRED', 'MEMBER_BARRED']);
     const run = spawnSync(join(ROOT, 'packages/daemon/dist/bundle/holdfastd'), ['--config', n2.configFile], {
       encoding: 'utf8',
-      timeout: 20_000,
+      timeout: scaled(20_000),
     });
     expect(run.status).toBe(EXIT_DATA);
     expect(run.stderr).toContain('holdfast cluster token');
     expect(JSON.stringify(await clientOf(n1).configuration())).toContain('after-value');
-  }, 90_000);
+  });
 
   test('an excluded node rejoins as a voter after a wipe, with a new join token', async () => {
     rmSync(join(n2.directory, 'state'), { recursive: true, force: true });
@@ -126,5 +128,5 @@ describe('two of three nodes are lost permanently (rule 10)', () => {
     });
     await write(n2, 'together');
     expect((await clientOf(n2).status()).cluster.recovery?.epoch).toBe(1);
-  }, 90_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
@@ -6,15 +8,15 @@ import { Configure } from '../../../packages/cli/src/commands/configure/index.ts
 import { NodeAddress } from '../../../packages/cli/src/commands/node/address.ts';
 import { type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 
 beforeAll(async () => {
   cluster = await startLoopbackCluster({ restartDelayMs: 500 });
-}, 60_000);
-afterAll(() => cluster?.stop(), 30_000);
+});
+afterAll(() => cluster?.close());
 afterEach(() => {
   process.exitCode = 0;
 });
@@ -44,7 +46,7 @@ test('a node changes its address, and the others reconnect without a restart', a
     });
   }
   expect(pids().slice(0, 2)).toEqual(before.slice(0, 2));
-}, 90_000);
+});
 
 test('cluster stop --all waits for a slow service, and every daemon exits cleanly', async () => {
   const stubborn = `command=trap 'sleep 6; exit 0' TERM; while :; do sleep 0.1; done`;
@@ -67,4 +69,4 @@ test('cluster stop --all waits for a slow service, and every daemon exits cleanl
   await pause(1500);
   expect(pids()).toEqual([undefined, undefined, undefined]);
   expect(leader).toBeTruthy();
-}, 120_000);
+});

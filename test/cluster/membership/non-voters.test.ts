@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag scalable
+
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -7,16 +10,16 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { freePort } from '../../../packages/lab/src/free-address.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
-import { until } from '../../harness/timing.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST } from '../../harness/paths.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 const VOTERS = 3;
 /** The soak test has more non-voters than the twelve to which gossipsub forwards a message. */
-const NODES = process.env.HOLDFAST_EVENTS === 'all' ? 17 : 5;
+const NODES = Number(process.env.HOLDFAST_NODES ?? 5);
 
 describe('a cluster with many non-voters', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   const posted: string[] = [];
   const receiver = createServer(async (request, response) => {
     posted.push(Buffer.concat(await request.toArray()).toString());
@@ -27,8 +30,7 @@ describe('a cluster with many non-voters', () => {
   const nonVoters = () => cluster.record.members.slice(0, -VOTERS);
   const holdfast = async (at: number, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: member(at).socket };
-    return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), [...args], { env }))
-      .stdout;
+    return (await promisify(execFile)(HOLDFAST, [...args], { env })).stdout;
   };
   const configure = (text: string) => {
     const file = join(cluster.directory, 'change.crm');
@@ -46,17 +48,17 @@ describe('a cluster with many non-voters', () => {
     });
 
   beforeAll(async () => {
-    const settings = { detectionTimeoutMs: 4000, heartbeatIntervalMs: 800 };
+    const settings = { heartbeatIntervalMs: 800 };
     cluster = await startLoopbackCluster({ nodes: NODES, settings });
-  }, 400_000);
+  });
 
   afterAll(async () => {
     receiver.closeAllConnections();
     receiver.close();
     // Without quorum, each daemon would take seconds to refuse a clean stop.
     await cluster?.supervisor.stopAll(0);
-    await cluster?.stop();
-  }, 60_000);
+    await cluster?.close();
+  });
 
   test('node vote takes votes, and the non-voters close their connections without a warning', async () => {
     const sinceMs = Date.now();
@@ -76,13 +78,13 @@ describe('a cluster with many non-voters', () => {
     expect(await holdfast(0, 'status', '--all')).toContain(
       NODES > 16 ? `${NODES - VOTERS} non-voting nodes online` : 'non-voting',
     );
-  }, 180_000);
+  });
 
   test('a non-voter gets answers from all nodes through a voter', async () => {
     const { machines, unheard } = await clientOf(member(0)).machines([]);
     expect([machines.length, unheard]).toEqual([NODES, []]);
     expect(await holdfast(0, 'tool', 'corosync-cfgtool', '-s')).not.toContain('disconnected');
-  }, 30_000);
+  });
 
   test('what one non-voter publishes reaches all others', async () => {
     // Only the node on which an agent runs reports it, so the failed delivery is known to no other node.
@@ -96,7 +98,7 @@ describe('a cluster with many non-voters', () => {
     await onAll('the warning everywhere', cluster.record.members, (status) =>
       status.includes('Alert broken'),
     );
-  }, 90_000);
+  });
 
   test('the loss of quorum is reported once, by a voter, and every non-voter learns of the incident', async () => {
     const port = await freePort(OWN_PORT + 10);
@@ -106,9 +108,9 @@ describe('a cluster with many non-voters', () => {
     for (const at of [-1, -2]) killMember(cluster.record, member(at).name);
     await onAll('the incident everywhere', nonVoters(), (status) => /"incidents":.*"NO_QUORUM"/.test(status));
     await until('the alert', 30_000, async () => posted.some((each) => each.includes('NO_QUORUM')));
-    await new Promise((resolve) => setTimeout(resolve, 3000));
+    await pause(3000);
     expect(posted.filter((each) => each.includes('NO_QUORUM'))).toHaveLength(1);
-  }, 90_000);
+  });
 
   test('a non-voter refuses a forced recovery while other non-voters run', async () => {
     killMember(cluster.record, member(-3).name);
@@ -120,5 +122,5 @@ describe('a cluster with many non-voters', () => {
     await expect(holdfast(0, 'cluster', 'recover', ...flags)).rejects.toThrow(
       'of the other non-voting nodes',
     );
-  }, 60_000);
+  });
 });

@@ -1,13 +1,15 @@
+// @module-tag system
+
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { pause, scaled, until } from '../../harness/timing.ts';
 
 describe('a node whose store is restored from a backup (rule 16)', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let n1: DevMember;
   let n3: DevMember;
 
@@ -16,8 +18,8 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
     cluster = await startLoopbackCluster({ restartDelayMs: 3_600_000 });
     n1 = cluster.record.members[0]!;
     n3 = cluster.record.members[2]!;
-  }, 60_000);
-  afterAll(() => cluster?.stop(), 30_000);
+  });
+  afterAll(() => cluster?.close());
 
   const isUp = () => cluster.supervisor.pidOf('n3') !== undefined;
   const state = () => join(n3.directory, 'state');
@@ -61,7 +63,7 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
     expect(fatalErrors()).toEqual(['STORE_OUTDATED', 'STORE_OUTDATED']);
     // The daemon exits without waiting for the leader to commit the finding and remove its vote.
     await expect
-      .poll(() => clientOf(n1).status(), { timeout: 60_000 })
+      .poll(() => clientOf(n1).status(), { timeout: scaled(60_000) })
       .toMatchObject({
         warnings: expect.arrayContaining([
           expect.stringContaining('The store of n3 is outdated: it lacks acknowledged data'),
@@ -69,5 +71,5 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
         votes: { total: 2 },
       });
     await write('after');
-  }, 180_000);
+  });
 });

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -61,7 +64,7 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
     room.power.keepsOff.add('m1');
     await room.open(2, { detectionTimeoutMs: 8000 });
     room.observer?.stop();
-    const socket = join(room.directory, 'power.sock');
+    const socket = room.powerSocket;
     await room.configure(
       `primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="m1 m2"`,
     );
@@ -112,7 +115,7 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
     await expectSame(phase);
   }
 
-  beforeAll(() => Promise.all([startKeepalived(), startHoldfast()]), 2 * PHASE_TIMEOUT_MS);
+  beforeAll(() => Promise.all([startKeepalived(), startHoldfast()]));
 
   afterAll(async () => {
     for (const machine of originals) await machine.powerOff();
@@ -120,9 +123,7 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
     await room.close();
   });
 
-  test('through start, check failure, recovery and node loss', {
-    timeout: 5 * PHASE_TIMEOUT_MS,
-  }, async () => {
+  test('through start, check failure, recovery and node loss', async () => {
     await expectSame(1);
     const first = await observe(room.machine('m1'));
     expect(first.source).toBe('fd00:2::1');

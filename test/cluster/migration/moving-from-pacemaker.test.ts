@@ -1,27 +1,17 @@
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+// @module-tag system
+// @module-tag exclusive
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { buildPackage } from '../../harness/built-package.ts';
 import {
-  type Disks,
   installedMachinesSkipReason,
-  installImage,
-  SystemdContainer,
+  SystemdCluster,
+  type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
 import { cibOf, corosyncConf, startPacemaker } from '../../harness/products/pacemaker-machines.ts';
-import { PowerSwitch } from '../../harness/rack/power-switch.ts';
-import { addressOf, Switch } from '../../harness/rack/switch.ts';
-import { run } from '../../harness/run-command.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 import { ReconnectingClient } from '../databases/fixtures/reconnecting-client.ts';
 
@@ -85,13 +75,9 @@ const reason = installedMachinesSkipReason() ?? (missing && `${missing} is missi
 if (reason) console.warn(`moving from Pacemaker: skipped, ${reason}`);
 
 describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'holdfast-moving-'));
-  const shared = join(directory, 'shared');
-  const disks: Disks = { directory: join(directory, 'disks'), base: '/', shared };
-  const network = new Switch();
-  const machines = ['m1', 'm2', 'm3'].map((name) => new SystemdContainer(name, disks));
+  const cluster = new SystemdCluster();
+  const { machines, network, power, shared } = cluster;
   const [m1, m2] = machines as [SystemdContainer, SystemdContainer, SystemdContainer];
-  const power = new PowerSwitch(async () => undefined);
   /** The times at which the clients got responses. Epoch milliseconds. */
   const answers = { web: [] as number[], database: [] as number[] };
   let connections = 0;
@@ -155,25 +141,10 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
   }
 
   beforeAll(async () => {
-    mkdirSync(disks.directory, { recursive: true });
-    mkdirSync(shared);
-    await run('mount', ['-t', 'tmpfs', '-o', 'size=3g', 'tmpfs', disks.directory]);
-    const { debian = '' } = buildPackage();
-    copyFileSync(debian, join(shared, 'holdfast.deb'));
-    const agent = fileURLToPath(new URL('../../harness/fence-agents/fence_rack', import.meta.url));
-    copyFileSync(agent, join(shared, 'fence_rack'));
+    await cluster.open();
     writeFileSync(join(shared, 'corosync.conf'), corosyncConf(3));
     writeFileSync(join(shared, 'cib.xml'), cibOf(3, RESOURCES, CONSTRAINTS));
-    await network.start(join(directory, 'switch'));
-    await power.listen(join(shared, 'power.sock'));
-    await installImage(disks, '/mnt/shared/holdfast.deb');
-    await Promise.all(machines.map((each, at) => each.powerOn(() => network.connect(each, at + 1))));
     await m2.type(MAKE_DATABASE);
-    await Promise.all(
-      machines.map(async (machine) => {
-        await machine.exec('install', '-m', '755', '/mnt/shared/fence_rack', '/usr/sbin/fence_rack');
-      }),
-    );
     await startPacemaker(machines);
     await until('the services under Pacemaker', 60_000, async () => {
       const text = await m1.type('/usr/sbin/crm_mon -1 -r');
@@ -206,16 +177,12 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     clients = [{ stop: () => server.kill('SIGKILL') }, database];
     await until('answers', 10_000, () => answers.web.length > 0 && answers.database.length > 0);
     before = await processes();
-  }, 240_000);
+  });
 
   afterAll(async () => {
     for (const client of clients) client.stop();
-    power.stop();
-    for (const machine of machines) await machine.powerOff();
-    network.stop();
-    await run('umount', ['-l', disks.directory]);
-    rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+    await cluster.close();
+  });
 
   afterEach(async (context) => {
     if (context.task.result?.state !== 'fail') return;
@@ -231,7 +198,7 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     expect(outputs.at(-1)).toContain('m3 joined cluster shop');
     expect(await m1.type('holdfast maintenance off; true')).toMatch(/Pacemaker is managing resources/);
     await expectUndisturbed(sinceMs);
-  }, 240_000);
+  });
 
   test('Holdfast takes over without an outage, including a resource that Pacemaker has moved meanwhile', async () => {
     const [, , m3] = machines;
@@ -248,7 +215,7 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     expect(outputs.at(-1)).toMatch(/All \d+ resources are running/);
     expect(outputs.at(-1)).not.toContain('in maintenance');
     await expectUndisturbed(sinceMs);
-  }, 240_000);
+  });
 
   test('Holdfast hands the resources back to Pacemaker without an outage', async () => {
     const sinceMs = Date.now();
@@ -259,5 +226,5 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
       throw new Error(text);
     });
     await expectUndisturbed(sinceMs);
-  }, 240_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { execFile, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -8,8 +10,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
 import { freePort } from '../../../packages/lab/src/free-address.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
 /** Pacemaker's unmodified sample alert agent. */
@@ -21,7 +23,7 @@ interface Posted {
 }
 
 describe('alerts and metrics when a node is killed', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let receiver: Server | undefined;
   let port = 0;
   let metricsPort = 0;
@@ -30,7 +32,7 @@ describe('alerts and metrics when a node is killed', () => {
 
   const holdfast = async (member: number, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: cluster.record.members[member]?.socket };
-    const file = join(ROOT, 'packages/cli/dist/bundle/holdfast');
+    const file = HOLDFAST;
     try {
       return { code: 0, ...(await promisify(execFile)(file, [...args], { env })) };
     } catch (error) {
@@ -73,13 +75,13 @@ describe('alerts and metrics when a node is killed', () => {
     const file = join(cluster.directory, 'alerts.crm');
     writeFileSync(file, statements.join('\n'));
     expect(await holdfast(0, 'configure', 'load', 'update', file)).toMatchObject({ code: 0 });
-  }, 90_000);
+  });
 
   afterAll(async () => {
     receiver?.closeAllConnections();
     receiver?.close();
-    await cluster?.stop();
-  }, 30_000);
+    await cluster?.close();
+  });
 
   test('alert test reports delivery for each recipient and shows no secrets', async () => {
     const { code, stdout } = await holdfast(1, 'alert', 'test');
@@ -90,9 +92,11 @@ describe('alerts and metrics when a node is killed', () => {
     expect(stdout).toContain('stuck to nobody: delivery FAILED: timed out after 2 s');
     expect(stdout).not.toContain('secret');
     if (existsSync(SAMPLE)) expect(stdout).toMatch(/^file to .*: delivered in \d+ ms$/m);
-  }, 30_000);
+  });
 
-  test('a node loss is reported once, even to a receiver that was down, and does not delay recovery', async () => {
+  test('a node loss is reported once, even to a receiver that was down, and does not delay recovery', async ({
+    skip,
+  }) => {
     const status = await settled();
     const home = status.resources.find(({ id }) => id === 'web')!.nodes[0]!;
     const others = cluster.record.members.flatMap(({ name }, index) => (name === home ? [] : [index]));
@@ -114,7 +118,7 @@ describe('alerts and metrics when a node is killed', () => {
     );
     expect(lost()).toHaveLength(1);
     expect(new Set(reported().map(({ id }) => id)).size).toBe(reported().length);
-    if (!existsSync(SAMPLE)) return;
+    skip(!existsSync(SAMPLE), `${SAMPLE} is missing`);
     const written = (text: RegExp) => readFileSync(log(), 'utf8').match(text) ?? [];
     const wanted = [
       new RegExp(`Node '${home}' is now 'lost'$`, 'gm'),
@@ -122,7 +126,7 @@ describe('alerts and metrics when a node is killed', () => {
     ];
     await until('both in the file', 30_000, () => wanted.every((text) => written(text).length > 0));
     for (const text of wanted) expect(written(text)).toHaveLength(1);
-  }, 240_000);
+  });
 
   test('a node warns about an undeliverable alert without showing its secrets', async () => {
     const about = /^Alert stuck to nobody cannot be delivered and is being retried: timed out after 2 s\.$/;
@@ -130,7 +134,7 @@ describe('alerts and metrics when a node is killed', () => {
     await until('the warning', 40_000, async () =>
       (await last.status()).warnings.some((each) => about.test(each)),
     );
-  }, 60_000);
+  });
 
   test('every node exports metrics for the whole cluster, and promtool accepts them', async () => {
     // The killed node may still be rejoining and starting its resources.
@@ -166,7 +170,7 @@ describe('alerts and metrics when a node is killed', () => {
       .split('\n')
       .filter((line) => line !== '' && !line.startsWith('ha_cluster_'));
     expect(complaints).toEqual([]);
-  }, 90_000);
+  });
 
   test('a new leader delivers the pending alerts of a killed leader with the same ids', async () => {
     const [hang, reported] = ['hang', 'told'].map((name) => join(cluster.directory, name)) as [
@@ -206,5 +210,5 @@ describe('alerts and metrics when a node is killed', () => {
     killMember(cluster.record, leader!);
     await until('the second', 60_000, () => lines().some((line) => line[1] === id && line[0] !== leader));
     await until('the return of the leader', 60_000, () => isBack(leader!, other));
-  }, 300_000);
+  });
 });

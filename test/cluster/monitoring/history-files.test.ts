@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -44,7 +46,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('the history files of a node', () => {
     await until('the next version', 10_000, () =>
       daemon.holdfast(['configure', 'versions']).stdout.includes('30s'),
     );
-  }, 90_000);
+  });
 
   test('can be unwritable: the daemon still starts and works, and logs a warning', async () => {
     await restart(() => {
@@ -58,5 +60,5 @@ describe.runIf(CAN_RUN_AS_UNIT)('the history files of a node', () => {
     rmSync(history);
     expect(daemon.holdfast(['configure', 'property', 'cluster-delay=60s'])).toMatchObject({ code: 0 });
     await until('new history', 10_000, () => daemon.holdfast(['history']).stdout.includes('=60s'));
-  }, 90_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,8 +10,8 @@ import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
 interface Posted {
@@ -47,23 +49,21 @@ group shop vip app
 alert hook webhook meta send=incidents to http://127.0.0.1:${port}/
 `;
 
-describe('each fault gives one alert and one "resolved", across a change of leader', {
-  timeout: 150_000,
-}, () => {
+describe('each fault gives one alert and one "resolved", across a change of leader', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-incident-alerts-'));
   const posted: Posted[] = [];
   const receiver = createServer(async (request, response) => {
     posted.push((await json(request)) as Posted);
     response.end();
   });
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
 
   const member = (name: string) => cluster.record.members.find((each) => each.name === name)!;
   const othersThan = (name: string) =>
     cluster.record.members.map((each) => each.name).filter((each) => each !== name);
   const holdfast = async (on: string, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: member(on).socket };
-    return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), args, { env })).stdout;
+    return (await promisify(execFile)(HOLDFAST, args, { env })).stdout;
   };
   const powerOff = (name: string) => {
     killMember(cluster.record, name);
@@ -95,15 +95,15 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     writeFileSync(join(folder, 'cluster.crm'), configuration((receiver.address() as AddressInfo).port));
     const settings = { agentDirs: [join(folder, 'agents'), join(ROOT, 'resource-agents/dist/ocf')] };
     cluster = await startLoopbackCluster({ example: folder, settings, restartDelayMs: 3_600_000 });
-  }, 90_000);
+  });
 
   beforeEach(() => void posted.splice(0));
 
   afterAll(async () => {
     receiver.close();
-    await cluster?.stop();
+    await cluster?.close();
     rmSync(folder, { recursive: true });
-  }, 60_000);
+  });
 
   test('a bad deploy', async () => {
     const leader = await settled();

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -5,15 +8,9 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import {
-  clientOf,
-  cutMember,
-  failResource,
-  healMember,
-  killMember,
-} from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { clientOf, failResource, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
 
 /** A fence device and two services that prefer different nodes. */
@@ -29,22 +26,22 @@ location db-on-n1 db 100: n1
 `;
 
 const example = mkdtempSync(join(tmpdir(), 'holdfast-story-'));
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 
 beforeAll(async () => {
   writeFileSync(join(example, 'cluster.crm'), CONFIGURATION);
   cluster = await startLoopbackCluster({ example, restartDelayMs: 2000 });
   await awaitSettled();
-}, 120_000);
+});
 
 afterAll(async () => {
-  await cluster?.stop();
+  await cluster?.close();
   rmSync(example, { recursive: true, force: true });
-}, 60_000);
+});
 
 /** Runs a `holdfast` command on a node and returns its output. */
 function holdfast(line: string, member = 'n1'): string {
-  const program = join(ROOT, 'packages/cli/dist/bundle/holdfast');
+  const program = HOLDFAST;
   const env = { ...process.env, HOLDFAST_SOCKET: findMember(cluster.record, member).socket };
   const { status, stdout, stderr } = spawnSync(program, line.split(' '), { encoding: 'utf8', env });
   if (status !== 0) throw new Error(`holdfast ${line}: ${stdout}${stderr}`);
@@ -112,12 +109,12 @@ test('the history shows five faults with cause and effect, even after a node was
   // 3. The leader is partitioned.
   const before = await awaitSettled();
   const leader = before.leader ?? '';
-  await cutMember(record, leader);
+  await cluster.cut(cluster.machine(leader));
   // An old leader that is reachable again before the new leader declares it lost would not be fenced.
   await awaitStatus(`the fencing of ${leader}`, isFenced(leader));
   // Retry, because the daemon may be about to restart, and the partition persists across restarts.
   await until('the end of the cut', 30_000, () =>
-    healMember(record, leader).then(
+    cluster.heal(cluster.machine(leader)).then(
       () => true,
       () => undefined,
     ),
@@ -170,7 +167,7 @@ test('the history shows five faults with cause and effect, even after a node was
   expect(holdfast(`history show ${transition}`, survivor)).toMatch(/start web on n[13]/);
   expect(holdfast(`simulate --transition ${transition}`, survivor)).toMatch(/Fenc(e|ing).*n2/);
   expect(holdfast(`history diff ${transition}`, survivor)).toMatch(/node n2: offline -> online/);
-}, 400_000);
+});
 
 /** Replaces a node with a new host that has the same name and an empty state directory. */
 async function replace(name: string, by: string): Promise<void> {
@@ -212,7 +209,7 @@ test('configure restore reverts to a version in one transaction, and shows a pre
   expect(holdfast(`configure restore ${version}`)).toMatch(/web.*start(.|\n)*version/i);
   expect(holdfast(`configure diff ${version}`)).toBe('no differences\n');
   await awaitSettled();
-}, 120_000);
+});
 
 test('a report contains the logs of all nodes and no password', async () => {
   holdfast('configure property password=hunter2 --force');
@@ -228,4 +225,4 @@ test('a report contains the logs of all nodes and no password', async () => {
     );
   expect(readFileSync(join(directory, 'night/configuration.crm'), 'utf8')).toContain('primitive web');
   expect(files.filter((file) => readFileSync(file, 'utf8').includes('hunter2'))).toEqual([]);
-}, 60_000);
+});

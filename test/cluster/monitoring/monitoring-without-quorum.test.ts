@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
 import { until } from '../../harness/timing.ts';
@@ -24,12 +26,12 @@ describe.runIf(CAN_RUN_AS_UNIT)('the survivor of two nodes', () => {
     await until('web on n1', 60_000, () => /web.*Started n1/.test(tool('root', 'crm_mon', '-1').stdout));
     await until('two voters', 60_000, () => n2.holdfast(['status', '--json']).stdout.includes('"total": 2'));
     await until('the report of web', 20_000, () => /web.*n1/.test(n2.holdfast(['status']).stdout));
-  }, 180_000);
+  });
   afterAll(async () => {
     n1.process.kill('SIGCONT');
     n1.holdfast(['resource', 'stop', 'web']);
     await Promise.all([n1.destroy(), n2.destroy()]);
-  }, 90_000);
+  });
 
   test('shows the last change on every node while the cluster is healthy', () => {
     for (const daemon of [n1, n2])
@@ -68,11 +70,11 @@ describe.runIf(CAN_RUN_AS_UNIT)('the survivor of two nodes', () => {
     expect(n2.holdfast(['cluster', 'check']).stdout).toMatch(
       /problem.*links.*n1 is unreachable on all links/i,
     );
-  }, 180_000);
+  });
 
   test('still refuses a change', () => {
     expect(tool('root', 'crm_attribute', '--name', 'cluster-delay', '--update', '9s').code).toBe(102);
-  }, 60_000);
+  });
 
   test('shows the dead node after it has restarted alone', async () => {
     await n2.signal('SIGKILL');
@@ -80,5 +82,5 @@ describe.runIf(CAN_RUN_AS_UNIT)('the survivor of two nodes', () => {
     n2 = new UnitDaemon({ name: 'n2', folder: n2.folder, listen: links[0] });
     await until('crm_mon', 60_000, () => tool('games', 'crm_mon', '-1').code === 0);
     expect(tool('games', 'crm_mon', '-1').stdout).toMatch(/OFFLINE: \[ n1/);
-  }, 120_000);
+  });
 });

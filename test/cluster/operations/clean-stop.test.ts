@@ -5,24 +5,24 @@ import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { findOverlappingInstances, ServicePoller } from '../../../packages/lab/src/service-poller.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { until } from '../../harness/timing.ts';
+import { pause, until } from '../../harness/timing.ts';
 
 describe('SIGTERM to the daemon on the node that runs the service', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let poller: ServicePoller;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ example: join(ROOT, 'examples/first-cluster') });
     poller = new ServicePoller({ endpoint: cluster.record.endpoint });
     poller.start();
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await poller?.stop();
-    await cluster?.stop();
-  }, 30_000);
+    await cluster?.close();
+  });
 
   const statusFrom = (name: string): Promise<StatusReport> =>
     clientOf(cluster.record.members.find((member) => member.name === name)!).status({ timeoutMs: 1000 });
@@ -51,7 +51,7 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
     });
     expect(after.fencing.history).toEqual([]);
     // The supervisor does not restart a daemon that exited with code 0.
-    await new Promise((resolve) => setTimeout(resolve, 500));
+    await pause(500);
     expect(cluster.supervisor.pidOf(home)).toBeUndefined();
     cluster.supervisor.start(cluster.record.members.find((member) => member.name === home)!);
     await until('the return of the member', 20_000, async () => {
@@ -59,7 +59,7 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
       return node?.state === 'online' && node.voter;
     });
     expect(findOverlappingInstances(poller.samples)).toEqual([]);
-  }, 120_000);
+  });
 
   test('exits with code 0 while it is still starting', async () => {
     const { supervisor, record } = cluster;
@@ -80,5 +80,5 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
     await sleep(4500);
     expect(supervisor.pidOf(member.name)).toBeUndefined();
     expect(readFileSync(member.logFile, 'utf8')).not.toContain('"level":"fatal"');
-  }, 120_000);
+  });
 });

@@ -1,13 +1,15 @@
+// @module-tag system
+
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-truthful-'));
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 let [first, second] = ['', ''];
 
 /** An agent that keeps its state in files. An action fails while the file `RESOURCE.ACTION` exists. */
@@ -65,18 +67,18 @@ beforeAll(async () => {
   ];
   writeFileSync(join(directory, 'cluster.crm'), statements.join('\n'));
   await succeed('holdfast configure load cluster.crm --force; holdfast status --wait well');
-}, 120_000);
+});
 
 afterAll(async () => {
-  await cluster?.stop();
+  await cluster?.close();
   rmSync(directory, { recursive: true, force: true });
-}, 30_000);
+});
 
 test('a move against a location preference keeps its constraint', async () => {
   const out = await succeed(`holdfast resource move web ${second}; holdfast status --wait idle >/dev/null`);
   expect(out).toContain(`would move web from ${second} to ${first}\nthe constraint remains`);
   expect(calls().filter((each) => each.endsWith('web'))).toEqual(['start web', 'stop web', 'start web']);
-}, 60_000);
+});
 
 test('a live migration names one node and leaves no constraint; a failed one exits with status 1', async () => {
   expect(await succeed(`holdfast resource move vm ${second}`)).toContain(`vm is running on ${second}\n`);
@@ -86,7 +88,7 @@ test('a live migration names one node and leaves no constraint; a failed one exi
   expect(failed.out).toContain(`vm keeps running on ${second}`);
   expect(await succeed('holdfast configure show')).not.toContain('cli-prefer-vm');
   expect(calls().filter((each) => each === 'start vm')).toHaveLength(1);
-}, 60_000);
+});
 
 test('standby fails while a migration is refused, and a move that restarts a guest says so', async () => {
   const refused = await shell(`holdfast node standby ${second}`);
@@ -99,7 +101,7 @@ test('standby fails while a migration is refused, and a move that restarts a gue
     holdfast configure colocation vm-disk inf: vm disk; holdfast configure order disk-vm Mandatory: disk vm
     holdfast status --wait idle`);
   expect(await succeed(`holdfast resource move vm ${second}`)).toContain('was restarted instead of migrated');
-}, 60_000);
+});
 
 test('ticket revoke returns after the stop, and fails while the resource still runs', async () => {
   await succeed('holdfast ticket grant main --force; holdfast status --wait db=running');
@@ -110,13 +112,13 @@ test('ticket revoke returns after the stop, and fails while the resource still r
   expect(await succeed('holdfast ticket revoke main --force')).toContain('stopped: db');
   expect(calls().at(-1)).toBe('stop db');
   expect(await succeed('holdfast history')).toContain('ticket main revoked: holdfast ticket revoke');
-}, 60_000);
+});
 
 test('a restart whose start fails does not exit with status 0', async () => {
   const { code, out } = await shell('touch web.start; holdfast resource restart web --wait 2');
   expect(code).toBe(124);
   expect(out).not.toContain('web is running');
-}, 60_000);
+});
 
 test('a runtime record survives undo and backups, and appears in no diff or version', async () => {
   const record = (revision: number) =>
@@ -135,14 +137,14 @@ test('a runtime record survives undo and backups, and appears in no diff or vers
   expect(await succeed('holdfast configure show')).toMatch(/^(?=.*revision=7)(?=.*interval=3min)/s);
   await succeed('holdfast configure delete replication-of-pg');
   expect(await succeed('holdfast configure show')).not.toContain('replication-of');
-}, 90_000);
+});
 
 test('a token and a key are read from a pipe whose input arrives late', async () => {
   const { out } = await shell(`(sleep 2; echo) | holdfast cluster join &
     (sleep 2; echo word) | holdfast cluster witness http://127.0.0.1:9/bucket/folder --key-file - & wait`);
   expect(out).toContain('no join token was given');
   expect(out).toContain('invalid access key: expected the key ID and the secret');
-}, 60_000);
+});
 
 test('configure restore undoes the first attribute of a node', async () => {
   const out = await succeed(`holdfast configure property cluster-recheck-interval=4min
@@ -153,4 +155,4 @@ test('configure restore undoes the first attribute of a node', async () => {
     holdfast configure restore $((version + 1)) >/dev/null
     holdfast configure show`);
   expect(out).not.toContain('rack');
-}, 60_000);
+});

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
@@ -16,8 +18,7 @@ import { PROGRAMS } from '../databases/fixtures/postgres.ts';
 const reason =
   namespacesSkipReason() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
-  (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed') ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
+  (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed');
 if (reason) console.warn(`five nodes drain and reboot: skipped, ${reason}`);
 
 const ROLL_MS = 900_000;
@@ -49,7 +50,7 @@ describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
       writeFileSync(bootId, `${randomUUID()}\n`);
       await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
     };
-    await room.open(5, { heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 });
+    await room.open(5);
     await holdfastPostgres.prepare(room);
     writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
     await room.configure(
@@ -57,11 +58,11 @@ describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
     );
     await room.settled(300_000);
     client = startWebClient(room.network, `http://${VIRTUAL_IP}/`, answers);
-  }, 480_000);
+  });
   afterAll(async () => {
     client?.kill('SIGKILL');
     await room.close();
-  }, 90_000);
+  });
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs(40));
   });

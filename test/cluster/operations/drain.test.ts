@@ -1,18 +1,20 @@
+// @module-tag system
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 
 /** Starts `holdfast` on the node with this index. */
 function start(index: number, ...args: string[]) {
-  const child = spawn(join(ROOT, 'packages/cli/dist/bundle/holdfast'), args, {
+  const child = spawn(HOLDFAST, args, {
     env: { ...process.env, HOLDFAST_SOCKET: cluster.record.members[index]!.socket },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -32,8 +34,8 @@ beforeAll(async () => {
   cluster = await startLoopbackCluster();
   const words = ['primitive', 'web', 'ocf:holdfast:service', 'params', 'command=exec sleep 100000'];
   expect(await holdfast(0, 'configure', ...words)).toMatchObject({ code: 0 });
-}, 90_000);
-afterAll(() => cluster?.stop(), 30_000);
+});
+afterAll(() => cluster?.close());
 
 test('three drains that start together run their commands one at a time', async () => {
   const trail = join(cluster.directory, 'trail');
@@ -43,7 +45,7 @@ test('three drains that start together run their commands one at a time', async 
   );
   expect(results).toMatchObject(Array.from({ length: 3 }, () => ({ code: 0, stdout: '--a $b' })));
   expect(readFileSync(trail, 'utf8')).toBe('in\nout\n'.repeat(3));
-}, 60_000);
+});
 
 test('a failed command stops later drains until it is cleared', async () => {
   expect(await drain(1, 'sh', '-c', 'exit 3').ended).toMatchObject({ code: 1 });
@@ -56,7 +58,7 @@ test('a failed command stops later drains until it is cleared', async () => {
   expect((await holdfast(0, 'node', 'online', 'n2')).stderr).toContain('n2 is in a drain');
   expect(await holdfast(0, 'node', 'drain', '--clear')).toMatchObject({ code: 0 });
   await until('no standby', 10_000, async () => (await status()).nodes.every(({ standby }) => !standby));
-}, 60_000);
+});
 
 test('a drain waits during maintenance and can be interrupted, and the maintenance ends by itself', async () => {
   expect(await holdfast(0, 'maintenance', 'on', '--for', '5s')).toMatchObject({ code: 0 });
@@ -67,7 +69,7 @@ test('a drain waits during maintenance and can be interrupted, and the maintenan
   const warnings = async () => (await status()).warnings.join('\n');
   await until('the countdown', 5000, async () => /of the cluster ends in \d s/.test(await warnings()));
   await until('the end', 15_000, async () => !/maintenance mode/i.test(await warnings()));
-}, 60_000);
+});
 
 test('a backup from a timed maintenance that has ended does not end a later one', async () => {
   const expired = ['maintenance-mode=true', 'maintenance-until=2020-01-01T00:00:00Z'];
@@ -76,4 +78,4 @@ test('a backup from a timed maintenance that has ended does not end a later one'
   const { stdout } = await holdfast(0, 'configure', 'show');
   expect(stdout).toContain('maintenance-mode=true');
   expect(stdout).not.toContain('maintenance-until');
-}, 30_000);
+});

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../../packages/client/src/index.ts';
@@ -31,7 +33,7 @@ rsc_defaults resource-stickiness=1
     await room.settled();
   }, 120_000);
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   /** Returns the reports of finished drills from any node that is powered on. */
   async function reports(): Promise<DrillReport[]> {
@@ -76,14 +78,14 @@ rsc_defaults resource-stickiness=1
     // The virtual IP is back before the service that listens on it.
     expect(longestMs).toBeGreaterThan((room.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
     await expectRestored(home);
-  }, 240_000);
+  });
 
   test('a node drill resets the node, which returns with all its resources', async () => {
     const home = await room.holderOf('web');
     const { id } = await startDrill('node', 'm1');
     expect(await reportOf(id)).toMatchObject({ outcome: 'done', differences: [] });
     await expectRestored(home);
-  }, 240_000);
+  });
 
   test('another node rolls a drill back when the node that runs it loses power', async () => {
     const home = await room.holderOf('web');
@@ -96,7 +98,7 @@ rsc_defaults resource-stickiness=1
     const report = await reportOf(id);
     expect(report.outcome).toBe('interrupted');
     await expectRestored(home);
-  }, 240_000);
+  });
 
   test('a scheduled kill drill runs once, regardless of the leader, and records no failure', async () => {
     const home = await room.holderOf('web');
@@ -112,7 +114,7 @@ rsc_defaults resource-stickiness=1
     expect((await room.status()).failures).toEqual([]);
     await expectRestored(home);
     expect((await reports()).length).toBe(before + 1);
-  }, 240_000);
+  });
 
   test.skipIf(noStateful)(
     'a move drill of a promoted role stops no instance, and moves the role back',
@@ -138,6 +140,5 @@ clone dbs db meta promotable=true`);
       expect(operations).toEqual(['demote', 'promote', 'demote', 'promote']);
       expect(await promoted()).toBe(home);
     },
-    180_000,
   );
 });

@@ -1,15 +1,16 @@
+// @module-tag system
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Configure } from '../../../packages/cli/src/commands/configure/index.ts';
 import { runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { HOLDFAST } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 
 /** Returns the leader and the state of the resource `slow`, from the first node that responds. */
 const slow = async () => {
@@ -26,7 +27,7 @@ const runs = async () => {
 /** Starts `resource restart` and returns its process once it is waiting for the service to stop. */
 async function startRestart(member = cluster.record.members[0]!): Promise<ChildProcess> {
   await until('the service', 30_000, runs);
-  const program = join(ROOT, 'packages/cli/dist/bundle/holdfast');
+  const program = HOLDFAST;
   const child = spawn(program, ['resource', 'restart', 'slow', '--wait', '10'], {
     env: { ...process.env, HOLDFAST_SOCKET: member.socket },
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -46,8 +47,8 @@ beforeAll(async () => {
     'timeout=40s',
   ]);
   expect(code).toBe(0);
-}, 90_000);
-afterAll(() => cluster?.stop(), 30_000);
+});
+afterAll(() => cluster?.close());
 
 test('a restart interrupted by Ctrl-C is rolled back and reports that', async () => {
   const child = await startRestart();
@@ -59,7 +60,7 @@ test('a restart interrupted by Ctrl-C is rolled back and reports that', async ()
   // A node's status lags slightly behind the commit. The stop would expire by itself only after 40 s.
   await until('the end of the stop', 15_000, async () => (await slow()).disabled === false);
   await until('the service again', 30_000, runs);
-}, 120_000);
+});
 
 test('the cluster completes a restart whose command was killed', async () => {
   const child = await startRestart();
@@ -67,7 +68,7 @@ test('the cluster completes a restart whose command was killed', async () => {
   await once(child, 'close');
   await until('the stopped service', 30_000, async () => (await slow()).role === 'Stopped');
   await until('the service again', 90_000, runs);
-}, 180_000);
+});
 
 test('a restart completes when the leader and the connection are lost midway', async () => {
   const { leader } = await slow();
@@ -76,4 +77,4 @@ test('a restart completes when the leader and the connection are lost midway', a
   const [code] = await once(child, 'close');
   expect(code).not.toBe(null);
   await until('the service again', 90_000, runs);
-}, 180_000);
+});

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -5,23 +7,23 @@ import { Maintenance } from '../../../packages/cli/src/commands/maintenance.ts';
 import { runAt } from '../../../packages/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
 import { ServicePoller } from '../../../packages/lab/src/service-poller.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
 
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 let poller: ServicePoller;
 
 beforeAll(async () => {
   cluster = await startLoopbackCluster({ example: join(ROOT, 'examples/first-cluster') });
   // The timeout is long, so that only a response that never arrives counts as lost.
   poller = new ServicePoller({ endpoint: cluster.record.endpoint, intervalMs: 50, timeoutMs: 5000 });
-}, 60_000);
+});
 
 afterAll(async () => {
   await poller?.stop();
-  await cluster?.stop();
-}, 30_000);
+  await cluster?.close();
+});
 
 /** Excludes fence devices. In maintenance a restarted daemon does not start them, but can still use them. */
 const servicesOf = ({ resources }: StatusReport) =>
@@ -84,4 +86,4 @@ test('a rolling restart of the daemons in maintenance fails no request of a clie
   expect(homes(after)).toEqual(homes(before));
   expect(after.fencing.history).toEqual([]);
   expect(after.failures).toEqual([]);
-}, 240_000);
+});

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -7,11 +9,11 @@ import { NodeMaintenance } from '../../../packages/cli/src/commands/node/mainten
 import { ResourceStop } from '../../../packages/cli/src/commands/resource/stop.ts';
 import { Ticket } from '../../../packages/cli/src/commands/ticket.ts';
 import { type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
-import { clientOf, cutMember, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { until } from '../../harness/timing.ts';
 
-let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+let cluster: LoopbackCluster;
 
 const member = (index: number) => cluster.record.members[index]!;
 const status = () => clientOf(member(0)).status();
@@ -19,11 +21,11 @@ const run = (command: Runnable, ...argv: string[]) => runAt(member(0).socket, co
 const isRunning = (name: string) => cluster.supervisor.pidOf(name) !== undefined;
 
 beforeEach(async () => {
-  cluster = await startLoopbackCluster({ settings: { detectionTimeoutMs: 3000 }, restartDelayMs: 600_000 });
+  cluster = await startLoopbackCluster({ restartDelayMs: 600_000 });
 });
 afterEach(async () => {
   process.exitCode = 0;
-  await cluster?.stop();
+  await cluster?.close();
 });
 
 async function configure(...words: string[]): Promise<void> {
@@ -64,7 +66,7 @@ test('commands that wait for a stop fail, and name the lost node that still runs
     );
   });
   expect((await run(NodeMaintenance, 'n3')).err).toContain('needs ticket main, which has an expiry');
-  await cutMember(cluster.record, 'n3');
+  await cluster.cut(cluster.machine('n3'));
   await until('the loss', 30_000, async () => (await status()).nodes[2]?.state === 'unclean');
   const err = expect.stringContaining('not confirmed stopped on n3');
   expect(await run(Ticket, 'revoke', 'main', '--force', '--wait', '3')).toMatchObject({ code: 124, err });

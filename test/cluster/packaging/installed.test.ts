@@ -1,28 +1,19 @@
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+// @module-tag system
+// @module-tag exclusive
+
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from '../../harness/built-package.ts';
 import {
-  type Disks,
   FIND_LEFTOVERS,
   installedMachinesSkipReason,
-  installImage,
-  SystemdContainer,
+  SystemdCluster,
+  type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
-import { PowerSwitch } from '../../harness/rack/power-switch.ts';
-import { addressOf, Switch } from '../../harness/rack/switch.ts';
-import { run } from '../../harness/run-command.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
+import { until } from '../../harness/timing.ts';
 import { buildStandIns } from './stand-in-packages.ts';
 
 const SERVICE = addressOf('public', 100);
@@ -43,30 +34,10 @@ const reason = installedMachinesSkipReason();
 if (reason) console.warn(`the installed package: skipped, ${reason}`);
 
 describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'holdfast-installed-'));
-  const shared = join(directory, 'shared');
-  // The base system. By default it is this host's, without its configuration and enabled services.
-  const base = process.env.HOLDFAST_BASE ?? '/';
-  const disks: Disks = { directory: join(directory, 'disks'), base, shared };
-  const network = new Switch();
-  const machines = ['m1', 'm2', 'm3'].map((name) => new SystemdContainer(name, disks));
+  const cluster = new SystemdCluster();
+  const { machines, network, power, shared } = cluster;
   const [m1, , m3] = machines as [SystemdContainer, SystemdContainer, SystemdContainer];
-  const power = new PowerSwitch(async (action, name) => {
-    const machine = machines.find((each) => each.name === name)!;
-    if (action !== 'on') await switchOff(machine);
-    if (action !== 'off') void pause(500).then(() => boot(machine).catch(() => undefined));
-  });
   let joinLine = '';
-
-  async function boot(machine: SystemdContainer): Promise<void> {
-    if (machine.poweredOn) return;
-    await machine.powerOn(() => network.connect(machine, machines.indexOf(machine) + 1));
-  }
-
-  async function switchOff(machine: SystemdContainer): Promise<void> {
-    await network.disconnect(machine);
-    await machine.powerOff();
-  }
 
   /** Runs the commands of a section of the document on their hosts. Joins run concurrently, as when pasted. */
   async function runSection(title: string): Promise<string[]> {
@@ -91,31 +62,14 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   }
 
   beforeAll(async () => {
-    mkdirSync(disks.directory, { recursive: true });
-    mkdirSync(shared);
-    await run('mount', ['-t', 'tmpfs', '-o', 'size=3g', 'tmpfs', disks.directory]);
-    const { debian = '', rpm } = buildPackage();
-    copyFileSync(debian, join(shared, 'holdfast.deb'));
+    await cluster.open();
+    const { rpm } = buildPackage();
     if (rpm) copyFileSync(rpm, join(shared, 'holdfast.rpm'));
     buildStandIns(shared, rpm !== undefined);
-    const agent = fileURLToPath(new URL('../../harness/fence-agents/fence_rack', import.meta.url));
-    copyFileSync(agent, join(shared, 'fence_rack'));
     writeFileSync(join(shared, 'shop.crm'), CONFIGURATION);
-    await network.start(join(directory, 'switch'));
-    await power.listen(join(shared, 'power.sock'));
-    await installImage(disks, '/mnt/shared/holdfast.deb');
-    await Promise.all(machines.map(boot));
-    for (const machine of machines)
-      await machine.exec('install', '-m', '755', '/mnt/shared/fence_rack', '/usr/sbin/fence_rack');
-  }, 240_000);
+  });
 
-  afterAll(async () => {
-    power.stop();
-    for (const machine of machines) await machine.powerOff();
-    network.stop();
-    await run('umount', ['-l', disks.directory]);
-    rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+  afterAll(() => cluster.close());
 
   afterEach(async (context) => {
     if (context.task.result?.state !== 'fail') return;
@@ -137,7 +91,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     expect(checked).toMatch(/PROBLEM +fencing +not configured/);
     expect(checked).toMatch(/ok +versions/);
     expect(checked).toMatch(/ok +clocks/);
-  }, 90_000);
+  });
 
   test('the fencing test resets a node, and a service survives the loss of its node', async () => {
     const outputs = await runSection('Fence devices and a virtual IP');
@@ -145,7 +99,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     expect(power.executed.map(({ machine }) => machine)).toEqual(['m3']);
     const where = await m3.type('holdfast resource locate address');
     const holder = machines.find(({ name }) => where.includes(`: ${name}`))!;
-    await switchOff(holder);
+    await cluster.powerOff(holder);
     // Until the loss is detected, the status shows the address as running on the lost node.
     const survivor = machines.find((each) => each !== holder)!;
     await until('the failover', 60_000, async () => {
@@ -157,7 +111,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     await until('its return', 60_000, async () =>
       (await m3.type('holdfast cluster check; true')).includes('all online'),
     );
-  }, 150_000);
+  });
 
   test('an upgrade does not restart the daemon', async () => {
     const pid = await m1.type('systemctl show -P MainPID holdfastd');
@@ -165,7 +119,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     expect(await m1.type('systemctl show -P MainPID holdfastd')).toBe(pid);
     await m1.type('systemctl restart holdfastd');
     await m3.type('holdfast status --wait m1=online --within 30');
-  }, 90_000);
+  });
 
   test('a systemd resource moves away without fencing while systemd stops the daemon', async () => {
     const unit = `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /run/systemd/system/sleeper.service`;
@@ -185,7 +139,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     }
     await m3.type('holdfast resource stop sleeper --yes && holdfast configure delete sleeper');
     for (const machine of machines) await machine.type('rm /run/systemd/system/sleeper.service');
-  }, 150_000);
+  });
 
   test("the tools appear in /usr/sbin when Pacemaker's are removed, and yield to them again", async () => {
     const owners =
@@ -201,7 +155,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     expect(await m3.type('/usr/sbin/crm_mon')).toBe('original\n');
     await m3.type('dpkg --purge original');
     expect(await m3.type('/usr/sbin/crm_mon -1')).toContain('Stack: holdfast');
-  }, 180_000);
+  });
 
   test('the tools in /usr/sbin are not mistaken for a running Pacemaker', async () => {
     await m3.type('holdfast maintenance on && holdfast maintenance off');
@@ -209,7 +163,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
       'rm -rf /var/lib/pacemaker; holdfast import pacemaker --out /tmp/out; true',
     );
     expect(imported).toContain('cannot query Pacemaker');
-  }, 60_000);
+  });
 
   test('the calls of Nagios and Zabbix checks work for root and for a member of haclient', async () => {
     await m3.type('useradd --groups haclient watcher && holdfast status --wait well --within 30');
@@ -224,10 +178,10 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
       );
     }
     await m3.type('userdel watcher');
-  }, 60_000);
+  });
 
   test("Debian's Prometheus exporter works with its default settings", async (context) => {
-    context.skip(!existsSync(join(base, EXPORTER)), 'prometheus-hacluster-exporter is missing');
+    context.skip(!existsSync(join(cluster.disks.base, EXPORTER)), 'prometheus-hacluster-exporter is missing');
     await m3.type('systemctl start ha_cluster_exporter');
     const scrape =
       'import urllib.request as r; print(r.urlopen("http://127.0.0.1:9664/metrics").read().decode())';
@@ -242,7 +196,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
       /^ha_cluster_pacemaker_resources{.*resource="address",role="started",status="active"} 1$/m,
     ])
       expect(metrics).toMatch(line);
-  }, 60_000);
+  });
 
   test("pcs -f knows the default operations of Holdfast's agents, as the cluster does", async () => {
     await m3.type('pcs -f /tmp/new.xml resource create a ocf:holdfast:vip ip=192.0.2.1');
@@ -260,13 +214,13 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
       await until('its exit', 30_000, () => machine.type('! systemctl is-active holdfastd'));
     await Promise.all(machines.map((machine) => machine.type('/usr/bin/pcs cluster start --all --wait=100')));
     await m3.type('holdfast status --wait address=running --within 30');
-  }, 240_000);
+  });
 
   test('removing the node and purging the package leaves no files', async () => {
     await runSection('Take it away again');
     expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
     expect(await m1.type('holdfast status')).toMatch(/2 (?:of 2 )?nodes|m1.*m2/s);
-  }, 90_000);
+  });
 
   test('a reinstalled host joins with the same join command, under an unused name', async () => {
     await m3.type('dpkg -i /mnt/shared/holdfast.deb');
@@ -276,14 +230,14 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     expect(refused).toMatch(/a node named m1 already exists.*--node NAME/s);
     expect(await m3.type(`${joinLine} --node m4`)).toContain('m4 joined cluster shop');
     await m1.type('holdfast status --wait m4=online --within 30');
-  }, 90_000);
+  });
 
   test('a join command does not change the identity of a stopped node', async () => {
     await m3.type('systemctl stop holdfastd');
     expect(await m3.type(`${joinLine} --node m5; true`)).toContain('already belongs to cluster shop');
     expect(await m3.type('cat /etc/holdfast/holdfast.json')).toContain('"name": "m4"');
     await m1.type('holdfast status --wait m4=online --within 30');
-  }, 90_000);
+  });
 
   test('the RPM also installs, joins and upgrades, and leaves no files after removal', async (context) => {
     context.skip(!existsSync(join(shared, 'holdfast.rpm')), 'rpmbuild is missing');
@@ -304,5 +258,5 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     const [, line = ''] = /^ *(rm -r .*)$/m.exec(outputs) ?? [];
     await m3.type(line);
     expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
-  }, 180_000);
+  });
 });

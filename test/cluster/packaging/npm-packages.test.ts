@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag slow
+
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import {
   existsSync,
@@ -13,6 +16,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
 import { ROOT } from '../../harness/paths.ts';
+import { npmCommand } from '../../harness/private-network.ts';
 import { until } from '../../harness/timing.ts';
 
 /** An agent and a client as a third party would write them, outside this repository. */
@@ -75,15 +79,12 @@ describe('the npm packages', () => {
     const archives = readdirSync(directory).filter((name) => name.endsWith('.tgz'));
     expect(archives).toHaveLength(3);
     writeFileSync(join(project, 'package.json'), '{ "name": "shop", "type": "module" }');
-    run(
-      'npm',
-      'install',
-      '--prefer-offline',
-      '--no-audit',
-      '--no-fund',
-      ...archives.map((name) => join(directory, name)),
-    );
-  }, 240_000);
+    const paths = archives.map((name) => join(directory, name));
+    execFileSync(...npmCommand('install', '--prefer-offline', '--no-audit', '--no-fund', ...paths), {
+      cwd: project,
+      env: environment,
+    });
+  });
 
   async function stopCluster(): Promise<void> {
     // Stop the cluster explicitly, because a signal terminates `npx` at once, before the daemons exit.
@@ -95,7 +96,7 @@ describe('the npm packages', () => {
   afterAll(async () => {
     await stopCluster();
     rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   test('provide the commands and the development cluster', async () => {
     expect(run('npx', 'holdfastd', '--version')).toMatch(/^holdfastd \d/);
@@ -121,14 +122,14 @@ describe('the npm packages', () => {
       ? ['--socket', join(project, '.holdfast/dev/n1/holdfast.sock')]
       : [];
     expect(run('npx', 'holdfast', 'status', ...socket)).toContain('3 of 3 nodes online');
-  }, 240_000);
+  });
 
   test('provide the SDK for custom agents', () => {
     expect(run('npx', 'holdfast', 'agent', 'new', 'counter')).toContain('npm install');
     const made = readdirSync(join(project, 'counter'));
     expect(made).toEqual(expect.arrayContaining(['agent.ts', 'package.json']));
     expect(made.filter((name) => name.endsWith('.tgz'))).toHaveLength(1);
-  }, 60_000);
+  });
 
   test('include type declarations and work outside the workspace', () => {
     writeFileSync(join(project, 'program.ts'), PROGRAM);
@@ -142,7 +143,7 @@ describe('the npm packages', () => {
       '3',
     );
     expect(run(process.execPath, 'program.js', '/nonexistent').trim()).toBe('NOT_CONNECTED');
-  }, 60_000);
+  });
 
   test('include the client, with which the example of docs/api.md runs', () => {
     const manual = readFileSync(join(project, 'node_modules/holdfast/docs/api.md'), 'utf8');
@@ -162,9 +163,9 @@ describe('the npm packages', () => {
       .replace('/usr/lib/holdfast', join(project, 'node_modules/holdfast'))
       .split(' ');
     const options = { cwd, env: environment, encoding: 'utf8' } as const;
-    execFileSync('npm', [...args, '--prefer-offline', '--no-audit', '--no-fund'], options);
+    execFileSync(...npmCommand(...args, '--prefer-offline', '--no-audit', '--no-fund'), options);
     execFileSync(process.execPath, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', cwd], options);
     const socket = join(project, '.holdfast/dev/n1/holdfast.sock');
     expect(execFileSync(process.execPath, ['example.js', socket], options)).toMatch(/^web: Started on n\d$/m);
-  }, 60_000);
+  });
 });

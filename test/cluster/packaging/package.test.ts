@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag exclusive
+
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
   mkdirSync,
@@ -38,7 +41,7 @@ describe('the archive built by npm run package', () => {
     mkdirSync(join(directory, 'usr/bin'), { recursive: true });
     symlinkSync('bin', join(directory, 'usr/sbin'));
     execFileSync('tar', ['-C', directory, '-xzf', archive]);
-  }, 180_000);
+  });
 
   afterAll(() => {
     daemon?.kill('SIGKILL');
@@ -131,7 +134,7 @@ describe('the archive built by npm run package', () => {
     const ended = new Promise((resolve) => daemon?.once('exit', resolve));
     holdfast('cluster', 'stop', '--all');
     expect(await ended).toBe(0);
-  }, 90_000);
+  });
 });
 
 /** Returns the relative paths of all files below a directory. */

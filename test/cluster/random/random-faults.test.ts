@@ -1,19 +1,19 @@
+// @module-tag soak
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   clientOf,
-  cutMember,
   failResource,
-  healMember,
   killMember,
   pauseMember,
   resumeMember,
 } from '../../../packages/lab/src/dev-faults.ts';
 import { findOverlappingInstances, ServicePoller } from '../../../packages/lab/src/service-poller.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { pause, SHIPPED_TIMING, until } from '../../harness/timing.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 /** How long random faults are injected. */
@@ -25,22 +25,23 @@ const SEED = Number(
 );
 
 describe('random faults', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let poller: ServicePoller;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({
+      settings: SHIPPED_TIMING,
       example: join(ROOT, 'examples/first-cluster'),
       restartDelayMs: 1_000,
     });
     poller = new ServicePoller({ endpoint: cluster.record.endpoint });
     poller.start();
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await poller?.stop();
-    await cluster?.stop();
-  }, 30_000);
+    await cluster?.close();
+  });
 
   const settled = (timeoutMs: number): Promise<boolean> =>
     until('the cluster to settle', timeoutMs, async () => {
@@ -66,9 +67,9 @@ describe('random faults', () => {
           resumeMember(record, name);
         },
         cut: async (name) => {
-          await cutMember(record, name);
+          await cluster.cut(cluster.machine(name));
           await pause(500 + random() * 4_000);
-          await healMember(record, name);
+          await cluster.heal(cluster.machine(name));
         },
         fail: () => failResource(record, random() < 0.5 ? 'web' : 'endpoint'),
       };
@@ -87,7 +88,7 @@ describe('random faults', () => {
       }
       for (const member of record.members) {
         await until(`the heal of ${member.name}`, 60_000, async () => {
-          await healMember(record, member.name);
+          await cluster.heal(cluster.machine(member.name));
           return true;
         });
       }

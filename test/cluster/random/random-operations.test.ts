@@ -1,3 +1,6 @@
+// @module-tag soak
+// @module-tag exclusive
+
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
@@ -6,7 +9,7 @@ import { type EpisodeContext, FAULTS, PROCEDURES } from './episodes.ts';
 import { type ClusterSetup, LockCheckedCluster } from './lock-checked-cluster.ts';
 import { randomNumbers } from './random-numbers.ts';
 
-const MINUTES = Number(process.env.HOLDFAST_OPERATION_MINUTES ?? 0);
+const MINUTES = Number(process.env.HOLDFAST_OPERATION_MINUTES ?? 2);
 const SEED = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
 const SETUPS: readonly (readonly [string, ClusterSetup])[] = [
   ['two nodes', { nodes: 2, witness: false }],
@@ -15,7 +18,7 @@ const SETUPS: readonly (readonly [string, ClusterSetup])[] = [
   ['watchdogs and a witness object', { nodes: 2, witness: true }],
 ];
 
-const reason = namespacesSkipReason() ?? (MINUTES > 0 ? undefined : 'it takes minutes (npm run test:soak)');
+const reason = namespacesSkipReason();
 if (reason) console.warn(`random operations: skipped, ${reason}`);
 
 describe.skipIf(reason).concurrent.each(SETUPS)(
@@ -70,8 +73,8 @@ describe.skipIf(reason).concurrent.each(SETUPS)(
       );
     }
 
-    beforeAll(() => room.start(setup), 240_000);
-    afterAll(() => room.close(), 60_000);
+    beforeAll(() => room.start(setup));
+    afterAll(() => room.close());
 
     test(
       'no resource runs twice, no acknowledged change is lost, and maintenance resets and stops nothing',

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
 
@@ -26,7 +28,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('access rules', () => {
     await daemon.initCluster();
     const made = daemon.holdfast(['configure', 'load', 'update', '-'], { input: CONFIGURATION });
     expect(made).toMatchObject({ code: 0 });
-  }, 60_000);
+  });
   afterAll(() => daemon.destroy());
 
   test('apply to the user that the kernel reports for the socket, whatever the client claims', () => {
@@ -87,7 +89,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('access rules', () => {
     expect(tool('mail', 'crm_resource --locate -r db').code).toBe(4);
     expect(tool('mail', 'attrd_updater -n colour -U red').code).toBe(4);
     expect(tool('news', 'cibadmin -Q')).toMatchObject({ code: 77, stdout: '' });
-  }, 120_000);
+  });
 
   test('restrict what a user can change', () => {
     const { stdout: before } = daemon.holdfast(['configure', 'show']);

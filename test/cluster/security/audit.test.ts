@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
@@ -7,7 +9,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('the audit log', () => {
   const daemon = new UnitDaemon();
   let second: UnitDaemon;
 
-  beforeAll(() => daemon.initCluster(), 60_000);
+  beforeAll(() => daemon.initCluster());
   afterAll(async () => {
     await second?.destroy();
     await daemon.destroy();
@@ -70,5 +72,5 @@ describe.runIf(CAN_RUN_AS_UNIT)('the audit log', () => {
       const { stdout } = second.holdfast(['audit']);
       return stdout.includes('Stopped -> Started') && stdout.includes('node n2 joined');
     });
-  }, 60_000);
+  });
 });

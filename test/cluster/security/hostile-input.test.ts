@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -8,14 +10,14 @@ import { generateIdentity, type Identity, Libp2pTransport, loadIdentity } from '
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
+import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 
 const silent = { onMessage: () => undefined, onGossip: () => undefined, onLinkChange: () => undefined };
 const noRequests = { onRequest: () => Promise.reject(new Error('answers nothing')) };
 
 describe('a node rejects hostile input', () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+  let cluster: LoopbackCluster;
   let target: DevMember;
   let stolen: DevMember;
 
@@ -23,8 +25,8 @@ describe('a node rejects hostile input', () => {
     cluster = await startLoopbackCluster({ restartDelayMs: 600_000 });
     target = cluster.record.members[0]!;
     stolen = cluster.record.members[2]!;
-  }, 60_000);
-  afterAll(() => cluster?.stop(), 30_000);
+  });
+  afterAll(() => cluster?.close());
 
   const logOf = (member: DevMember): string => readFileSync(member.logFile, 'utf8');
   const residentKiB = (pid: number): number =>
@@ -59,7 +61,7 @@ describe('a node rejects hostile input', () => {
       });
     }
     await expectStillHealthy();
-  }, 30_000);
+  });
 
   test('an identity that is not in the member list', async () => {
     const identity = await generateIdentity();
@@ -69,7 +71,7 @@ describe('a node rejects hostile input', () => {
     expect(JSON.parse(record)).toMatchObject({ code: 'UNKNOWN_PEER' });
     await transport.stop();
     await expectStillHealthy();
-  }, 30_000);
+  });
 
   test('a configuration of 100 MB, with bounded memory', async () => {
     const pid = cluster.supervisor.pidOf(target.name)!;
@@ -80,7 +82,7 @@ describe('a node rejects hostile input', () => {
     });
     expect(residentKiB(pid) - before).toBeLessThan(64 * 1024);
     await expectStillHealthy();
-  }, 60_000);
+  });
 
   test('malformed frames and frames of another cluster from an admitted peer', async () => {
     const identity = await loadIdentity(join(stolen.directory, 'state', 'identity.key'));
@@ -108,5 +110,5 @@ describe('a node rejects hostile input', () => {
     await pause(500);
     await transport.stop();
     await expectStillHealthy();
-  }, 60_000);
+  });
 });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -121,7 +123,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
       const input = daemons[0]!.holdfast(['cluster', 'token']).stdout.trim();
       expect(daemon.holdfast(['cluster', 'join', '-'], { input })).toMatchObject({ code: 0 });
     }
-  }, 180_000);
+  });
 
   afterAll(async () => {
     receiver.close();
@@ -148,7 +150,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
       `password is unavailable on n1: ${at('n1/db')} does not exist`,
     );
     expect(shell(`holdfast resource meta db set note ${file}`).output).toContain('resolved only in');
-  }, 180_000);
+  });
 
   test('cluster check names the node that lacks a secret and the one that exposes it', () => {
     chmodSync(at('n2/db'), 0o644);
@@ -158,7 +160,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
       `secrets  n2 exposes the secret for password of db: other users have access to ${at('n2/db')} (mode 644)`,
     ]);
     expect(code).toBe(1);
-  }, 60_000);
+  });
 
   test('a running resource survives the rotation of its secret', async () => {
     const node = await until('the resource', 60_000, () => nodeOf('db'));
@@ -170,7 +172,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
     write(`${node}/db`, 'HiddenRotated\n');
     await isGiven(/db monitor HiddenLrm HiddenRotated/);
     expect(given()).not.toContain(`${node} db stop`);
-  }, 180_000);
+  });
 
   test('inline secrets can be given and changed with every family of commands', async () => {
     const xml = '<nvpair id="web-instance_attributes-vault" name="vault" value="InlineXml"/>';
@@ -193,7 +195,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
     expect(given()).toMatch(/broken validate-all InlineBroken +HiddenFile/);
     await isGiven(/web start Inline\w+ InlinePassword .*API_KEY=InlineCrm/);
     await until('the refused alert', 60_000, () => posts.some((each) => each.includes('InlineHook')));
-  }, 240_000);
+  });
 
   test('a node is fenced by the only other node that has the secret of the device', async () => {
     const host = await until('the device', 60_000, () => nodeOf('power'));
@@ -202,7 +204,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
     rmSync(at(`${host}/lib/pacemaker/lrm/secrets/power`), { recursive: true });
     await client.fence({ node: target, action: 'off' }, { timeoutMs: 90_000 });
     expect(given()).toMatch(new RegExp(`^${other} action=off .*password=HiddenFence`, 'm'));
-  }, 180_000);
+  });
 
   test('no output and no file has a secret, except for inline ones in the store and the versions', () => {
     for (const line of [
@@ -235,5 +237,5 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
     });
     expect(leaks).toEqual([]);
     expect(readFileSync(daemons[0]!.logFile, 'utf8')).toMatch(/"agent-output".*given \*{6}/);
-  }, 180_000);
+  });
 });

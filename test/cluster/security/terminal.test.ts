@@ -1,9 +1,11 @@
+// @module-tag system
+
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 
 /** An agent whose exit reason contains escape sequences that clear the screen and overwrite it. */
@@ -30,7 +32,7 @@ describe.runIf(CAN_RUN_AS_UNIT && HAS_PTY)('on a terminal', () => {
   writeFileSync(join(agents, 'test/hostile'), HOSTILE);
   chmodSync(join(agents, 'test/hostile'), 0o755);
   const daemon = new UnitDaemon({ settings: { agentDirs: [agents] } });
-  const holdfast = join(ROOT, 'packages/cli/dist/bundle/holdfast');
+  const holdfast = HOLDFAST;
   const onTerminal = (command: string) =>
     daemon.run(['script', '-qec', `${holdfast} ${command}`, '/dev/null']).stdout;
 
@@ -40,7 +42,7 @@ describe.runIf(CAN_RUN_AS_UNIT && HAS_PTY)('on a terminal', () => {
     const made = daemon.holdfast(['configure', 'primitive', 'bad', 'ocf:test:hostile', ...params]);
     expect(made).toMatchObject({ code: 0 });
     await until('the failure', 20_000, () => daemon.holdfast(['status']).stdout.includes('all is well'));
-  }, 60_000);
+  });
   afterAll(() => daemon.destroy());
 
   test("control characters in an agent's output are escaped", () => {
@@ -69,7 +71,7 @@ describe.runIf(CAN_RUN_AS_UNIT && HAS_PTY)('on a terminal', () => {
       });
       expect(daemon.holdfast(command.split(' ')).stdout).toMatch(/s3cret|qu1et/);
     }
-  }, 60_000);
+  });
 
   test('values that XML cannot represent are rejected with the position of the character', () => {
     const set = daemon.holdfast(['resource', 'param', 'bad', 'set', 'motto', 'a\u0001']);

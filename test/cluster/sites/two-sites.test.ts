@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from '../../harness/timing.ts';
 import { BOOTH_ADDRESSES, BOOTH_TIMES, type Site, TwoSites, twoSitesSkipReason } from './two-sites.ts';
@@ -9,7 +11,7 @@ const TAKEOVER_MS = (BOOTH_TIMES.expire + BOOTH_TIMES['acquire-after']) * 1000;
 const reason = twoSitesSkipReason();
 if (reason) console.warn(`two sites: skipped, ${reason}`);
 
-describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { timeout: 300_000 }, () => {
+describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', () => {
   let sites: TwoSites;
 
   const summary = (site: Site) => sites.type(site, 'holdfast status --simple; true');
@@ -30,19 +32,19 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
   beforeAll(async () => {
     sites = new TwoSites();
     await sites.open();
-  }, 600_000);
+  });
 
-  afterAll(() => sites.close(), 60_000);
+  afterAll(() => sites.close());
 
   afterEach(async ({ task }) => {
     if (task.result?.state === 'fail')
-      for (const host of sites.hosts.filter(({ poweredOn }) => poweredOn)) {
+      for (const host of sites.machines.filter(({ poweredOn }) => poweredOn)) {
         const logs = 'journalctl -n 25 -o cat -g "booth|ticket|main" | cut -c -300; holdfast status';
         console.error(host.name, await host.type(logs).catch(String));
       }
     expect(sites.journal('violations')).toEqual([]);
     expect([sites.observer?.running, sites.observer?.overlapsSince(0)]).toEqual([true, []]);
-  }, 60_000);
+  });
 
   test('both sites begin on standby, and the ticket moves the service by hand', async () => {
     await sites.follow('Set up both sites');
@@ -58,10 +60,10 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
   });
 
   test('a site that returns from a power cut does not use its old ticket', async () => {
-    await sites.powerOff(sites.nodes('west'));
+    await Promise.all(sites.nodes('west').map((node) => sites.powerOff(node)));
     await expectStarts(['east'], async () => {
       await sites.follow('Take over from a lost site');
-      await sites.boot(sites.nodes('west'));
+      await Promise.all(sites.nodes('west').map((node) => sites.boot(node)));
       await awaitSummary('west', 'CRITICAL: client-address, site-server are not running');
       expect(await sites.follow('Bring the lost site back')).toContain(STANDBY);
     });
@@ -104,9 +106,9 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
 
   test('the other site takes over after a power cut, and the lost site returns on standby', async () => {
     await expectStarts(['east'], async () => {
-      await sites.powerOff(sites.nodes('west'));
+      await Promise.all(sites.nodes('west').map((node) => sites.powerOff(node)));
       await awaitSummary('east', 'OK: All 4 resources are running');
-      await sites.boot(sites.nodes('west'));
+      await Promise.all(sites.nodes('west').map((node) => sites.boot(node)));
       await awaitSummary('west', STANDBY);
     });
     expect(await sites.follow('Disaster and failback')).toContain(`leader: ${BOOTH_ADDRESSES.east}`);
@@ -115,9 +117,9 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', { tim
   test('the site keeps the ticket when the node that runs booth fails', async () => {
     const lost = await sites.boothNode('east');
     const before = starts().length;
-    await sites.powerOff([lost]);
+    await sites.powerOff(lost);
     await until('booth on another node', 60_000, async () => (await sites.boothNode('east')) !== lost);
-    await sites.boot([lost]);
+    await sites.boot(lost);
     await pause(TAKEOVER_MS);
     await awaitSummary('east', 'OK: All 4 resources are running');
     expect(starts().slice(before)).not.toContain('west');

@@ -1,28 +1,15 @@
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
-import { buildPackage } from '../../harness/built-package.ts';
-import { AddressObserver } from '../../harness/clients/address-observer.ts';
 import {
-  type Disks,
   installedMachinesSkipReason,
-  installImage,
-  SystemdContainer,
+  SystemdCluster,
+  type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { PowerSwitch } from '../../harness/rack/power-switch.ts';
-import { addressOf, Switch } from '../../harness/rack/switch.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
 import { run } from '../../harness/run-command.ts';
-import { until } from '../../harness/timing.ts';
+import { GENEROUS_TIMING, until } from '../../harness/timing.ts';
 
 export type Site = 'east' | 'west';
 
@@ -58,62 +45,32 @@ function withTestAddresses(text: string): string {
 }
 
 /** Two clusters and an arbitrator on hosts that have the Debian package, for the commands of docs/sites.md. */
-export class TwoSites {
-  readonly network = new Switch();
-  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-sites-'));
-  readonly #shared = join(this.#directory, 'shared');
-  readonly #disks: Disks = { directory: join(this.#directory, 'disks'), base: '/', shared: this.#shared };
-  readonly hosts = [...NODES.east, ...NODES.west, 'arb'].map(
-    (name) => new SystemdContainer(name, this.#disks),
-  );
-  readonly power = new PowerSwitch(async (action, name) => {
-    if (action !== 'on') await this.powerOff([this.host(name)]);
-  });
-  observer: AddressObserver | undefined;
+export class TwoSites extends SystemdCluster {
+  constructor() {
+    super([...NODES.east, ...NODES.west, 'arb']);
+    for (const { name } of this.machines) this.power.keepsOff.add(name);
+  }
 
-  async open(): Promise<void> {
-    mkdirSync(this.#disks.directory);
-    mkdirSync(this.#shared);
-    await run('mount', ['-t', 'tmpfs', '-o', 'size=3g', 'tmpfs', this.#disks.directory]);
-    copyFileSync(buildPackage().debian ?? '', join(this.#shared, 'holdfast.deb'));
-    copyFileSync(join(ROOT, 'test/harness/fence-agents/fence_rack'), join(this.#shared, 'fence_rack'));
+  override async open(): Promise<void> {
+    await super.open();
     const source = join(import.meta.dirname, 'late-done.c');
-    await run('gcc', ['-shared', '-fPIC', '-o', join(this.#shared, 'late-done.so'), source]);
-    for (const name of ['starts', 'violations']) writeFileSync(join(this.#shared, name), '');
-    writeFileSync(join(this.#shared, 'shop.service'), UNIT);
-    await this.network.start(join(this.#directory, 'switch'));
-    await this.power.listen(join(this.#shared, 'power.sock'));
-    await installImage(this.#disks, '/mnt/shared/holdfast.deb');
-    await this.boot(this.hosts);
-    for (const host of this.hosts)
-      await host.type(`set -e; cd /mnt/shared; install fence_rack /usr/sbin/; install late-done.so /usr/lib/
+    await run('gcc', ['-shared', '-fPIC', '-o', join(this.shared, 'late-done.so'), source]);
+    for (const name of ['starts', 'violations']) writeFileSync(join(this.shared, name), '');
+    writeFileSync(join(this.shared, 'shop.service'), UNIT);
+    for (const host of this.machines)
+      await host.type(`set -e; cd /mnt/shared; install late-done.so /usr/lib/
         echo /usr/lib/late-done.so > /etc/ld.so.preload; cp shop.service /etc/systemd/system/`);
     await Promise.all([this.#form('east'), this.#form('west')]);
-    this.observer = new AddressObserver(this.network, SERVICE_ADDRESS);
-  }
-
-  async close(): Promise<void> {
-    this.observer?.stop();
-    this.power.stop();
-    for (const host of this.hosts) await host.powerOff();
-    this.network.stop();
-    await run('umount', ['-l', this.#disks.directory]);
-    rmSync(this.#directory, { recursive: true, force: true });
-  }
-
-  host(name: string): SystemdContainer {
-    const host = this.hosts.find((each) => each.name === name);
-    if (!host) throw new Error(`no host ${name}`);
-    return host;
+    this.observe(SERVICE_ADDRESS);
   }
 
   nodes(site: Site): SystemdContainer[] {
-    return NODES[site].map((name) => this.host(name));
+    return NODES[site].map((name) => this.machine(name));
   }
 
   /** Runs a command line on the first node of a site that has power. */
   type(site: Site, line: string): Promise<string> {
-    return this.host(NODES[site].find((name) => this.host(name).poweredOn) ?? site).type(line);
+    return this.machine(NODES[site].find((name) => this.machine(name).poweredOn) ?? site).type(line);
   }
 
   async status(site: Site): Promise<StatusReport> {
@@ -124,23 +81,13 @@ export class TwoSites {
   boothNode(site: Site): Promise<SystemdContainer> {
     return until(`booth at ${site}`, 60_000, async () => {
       const booth = (await this.status(site)).resources.find(({ id }) => id === 'booth-daemon');
-      return booth?.role === 'Started' && this.host(booth.nodes[0] ?? '');
+      return booth?.role === 'Started' && this.machine(booth.nodes[0] ?? '');
     });
   }
 
   /** Returns the hosts on which the service has started, or has started while another host was running it. */
   journal(name: 'starts' | 'violations'): string[] {
-    return readFileSync(join(this.#shared, name), 'utf8').split('\n').filter(Boolean);
-  }
-
-  async boot(hosts: readonly SystemdContainer[]): Promise<void> {
-    const connect = (host: SystemdContainer) => this.network.connect(host, this.hosts.indexOf(host) + 1);
-    await Promise.all(hosts.map((host) => host.powerOn(() => connect(host))));
-  }
-
-  /** Cuts the power of all these hosts at once. */
-  async powerOff(hosts: readonly SystemdContainer[]): Promise<void> {
-    await Promise.all(hosts.map((host) => this.network.disconnect(host).then(() => host.powerOff())));
+    return readFileSync(join(this.shared, name), 'utf8').split('\n').filter(Boolean);
   }
 
   /**
@@ -166,27 +113,26 @@ export class TwoSites {
   #hostsOf(word: string): SystemdContainer[] {
     if (word === 'east' || word === 'west') return this.nodes(word).slice(0, 1);
     if (word === 'nodes') return [...this.nodes('east'), ...this.nodes('west')];
-    return word === 'all' ? this.hosts : [this.host(word)];
+    return word === 'all' ? this.machines : [this.machine(word)];
   }
 
   async #distributeBoothFiles(): Promise<void> {
     let text = withTestAddresses(readFileSync(join(ROOT, 'examples/two-sites/booth.conf'), 'utf8'));
     for (const [name, value] of Object.entries(BOOTH_TIMES))
       text = text.replace(new RegExp(`^( +${name} = )\\d+`, 'm'), `$1${value}`);
-    writeFileSync(join(this.#shared, 'booth.conf'), text);
-    await this.host('arb').type('cp -p /etc/booth/authkey /mnt/shared/');
-    for (const host of this.hosts)
+    writeFileSync(join(this.shared, 'booth.conf'), text);
+    await this.machine('arb').type('cp -p /etc/booth/authkey /mnt/shared/');
+    for (const host of this.machines)
       await host.type('cp -p /mnt/shared/authkey /mnt/shared/booth.conf /etc/booth/');
   }
 
   async #form(site: Site): Promise<void> {
     const [, ...others] = this.nodes(site);
-    // A busy host must not get a node fenced.
     const settings = (host: SystemdContainer) =>
       JSON.stringify({
         name: host.name,
-        links: [addressOf('link0', this.hosts.indexOf(host) + 1)],
-        detectionTimeoutMs: 4000,
+        links: [addressOf('link0', this.machines.indexOf(host) + 1)],
+        ...GENEROUS_TIMING,
       });
     for (const host of this.nodes(site))
       await host.type(`mkdir -p /etc/holdfast; echo '${settings(host)}' > /etc/holdfast/holdfast.json`);

@@ -1,14 +1,13 @@
-import { join } from 'node:path';
+// @module-tag soak
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { pause, SHIPPED_TIMING, until } from '../../harness/timing.ts';
 
-const reason =
-  namespacesSkipReason() ??
-  (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes two minutes (npm run test:soak)');
+const reason = namespacesSkipReason();
 if (reason) console.warn(`a short silence: skipped, ${reason}`);
 
 describe.skipIf(reason)('two nodes with a fence device that takes longer than a node takes to boot', () => {
@@ -17,8 +16,8 @@ describe.skipIf(reason)('two nodes with a fence device that takes longer than a 
     room.machine(await until('the address', 30_000, () => room.holderOf('address')));
 
   beforeAll(async () => {
-    await room.open(2);
-    const socket = join(room.directory, 'power.sock');
+    await room.open(2, SHIPPED_TIMING);
+    const socket = room.powerSocket;
     await room.configure(`
 primitive power-m1 stonith:fence_rack params pcmk_host_list=m1 socket="${socket}"
 primitive power-m2 stonith:fence_rack params pcmk_host_list=m2 socket="${socket}"
@@ -29,32 +28,28 @@ rsc_defaults resource-stickiness=1`);
     const { name, client } = await activeNode();
     await client.fence({ node: name === 'm1' ? 'm2' : 'm1', action: 'reboot' }, { timeoutMs: 60_000 });
     await room.settled();
-  }, 120_000);
+  });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   test.each([
     [500, 0],
     [1000, 1],
     [2000, 1],
-  ])(
-    'a partition of %i ms causes at most %i reset',
-    async (silenceMs, atMost) => {
-      const serving = await activeNode();
-      const idle = room.machine(serving.name === 'm1' ? 'm2' : 'm1');
-      await pause(3000);
-      const beganMs = Date.now();
-      await room.network.cut(idle, ['link0', 'link1']);
-      await pause(silenceMs);
-      await room.network.heal(idle, ['link0', 'link1']);
-      // A second fencing request would have been executed within this time.
-      await pause(12_000);
-      await room.settled();
-      const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
-      expect(reset.filter((name) => name !== idle.name)).toEqual([]);
-      expect(reset.length).toBeLessThanOrEqual(atMost);
-      expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [serving.name], awayMs: 0 });
-    },
-    120_000,
-  );
+  ])('a partition of %i ms causes at most %i reset', async (silenceMs, atMost) => {
+    const serving = await activeNode();
+    const idle = room.machine(serving.name === 'm1' ? 'm2' : 'm1');
+    await pause(3000);
+    const beganMs = Date.now();
+    await room.cut(idle);
+    await pause(silenceMs);
+    await room.heal(idle);
+    // A second fencing request would have been executed within this time.
+    await pause(12_000);
+    await room.settled();
+    const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+    expect(reset.filter((name) => name !== idle.name)).toEqual([]);
+    expect(reset.length).toBeLessThanOrEqual(atMost);
+    expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [serving.name], awayMs: 0 });
+  });
 });

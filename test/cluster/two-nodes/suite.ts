@@ -11,7 +11,7 @@ import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
 import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { pause, SHIPPED_TIMING, until } from '../../harness/timing.ts';
 import { type EventContext, TWO_MACHINE_EVENTS } from './events.ts';
 
 const DOCUMENT = readFileSync(
@@ -44,7 +44,7 @@ const [SETUPS = [], , ...EVENTS] = DOCUMENT.slice(DOCUMENT.indexOf('| event |'))
 /** Runs the document's commands for this setup in order. */
 async function setUp(room: NamespaceCluster, setup: string): Promise<void> {
   const names = room.machines.map(({ name }) => name);
-  const socket = join(room.directory, 'power.sock');
+  const socket = room.powerSocket;
   const text = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
     .split('\n')
     .filter((line) => !WITHOUT_FENCE_DEVICE.includes(setup) || !line.includes('stonith:'))
@@ -94,8 +94,12 @@ async function testFencing(room: NamespaceCluster, { runner, idle }: EventContex
 const reason = namespacesSkipReason();
 if (reason) console.warn(`two nodes: skipped, ${reason}`);
 
-/** Defines a test for every event of the document. @param setup a column of its event table */
-export function testTwoMachines(setup: string): void {
+/**
+ * Defines a test for every event of the document.
+ * @param setup a column of its event table
+ * @param tagsOf returns the test tags of an event
+ */
+export function testTwoMachines(setup: string, tagsOf: (event: string) => string[] = () => []): void {
   describe.skipIf(reason)(`two nodes with ${setup}`, () => {
     const room = new NamespaceCluster();
     const seconds: string[] = [];
@@ -128,7 +132,8 @@ export function testTwoMachines(setup: string): void {
     beforeAll(async () => {
       const count = setup.endsWith('witness') ? 3 : 2;
       if (setup === OBJECT) room.equip = equip;
-      const settings = setup === OBJECT ? { watchdog: WatchdogDevice.path } : {};
+      // The document states its times for the default timing.
+      const settings = { ...SHIPPED_TIMING, ...(setup === OBJECT ? { watchdog: WatchdogDevice.path } : {}) };
       await room.open(count, settings, undefined, async () => {
         if (setup === OBJECT) store = await startObjectStore(room);
         await setUp(room, setup);
@@ -141,14 +146,14 @@ export function testTwoMachines(setup: string): void {
       if (WITHOUT_FENCE_DEVICE.includes(setup)) return;
       await testFencing(room, await eventContext());
       expect((await room.status()).warnings.join()).not.toContain('has never been tested');
-    }, 180_000);
+    });
 
     afterAll(async () => {
       console.log([`two nodes with ${setup}`, ...seconds].join('\n'));
       store?.kill();
       for (const device of watchdogs.values()) device.stop();
       await room.close();
-    }, 30_000);
+    });
 
     afterEach((context) => {
       if (context.task.result?.state === 'fail') console.error(room.logs(60));
@@ -181,9 +186,8 @@ export function testTwoMachines(setup: string): void {
       expect(await left.holdfast('audit')).toContain('seen by Ann');
     }
 
-    test.each(documented.map((cells) => [cells[0] ?? '', cells[column] ?? '']))(
-      '%s: %s',
-      async (event, claim) => {
+    for (const { 0: event = '', [column]: claim = '' } of documented)
+      test(`${event}: ${claim}`, { tags: tagsOf(event) }, async () => {
         const { happen, repair, mayReset, maxResets = 1 } = TWO_MACHINE_EVENTS[event]!;
         const now = await eventContext();
         const observer = room.observer!;
@@ -205,36 +209,33 @@ export function testTwoMachines(setup: string): void {
         expect(reset.length).toBeLessThanOrEqual(maxResets);
         expect(observer.running).toBe(true);
         expect(observer.overlapsSince(beganMs)).toEqual([]);
-      },
-      300_000,
-    );
+      });
 
-    test.runIf(setup === 'fence devices').each([100, 20_000])(
-      'only one of the two nodes is fenced, with a fence device that takes %i ms',
-      async (delayMs) => {
-        const { runner, idle } = await eventContext();
-        room.power.delayMs = delayMs;
-        const orders = () => room.power.executed.filter(({ atMs }) => atMs > beganMs);
-        await runner.client.fence({ node: idle.name, action: 'reboot' }, { timeoutMs: 60_000 });
-        await room.settled();
-        beganMs = Date.now();
-        await room.network.cut(idle, ['link0', 'link1']);
-        await until('a reset', delayMs + 40_000, () => orders().length > 0);
-        await until('its return', 20_000, () => idle.poweredOn);
-        // A rebooted node that wrongly fenced its peer would do so now. A request is pending as soon as it is sent.
-        await pause(8000);
-        expect(room.power.pending).toBe(0);
-        await room.network.heal(idle, ['link0', 'link1']);
-        await room.settled();
-        expect(orders().map(({ machine }) => machine)).toEqual([idle.name]);
-        expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
-      },
-      180_000,
-    );
+    if (setup === 'fence devices')
+      test.each([100, 20_000])(
+        'only one of the two nodes is fenced, with a fence device that takes %i ms',
+        async (delayMs) => {
+          const { runner, idle } = await eventContext();
+          room.power.delayMs = delayMs;
+          const orders = () => room.power.executed.filter(({ atMs }) => atMs > beganMs);
+          await runner.client.fence({ node: idle.name, action: 'reboot' }, { timeoutMs: 60_000 });
+          await room.settled();
+          beganMs = Date.now();
+          await room.cut(idle);
+          await until('a reset', delayMs + 40_000, () => orders().length > 0);
+          await until('its return', 20_000, () => idle.poweredOn);
+          // A rebooted node that wrongly fenced its peer would do so now. A request is pending as soon as it is sent.
+          await pause(8000);
+          expect(room.power.pending).toBe(0);
+          await room.heal(idle);
+          await room.settled();
+          expect(orders().map(({ machine }) => machine)).toEqual([idle.name]);
+          expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
+        },
+      );
 
-    test.runIf(setup === OBJECT)(
-      'cluster witness shows the object store and its role, and no warning demands fencing',
-      async () => {
+    if (setup === OBJECT)
+      test('cluster witness shows the object store and its role, and no warning demands fencing', async () => {
         const { runner } = await eventContext();
         const shown = await runner.holdfast('cluster witness');
         expect(shown).toMatch(
@@ -247,13 +248,10 @@ export function testTwoMachines(setup: string): void {
         expect(await runner.holdfast('cluster check').catch(String)).toMatch(
           /ok +fencing +by watchdog only \(armed on every node\)/,
         );
-      },
-      60_000,
-    );
+      });
 
-    test.runIf(setup === 'fence devices')(
-      'node fence shows the affected resources before it asks for confirmation',
-      async () => {
+    if (setup === 'fence devices')
+      test('node fence shows the affected resources before it asks for confirmation', async () => {
         const { runner } = await eventContext();
         const before = room.power.executed.length;
         const asked = await runner.holdfastOnTerminal(`node fence ${runner.name}`, 'n').catch(String);
@@ -261,15 +259,13 @@ export function testTwoMachines(setup: string): void {
           new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Continue\\?`),
         );
         expect(room.power.executed).toHaveLength(before);
-      },
-    );
+      });
 
-    test.runIf(setup === 'no fencing')(
-      'a fence device that one node cannot reach is reported before it is needed',
-      async () => {
+    if (setup === 'no fencing')
+      test('a fence device that one node cannot reach is reported before it is needed', async () => {
         const { runner, idle } = await eventContext();
         const file = join(room.directory, 'far.crm');
-        const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${join(room.directory, 'power.sock')}"`;
+        const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${room.powerSocket}"`;
         writeFileSync(
           file,
           `primitive far stonith:fence_far params ${params} op monitor interval=60s\nlocation near far 100: ${runner.name}`,
@@ -286,14 +282,11 @@ export function testTwoMachines(setup: string): void {
         );
         await runner.holdfast('configure delete near far');
         expect(room.power.executed).toEqual([]);
-      },
-      150_000,
-    );
+      });
 
     // This test excludes one node from the cluster, so it must run last.
-    test.runIf(setup === 'no fencing')(
-      'a stopped node that is the only survivor recovers with the command that its status prints',
-      async () => {
+    if (setup === 'no fencing')
+      test('a stopped node that is the only survivor recovers with the command that its status prints', async () => {
         const { runner, idle } = await eventContext();
         await idle.holdfast('cluster stop');
         await until(`the end of the daemon on ${idle.name}`, 60_000, () => !idle.daemonRuns());
@@ -311,8 +304,6 @@ export function testTwoMachines(setup: string): void {
         expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 was destroyed"', 'TEXT'));
         await idle.holdfast(command);
         await confirmOff(runner, idle);
-      },
-      240_000,
-    );
+      });
   });
 }

@@ -1,25 +1,23 @@
-import { existsSync, readFileSync } from 'node:fs';
+// @module-tag system
+// @module-tag slow
+
+import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
 import type { PowerAction } from '../../harness/rack/power-switch.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
 import { buildReleased, hasReleased } from './released-version.ts';
 
-/** The commit of the release that wrote storage format 1, and that of 0.8.0. */
+/** The commits of the first release, 0.1.0, and of the latest, 0.10.0. */
 const FIRST = '92fe365';
-const LAST = '931dcd17';
+const LAST = 'ae9eb69';
 
-/** Returns the reason to skip these tests, or undefined if they can run. */
-function missing(): string | undefined {
-  if (process.getuid?.() !== 0) return 'root is needed for network namespaces';
-  if (!existsSync('/usr/lib/ocf/resource.d/heartbeat/IPaddr2')) return 'resource-agents is not installed';
-  return hasReleased(FIRST) ? undefined : `the history does not go back to ${FIRST}`;
-}
-
-const reason = missing();
+const reason =
+  namespacesSkipReason() ?? (hasReleased(FIRST) ? undefined : `the history does not go back to ${FIRST}`);
 if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 
 const dummy = (name: string): string => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=5s\n`;
@@ -33,9 +31,9 @@ describe.skipIf(reason)('a cluster that mixes the released version and this one'
     await room.open(3, {}, released);
     await room.configure(baseConfiguration(room) + dummy('d0') + dummy('d1'));
     await room.settled();
-  }, 180_000);
+  });
 
-  afterAll(() => room.close(), 30_000);
+  afterAll(() => room.close());
 
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());
@@ -44,11 +42,13 @@ describe.skipIf(reason)('a cluster that mixes the released version and this one'
   });
 
   /** Stops a daemon cleanly and starts the version that was built in `root`. */
-  async function install(machine: Machine, root?: string): Promise<void> {
+  async function install(machine: Machine, root = ROOT): Promise<void> {
     await machine.signalDaemon('TERM');
     await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
     machine.startDaemon(root);
     await machine.awaitDaemon();
+    const { version } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
+    expect(await machine.client.daemon()).toMatchObject({ version });
     await room.settled();
   }
 
@@ -74,57 +74,60 @@ describe.skipIf(reason)('a cluster that mixes the released version and this one'
     const { resources, warnings } = await room.status();
     expect(resources.length).toBe(9);
     expect(warnings.filter((text) => text.includes('feature level'))).toEqual([]);
-  }, 300_000);
-});
-
-describe.skipIf(reason)('two nodes with the released version', () => {
-  const room = new NamespaceCluster();
-
-  beforeAll(async () => {
-    await room.open(2, {}, buildReleased(FIRST));
-    await room.configure(baseConfiguration(room));
-    await room.settled();
-  }, 180_000);
-
-  afterAll(() => room.close(), 30_000);
-
-  afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs());
   });
-
-  /** Installs this version and restarts the daemon. Returns the fencing actions that were executed meanwhile. */
-  async function upgrade(machine: Machine, beganMs: number): Promise<PowerAction[]> {
-    machine.installed = ROOT;
-    await machine.holdfast('cluster stop');
-    await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
-    await pause(3000);
-    // Wait for the other node to serve before restarting this one, however long the switchover takes.
-    await until(`the service without ${machine.name}`, 60_000, () => {
-      const { servedBy, isAway } = viewSince(room.observer!, beganMs);
-      return !isAway && servedBy.at(-1) !== machine.name;
-    });
-    // A fenced host starts the installed version when it boots.
-    if (room.power.pending + room.power.executed.length === 0) machine.startDaemon();
-    await room.settled();
-    return room.power.executed.splice(0);
-  }
-
-  test('are upgraded as docs/two-machines.md describes, and each service moves at most once', async () => {
-    const document = readFileSync(`${ROOT}/docs/two-machines.md`, 'utf8');
-    const upgrades = document.slice(document.indexOf('## Upgrades'));
-    const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
-    expect(commands).toHaveLength(2);
-    for (const [, command = ''] of commands) await room.machine('m1').holdfast(command);
-    const activeNode = await until('the address', 20_000, () => room.holderOf('vip'));
-    const beganMs = Date.now();
-    // Upgrade the idle node first, so that the active one has to continue without it.
-    const idle = room.machines.find(({ name }) => name !== activeNode)!;
-    // A busy 0.1.0 daemon can miss the last message of its peer and then fences it, as the manual warns.
-    expect((await upgrade(idle, beganMs)).filter(({ machine }) => machine !== idle.name)).toEqual([]);
-    expect(await upgrade(room.machine(activeNode), beganMs)).toEqual([]);
-    const { servedBy, awayMs } = viewSince(room.observer!, beganMs);
-    expect(servedBy).toHaveLength(2);
-    // A switchover takes a second, whereas waiting for an unreachable node would take 20 s.
-    expect(awayMs).toBeLessThan(15_000);
-  }, 300_000);
 });
+
+for (const commit of [LAST, FIRST])
+  describe.skipIf(reason)(`two nodes with release ${commit}`, { tags: commit === LAST ? [] : 'soak' }, () => {
+    const room = new NamespaceCluster();
+
+    beforeAll(async () => {
+      await room.open(2, {}, buildReleased(commit));
+      await room.configure(baseConfiguration(room));
+      await room.settled();
+    });
+
+    afterAll(() => room.close());
+
+    afterEach((context) => {
+      if (context.task.result?.state === 'fail') console.error(room.logs());
+    });
+
+    /** Installs this version and restarts the daemon. Returns the fencing actions that were executed meanwhile. */
+    async function upgrade(machine: Machine, beganMs: number): Promise<PowerAction[]> {
+      machine.installed = ROOT;
+      await machine.holdfast('cluster stop');
+      await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
+      // A node that wrongly counted its peer as lost would fence it within this time.
+      await pause(GENEROUS_TIMING.detectionTimeoutMs + 2000);
+      // Wait for the other node to serve before restarting this one, however long the switchover takes.
+      await until(`the service without ${machine.name}`, 60_000, () => {
+        const { servedBy, isAway } = viewSince(room.observer!, beganMs);
+        return !isAway && servedBy.at(-1) !== machine.name;
+      });
+      // A fenced host starts the installed version when it boots.
+      if (room.power.pending + room.power.executed.length === 0) machine.startDaemon();
+      await room.settled();
+      return room.power.executed.splice(0);
+    }
+
+    test('are upgraded as docs/two-machines.md describes, and each service moves at most once', async () => {
+      const document = readFileSync(`${ROOT}/docs/two-machines.md`, 'utf8');
+      const upgrades = document.slice(document.indexOf('## Upgrades'));
+      const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
+      expect(commands).toHaveLength(2);
+      for (const [, command = ''] of commands) await room.machine('m1').holdfast(command);
+      const activeNode = await until('the address', 20_000, () => room.holderOf('vip'));
+      const beganMs = Date.now();
+      // Upgrade the idle node first, so that the active one has to continue without it.
+      const idle = room.machines.find(({ name }) => name !== activeNode)!;
+      // A busy 0.1.0 daemon can miss the last message of its peer and then fences it, as the manual warns.
+      const fenced = await upgrade(idle, beganMs);
+      expect(fenced.filter(({ machine }) => commit !== FIRST || machine !== idle.name)).toEqual([]);
+      expect(await upgrade(room.machine(activeNode), beganMs)).toEqual([]);
+      const { servedBy, awayMs } = viewSince(room.observer!, beganMs);
+      expect(servedBy).toHaveLength(2);
+      // A switchover takes a second, whereas waiting for an unreachable node would take 20 s.
+      expect(awayMs).toBeLessThan(15_000);
+    });
+  });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -5,12 +7,11 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Machine } from '../../harness/namespaces/machine.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { Switch } from '../../harness/rack/switch.ts';
-import { run } from '../../harness/run-command.ts';
-import { until } from '../../harness/timing.ts';
+import { GENEROUS_TIMING, scaled, until } from '../../harness/timing.ts';
 
-const RELEASED = join(ROOT, '../shared/released');
+const RELEASED = join(ROOT, 'test/released');
 const NAMES = ['n1', 'n2', 'n3'];
 
 /** A stub for the power switch that the released configuration refers to. */
@@ -30,7 +31,6 @@ http { access_log off; server { listen 80; location / { return 200 "shop"; } } }
 /** Returns the reason to skip these tests, or undefined if they can run. */
 function missing(): string | undefined {
   if (process.getuid?.() !== 0) return 'root is needed for network namespaces';
-  if (!existsSync(RELEASED)) return 'the state of released versions is not there';
   for (const agent of ['heartbeat/IPaddr2', 'heartbeat/nginx', 'pacemaker/Dummy']) {
     if (!existsSync(`/usr/lib/ocf/resource.d/${agent}`)) return `the agent ${agent} is not installed`;
   }
@@ -53,7 +53,7 @@ const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\
 // Vitest fails a file that contains no test.
 test.skipIf(reason)('the state archives of released versions exist', () =>
   expect(formats).toEqual(
-    expect.arrayContaining(['state-format-1.tar.gz', 'state-0.9.0.tar.gz', 'state-0.10.0.tar.gz']),
+    expect.arrayContaining(['state-0.1.0.tar.gz', 'state-0.9.0.tar.gz', 'state-0.10.0.tar.gz']),
   ),
 );
 
@@ -71,14 +71,14 @@ describe.each(formats)('a cluster started from the state of a released version, 
     await network.run('ip', 'address', 'add', '10.0.0.254/24', 'dev', 'link0');
     power = network.followClient('python3', ['-c', POWER_SWITCH], () => undefined);
     for (const [index, name] of NAMES.entries()) await boot(name, index + 1);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     power?.kill('SIGKILL');
     for (const machine of machines) await machine.powerOff();
     network.stop();
     rmSync(directory, { recursive: true, force: true });
-  }, 30_000);
+  });
 
   async function boot(name: string, index: number): Promise<void> {
     const machine = new Machine({
@@ -87,6 +87,7 @@ describe.each(formats)('a cluster started from the state of a released version, 
       addresses: [`10.0.0.${index}`],
       root: ROOT,
       fenceAgents: released,
+      settings: GENEROUS_TIMING,
     });
     machines.push(machine);
     await machine.powerOn();
@@ -101,12 +102,7 @@ describe.each(formats)('a cluster started from the state of a released version, 
   const status = (): Promise<StatusReport> => machines[0]!.client.status({ timeoutMs: 2000 });
   const textOf = (file: string): string => readFileSync(join(released, file), 'utf8');
   const holdfast = (...words: string[]): Promise<string> =>
-    run(join(ROOT, 'node_modules/node/bin/node'), [
-      join(ROOT, 'packages/cli/dist/bundle/holdfast.mjs'),
-      ...words,
-      '--socket',
-      machines[0]!.socket,
-    ]);
+    machines[0]!.exec(HOLDFAST, ...words, '--socket', machines[0]!.socket);
 
   test('has quorum and its whole configuration, and restarts every resource that needs no ticket', async () => {
     await until('quorum', 60_000, async () => (await status()).quorate);
@@ -127,7 +123,9 @@ describe.each(formats)('a cluster started from the state of a released version, 
     });
     // Resources start on two nodes while the third is still being probed.
     const statesOf = ({ nodes }: StatusReport) => nodes.map(({ name, state }) => ({ name, state }));
-    await expect.poll(async () => statesOf(await status()), { timeout: 60_000 }).toEqual(statesOf(before));
+    await expect
+      .poll(async () => statesOf(await status()), { timeout: scaled(60_000) })
+      .toEqual(statesOf(before));
     const after = await status();
     expect(after.cluster).toEqual(before.cluster);
     // The whole cluster was down, so its tickets are known but not granted.
@@ -138,7 +136,7 @@ describe.each(formats)('a cluster started from the state of a released version, 
       withoutTimes(textOf('ticket-list.txt').replaceAll('\tgranted', '\trevoked')),
     );
     await expectRecordedOutputs();
-  }, 180_000);
+  });
 
   /** Checks that the current JSON outputs contain the recorded ones. Skips commands that depend on the time. */
   async function expectRecordedOutputs(): Promise<void> {

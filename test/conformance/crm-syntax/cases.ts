@@ -1,8 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-
-/** The directory of shared test data: `HOLDFAST_SHARED`, or `../shared` next to the repository. */
-export const SHARED = process.env.HOLDFAST_SHARED ?? join(import.meta.dirname, '../../../../shared');
+import { RECORDED_CASES } from '../../harness/paths.ts';
 
 /** One recorded crmsh test case. Its fields depend on its kind; see `run-case.ts`. */
 export interface CrmCase {
@@ -47,12 +45,12 @@ export type Kind = (typeof KINDS)[number];
 
 /** Returns whether the recorded crmsh cases are available. */
 export function haveCases(): boolean {
-  return existsSync(join(SHARED, 'crm-cases'));
+  return existsSync(join(RECORDED_CASES, 'crm-cases'));
 }
 
 /** Loads all cases of one kind. */
 export function loadCases(kind: Kind): CrmCase[] {
-  const text = readFileSync(join(SHARED, 'crm-cases', `crmsh-${kind}.jsonl`), 'utf8');
+  const text = readFileSync(join(RECORDED_CASES, 'crm-cases', `crmsh-${kind}.jsonl`), 'utf8');
   return text
     .split('\n')
     .filter((line) => line !== '')

@@ -1,7 +1,10 @@
+// @module-tag recorded
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { haveCases, KINDS, type Kind, loadCases, SHARED } from './cases.ts';
+import { RECORDED_CASES } from '../../harness/paths.ts';
+import { haveCases, KINDS, type Kind, loadCases } from './cases.ts';
 import { runCase } from './run-case.ts';
 
 const RESULTS = join(import.meta.dirname, 'results.json');
@@ -12,7 +15,8 @@ type Results = Record<string, { readonly total: number; readonly failing: readon
 
 const committed: Results = existsSync(RESULTS) ? (JSON.parse(readFileSync(RESULTS, 'utf8')) as Results) : {};
 const available = haveCases();
-if (!available) console.log(`crm syntax cases are skipped: ${join(SHARED, 'crm-cases')} is not there`);
+if (!available)
+  console.log(`crm syntax cases are skipped: ${join(RECORDED_CASES, 'crm-cases')} is not there`);
 
 describe.skipIf(!available)('crm syntax against recorded behaviour of crmsh', () => {
   const results: Results = {};

@@ -14,7 +14,8 @@ import {
   readEntities,
   showObjects,
 } from '@holdfast/formats';
-import { type Check, type CrmCase, loadCases, SHARED } from './cases.ts';
+import { RECORDED_CASES } from '../../harness/paths.ts';
+import { type Check, type CrmCase, loadCases } from './cases.ts';
 import { runEffect } from './run-effect.ts';
 import { fromRoot, objectsOf, type PlayedSession, playSession } from './run-session.ts';
 import { canonical, type Element, membersAsRefs, readElement, statementElement } from './xml-view.ts';
@@ -177,7 +178,7 @@ function runCib(test: CrmCase): Outcome {
   const draft = new ConfigurationDraft();
   draft.replaceSelection([], wanted);
   const again = compareCanonical(printConfiguration(draft.configuration()), wanted);
-  const file = join(SHARED, 'scheduler-cases/xml', basename(test.xml_file ?? '-'));
+  const file = join(RECORDED_CASES, 'scheduler-cases/xml', basename(test.xml_file ?? '-'));
   if (again !== undefined || !existsSync(file)) return again;
   const { configuration } = parseCib(readFileSync(file, 'utf8'));
   return compareCanonical(printConfiguration(configuration, { hide: ['passw*'] }), wanted);

@@ -1,14 +1,16 @@
+// @module-tag recorded
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationDraft, canonicalStatement, parseCib } from '@holdfast/formats';
 import { type Configuration, EMPTY_CONFIGURATION } from '@holdfast/model';
-import { describe, expect, test } from 'vitest';
-import { SHARED } from '../crm-syntax/cases.ts';
+import { afterAll, describe, expect, test } from 'vitest';
+import { RECORDED_CASES } from '../../harness/paths.ts';
 import { applyPcs, type PcsCase, runPcsCase } from './run-pcs-case.ts';
 
 const RESULTS = join(import.meta.dirname, 'results.json');
 const REWRITE = process.env.HOLDFAST_REWRITE === '1';
-const pathOf = (kind: string): string => join(SHARED, 'crm-cases', `pcs-${kind}.jsonl`);
+const pathOf = (kind: string): string => join(RECORDED_CASES, 'crm-cases', `pcs-${kind}.jsonl`);
 const casesOf = (kind: string): PcsCase[] =>
   readFileSync(pathOf(kind), 'utf8')
     .trim()
@@ -72,7 +74,7 @@ describe.skipIf(!existsSync(pathOf('reject')))('pcs against its recorded behavio
     expect(alertsOf(now)).toHaveLength(3);
   });
 
-  test.runIf(REWRITE)('rewrites results.json', () => {
-    writeFileSync(RESULTS, `${JSON.stringify(results, null, 2)}\n`);
+  afterAll(() => {
+    if (REWRITE) writeFileSync(RESULTS, `${JSON.stringify(results, null, 2)}\n`);
   });
 });

@@ -1,12 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { RECORDED_CASES } from '../../harness/paths.ts';
 
 /** The names of the case directories inside the shared directory. */
 export const CASE_DIRECTORIES = ['scheduler-cases', 'scheduler-new', 'scheduler-generated'] as const;
 
 export type CaseDirectory = (typeof CASE_DIRECTORIES)[number];
-
-const shared = resolve(process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared'));
 
 export interface SchedulerCase {
   readonly directory: CaseDirectory;
@@ -24,7 +23,7 @@ export interface CaseOutput {
 
 /** Returns the expected path of a case directory. `HOLDFAST_SHARED` overrides its parent. */
 export function caseDirectoryPath(directory: CaseDirectory): string {
-  return join(shared, directory);
+  return join(RECORDED_CASES, directory);
 }
 
 /** Returns the cases of a directory in `cases.json` order, or undefined if the directory is missing. */

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag recorded
+
 import { parseCib } from '@holdfast/formats';
 import { addScores } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag recorded
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseCib } from '@holdfast/formats';

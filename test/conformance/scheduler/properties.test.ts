@@ -1,3 +1,7 @@
+// @module-tag system
+// @module-tag slow
+// @module-tag recorded
+
 import { parseCib } from '@holdfast/formats';
 import { type Simulation, simulate } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';

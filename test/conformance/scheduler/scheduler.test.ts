@@ -1,3 +1,5 @@
+// @module-tag recorded
+
 import { describe, expect, it } from 'vitest';
 import { readBaseline, regressions } from './baseline.ts';
 import { CASE_DIRECTORIES, caseDirectoryPath, listCases } from './case-files.ts';

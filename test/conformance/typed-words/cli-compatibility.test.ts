@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag recorded
+
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { haveCases } from '../crm-syntax/cases.ts';

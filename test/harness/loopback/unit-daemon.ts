@@ -2,8 +2,8 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from '../paths.ts';
-import { until } from '../timing.ts';
+import { HOLDFAST, ROOT } from '../paths.ts';
+import { until, withTiming } from '../timing.ts';
 import { ownAddress } from './loopback-addresses.ts';
 
 /** True if tests can start the daemon as root and connect to it as other users. */
@@ -56,7 +56,7 @@ export class UnitDaemon {
       socket: this.socket,
       logFile: this.logFile,
       agentDirs: [join(ROOT, 'resource-agents/dist/ocf')],
-      ...options.settings,
+      ...withTiming(options.settings),
     };
     const file = join(this.folder, 'holdfast.json');
     writeFileSync(file, JSON.stringify(settings));
@@ -94,7 +94,7 @@ export class UnitDaemon {
 
   /** Runs the command line as a user, by default root. `groups` replaces the user's groups. */
   holdfast(args: readonly string[], as: { user?: string; groups?: string; input?: string } = {}): Outcome {
-    return this.run([join(ROOT, 'packages/cli/dist/bundle/holdfast'), ...args], as);
+    return this.run([HOLDFAST, ...args], as);
   }
 
   run(command: readonly string[], as: { user?: string; groups?: string; input?: string } = {}): Outcome {

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,9 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, onTestFailed, test } from 'vitest';
 import { buildPackage } from '../built-package.ts';
 import { ROOT } from '../paths.ts';
+import { type HoldfastNode, nodeNamed, type TestCluster } from '../test-cluster.ts';
+import { scaled } from '../timing.ts';
 
 export const GUESTS = ['node1', 'node2', 'node3'] as const;
 export type Guest = (typeof GUESTS)[number];
+type GuestNode = HoldfastNode & { readonly name: Guest };
 
 /** The exit status of a command, and its standard output and standard error. */
 export interface Outcome {
@@ -29,7 +32,7 @@ const PROGRAMS = [
   'mariadb',
 ];
 /** Long enough to build the image and all snapshots that a scenario starts from. */
-const SCENARIO_TIMEOUT_MS = 30 * 60_000;
+const SCENARIO_TIMEOUT_MS = scaled(30 * 60_000);
 
 const startedMs = performance.now();
 let debianPackage: { readonly path: string; readonly hash: string } | undefined;
@@ -46,7 +49,7 @@ export function scenario(name: string, body: () => Promise<void>): void {
 }
 
 afterAll(async () => {
-  if (missingRequirement() === undefined && !process.env.HOLDFAST_LAB_KEEP) await control(['down']);
+  if (missingRequirement() === undefined && !process.env.HOLDFAST_LAB_KEEP) await guests.close();
 });
 
 /** Prints a step at once, because a scenario takes minutes. */
@@ -98,17 +101,27 @@ export function runClient(program: string, args: readonly string[], input = ''):
   return guestsScript(['client', program, ...args], input);
 }
 
-/** Like `runClient`, for a program that keeps running. The caller must terminate it. */
-export function spawnClient(program: string, args: readonly string[]): ChildProcess {
-  return spawn(GUESTS_SCRIPT, ['client', program, ...args], { env: { ...process.env, LAB } });
-}
-
-/** Cuts or restores the power of a guest. `on` returns when the guest accepts commands. */
-export async function power(guest: Guest, state: 'on' | 'off'): Promise<void> {
-  await control(['power', guest, state]);
-  progress(`${guest} is powered ${state}`);
-  if (state === 'on') await waitForBoot(guest);
-}
+/** The guests as a test cluster. `boot` returns when the guest accepts commands. */
+export const guests: TestCluster<GuestNode> = {
+  machines: GUESTS.map((name) => ({
+    name,
+    exec: (...argv) => run(name, argv.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ')),
+    holdfast: (command) => run(name, `holdfast ${command}`),
+  })),
+  machine: (name) => nodeNamed(guests.machines, name),
+  async powerOff({ name }) {
+    await control(['power', name, 'off']);
+    progress(`${name} is powered off`);
+  },
+  async boot({ name }) {
+    await control(['power', name, 'on']);
+    await waitForBoot(name);
+  },
+  cut: ({ name }) => setLink(name, 'cluster', 'down'),
+  heal: ({ name }) => setLink(name, 'cluster', 'up'),
+  spawnClient: (...argv) => spawn(GUESTS_SCRIPT, ['client', ...argv], { env: { ...process.env, LAB } }),
+  close: () => control(['down']),
+};
 
 /** Sets how long each request of `fence_lab` takes. */
 export async function setFencingDelay(seconds: number): Promise<void> {
@@ -142,7 +155,7 @@ export async function waitFor<T>(
   condition: () => T | Promise<T>,
   timeoutSeconds = 240,
 ): Promise<NonNullable<Exclude<T, false>>> {
-  const deadlineMs = performance.now() + timeoutSeconds * 1000;
+  const deadlineMs = performance.now() + scaled(timeoutSeconds * 1000);
   for (; performance.now() < deadlineMs; await sleep(2000)) {
     const value = await condition();
     if (!value) continue;

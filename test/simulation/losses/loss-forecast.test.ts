@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, it } from 'vitest';
 import { loseEachMember } from './lose-each-member.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag system
+
 /** Tests parameter validation against the metadata of every agent that Debian installs. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

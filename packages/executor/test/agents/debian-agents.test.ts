@@ -1,3 +1,5 @@
+// @module-tag system
+
 /** Runs Debian's unmodified resource agents through the executor, in a private network namespace. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { readFileSync } from 'node:fs';
 import { baseEnvironment, ocfEnvironment } from '@holdfast/formats';
 import { expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RunQueue } from '../../src/agents/run-queue.ts';

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag scalable
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,6 @@
+// @module-tag system
+// @module-tag recorded
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

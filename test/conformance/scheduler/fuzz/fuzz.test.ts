@@ -1,3 +1,5 @@
+// @module-tag scalable
+
 import { describe, expect, it } from 'vitest';
 import { classifyDifferences } from './classify-differences.ts';
 import { compareBatch, compareCluster } from './compare-clusters.ts';
