@@ -50,6 +50,8 @@ export interface Condition {
 export interface ConditionContext {
   /** The nodes whose present absence an incident has already reported. */
   readonly reportedNodes: ReadonlySet<string>;
+  /** Whether an incident about a loss of quorum is still open. @default false */
+  readonly followsQuorumLoss?: boolean;
   /** The resources that keep failing and being restarted. */
   readonly unstable: ReadonlySet<string>;
   /** Returns the id under which an open incident knows a resource that was renamed, or else the id itself. */
@@ -190,12 +192,15 @@ function resourceWait(
   { id, maintenance }: ResourceReport,
   problems: readonly Problem[],
   isFailing: boolean,
-  { unstable }: ConditionContext,
+  { unstable, followsQuorumLoss }: ConditionContext,
 ): Wait {
   if (maintenance || problems.length === 0) return 'never';
   if (unstable.has(id)) return 'none';
-  // Otherwise the resource is on its way up, as in a planned move.
-  return isFailing || problems.some(({ level }) => level === 'critical') ? 'outage' : 'warning';
+  if (isFailing) return 'outage';
+  // The resource is on its way up, as in a planned move.
+  if (problems.every(({ level }) => level !== 'critical')) return 'warning';
+  // A new leader waits for the absent nodes before it starts anything, and the open incident covers that time.
+  return followsQuorumLoss ? 'recovery' : 'outage';
 }
 
 function resourceCondition(

@@ -84,15 +84,25 @@ export class IncidentDetector {
         for (const name of incident.nodes) this.#reportedNodes.add(name);
     const unstable = this.#failures.unstable(now.nowMs);
     const formerId = (id: string) => this.#renamed.formerId(id);
-    const conditions = conditionsOf(status, { reportedNodes: this.#reportedNodes, unstable, formerId });
+    const followsQuorumLoss = open.some(({ incident }) => incident.code === 'NO_QUORUM');
+    const conditions = conditionsOf(status, {
+      reportedNodes: this.#reportedNodes,
+      unstable,
+      formerId,
+      followsQuorumLoss,
+    });
     // The forecast is absent while it is computed, which says nothing about redundancy.
     const isUnknown = status.forecast === undefined;
     const redundancy = isUnknown ? this.#held.get('NO_REDUNDANCY')?.condition : undefined;
     this.#hold(redundancy ? [...conditions, redundancy] : conditions, now);
     const covered = new Set(open.flatMap(activeKeys));
+    const isRecovering = conditions.some(
+      ({ code, wait, key }) => code === 'RESOURCE_DOWN' && wait === 'recovery' && !covered.has(key),
+    );
     // An incident also lasts until its resources are back, unless they have an incident of their own by then.
     const isOver = (entry: LedgerEntry) =>
       !(isUnknown && entry.incident.code === 'NO_REDUNDANCY') &&
+      !(isRecovering && entry.incident.code === 'NO_QUORUM') &&
       !activeKeys(entry).some((key) => this.#held.has(key)) &&
       !entry.incident.resources.map(resourceKey).some((key) => this.#held.has(key) && !covered.has(key));
     const over = open.filter(isOver).map(({ incident }) => incident.id);

@@ -467,3 +467,20 @@ describe('delivery', () => {
       expect(all.map((each) => each.id)).toEqual([`${id}-opened`, `${id}-resolved`]);
   });
 });
+
+test.each([
+  [25, ['opened NO_QUORUM', 'resolved NO_QUORUM']],
+  [70, ['opened NO_QUORUM', 'opened RESOURCE_DOWN', 'resolved NO_QUORUM', 'resolved RESOURCE_DOWN']],
+])('an outage that outlasts the loss of quorum by %i s gives %j', async (seconds, messages) => {
+  for (const name of ['n2', 'n3']) await world.stop(name);
+  world.elect(null);
+  await world.pass(30);
+  world.start('n2');
+  // A new leader waits for the absent node before it starts anything.
+  world.show({ nodes: withNode3({ state: 'pending' }), resources: [down('app', { reason: null })] });
+  world.elect('n1');
+  await world.pass(seconds);
+  world.show({});
+  await world.pass(30);
+  expect(world.messages).toEqual(messages);
+});
