@@ -3,7 +3,7 @@
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { until } from '../../harness/timing.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('hung control clients', () => {
   const daemon = new UnitDaemon();
@@ -23,7 +23,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('hung control clients', () => {
       if (text !== '') socket.write(text);
       hung.push(socket);
     }
-    await pause(500);
+    await until('the connections', 20_000, () => hung.every(({ connecting }) => !connecting));
   }
 
   const CHANGE = ['configure', 'property', 'no-quorum-policy=stop'];

@@ -3,7 +3,7 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { importKeepalived } from '../../../packages/importers/src/index.ts';
 import { primitivesOf } from '../../../packages/model/src/index.ts';
 import { checkServer } from '../../../resource-agents/pool/check-server.ts';
@@ -11,7 +11,7 @@ import { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { Switch } from '../../harness/rack/switch.ts';
-import { pause, until } from '../../harness/timing.ts';
+import { scaled, until } from '../../harness/timing.ts';
 import { CONFIGURATIONS, fileOf, GLOBALS } from './keepalived-configurations.ts';
 import { enterPhase, equip, type HostState, intervalOf, observe, runsOf } from './observed-host.ts';
 
@@ -91,19 +91,16 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
     const read = (machines: readonly Machine[]) =>
       Promise.all(machines.map((machine) => (machine.poweredOn ? observe(machine) : undefined)));
     const expected = CONFIGURATIONS.map(({ name, masters }) => `${name} ${masters[phase - 1] ?? 'm2'}`);
-    const deadlineMs = performance.now() + PHASE_TIMEOUT_MS;
-    for (; ; await pause(1000)) {
-      try {
+    await vi.waitFor(
+      async () => {
         const [original, imported] = await Promise.all([read(originals), read(room.machines)]);
         expect(CONFIGURATIONS.map(({ name, address }) => `${name} ${mastersOf(address, original)}`)).toEqual(
           expected,
         );
         expect(imported).toEqual(original);
-        return;
-      } catch (error) {
-        if (performance.now() > deadlineMs) throw error;
-      }
-    }
+      },
+      { timeout: scaled(PHASE_TIMEOUT_MS), interval: 1000 },
+    );
   }
 
   async function runPhase(phase: 2 | 3, counted: string): Promise<void> {

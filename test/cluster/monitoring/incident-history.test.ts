@@ -30,7 +30,7 @@ let cluster: LoopbackCluster;
 
 beforeAll(async () => {
   writeFileSync(join(example, 'cluster.crm'), CONFIGURATION);
-  cluster = await startLoopbackCluster({ example, restartDelayMs: 2000 });
+  cluster = await startLoopbackCluster({ example });
   await awaitSettled();
 });
 
@@ -65,6 +65,7 @@ async function awaitSettled(): Promise<StatusReport> {
     }
     return undefined;
   });
+  // The history groups events that are close in time, so the faults must be apart.
   await pause(3000);
   return status;
 }

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
@@ -9,12 +8,18 @@ import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopba
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
 
+/** The supervisor restarts a daemon after this time, unless it exited with code 0. */
+const RESTART_MS = 100;
+
 describe('SIGTERM to the daemon on the node that runs the service', () => {
   let cluster: LoopbackCluster;
   let poller: ServicePoller;
 
   beforeAll(async () => {
-    cluster = await startLoopbackCluster({ example: join(ROOT, 'examples/first-cluster') });
+    cluster = await startLoopbackCluster({
+      example: join(ROOT, 'examples/first-cluster'),
+      restartDelayMs: RESTART_MS,
+    });
     poller = new ServicePoller({ endpoint: cluster.record.endpoint });
     poller.start();
   });
@@ -51,7 +56,7 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
     });
     expect(after.fencing.history).toEqual([]);
     // The supervisor does not restart a daemon that exited with code 0.
-    await pause(500);
+    await pause(5 * RESTART_MS);
     expect(cluster.supervisor.pidOf(home)).toBeUndefined();
     cluster.supervisor.start(cluster.record.members.find((member) => member.name === home)!);
     await until('the return of the member', 20_000, async () => {
@@ -74,10 +79,10 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
     const pid = String(supervisor.pidOf(member.name));
     const hasOpenedStore = () =>
       existsSync(member.pidFile) && readFileSync(member.pidFile, 'utf8').trim() === pid;
-    for (const endMs = Date.now() + 30_000; !hasOpenedStore() && Date.now() < endMs; ) await sleep(2);
+    for (const endMs = Date.now() + 30_000; !hasOpenedStore() && Date.now() < endMs; ) await pause(2);
     await stop();
     // The supervisor would restart a daemon that exited with another code.
-    await sleep(4500);
+    await pause(15 * RESTART_MS);
     expect(supervisor.pidOf(member.name)).toBeUndefined();
     expect(readFileSync(member.logFile, 'utf8')).not.toContain('"level":"fatal"');
   });
