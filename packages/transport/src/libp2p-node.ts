@@ -9,11 +9,10 @@ import type {
 } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
-import { yamux } from '@libp2p/yamux';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { MemberGossip } from './member-gossip.ts';
-import { withCheaperMessages, withHeldWindowUpdates } from './message-costs.ts';
+import { muxerFactory } from './muxer.ts';
 import { noiseCrypto } from './noise-crypto.ts';
 import type { TransportOptions } from './transport-options.ts';
 
@@ -29,15 +28,6 @@ const quiet: Logger = Object.assign(ignore, {
 
 /** Discards libp2p's own log output. This package logs the relevant events itself. */
 const quietLogger: ComponentLogger = { forComponent: () => quiet };
-
-const WINDOW_BYTES = 1024 * 1024;
-
-const createMuxer = yamux({
-  enableKeepAlive: false,
-  maxInboundStreams: 128,
-  // A fixed window bounds the data that a peer can have in flight. By default yamux widens it once a ping is answered.
-  streamOptions: { initialStreamWindowSize: WINDOW_BYTES, maxStreamWindowSize: WINDOW_BYTES },
-});
 
 export interface DialOptions {
   readonly signal: AbortSignal;
@@ -73,8 +63,8 @@ export async function makeLibp2pNode(
     transports: [
       tcp({ inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0, backlog: 128 }),
     ],
-    connectionEncrypters: [(components) => withCheaperMessages(noise({ crypto: noiseCrypto })(components))],
-    streamMuxers: [() => withHeldWindowUpdates(createMuxer(), WINDOW_BYTES / 16)],
+    connectionEncrypters: [noise({ crypto: noiseCrypto })],
+    streamMuxers: [muxerFactory],
     connectionGater: parts.gater,
     connectionMonitor: { enabled: false },
     connectionManager: {

@@ -7,6 +7,7 @@ import {
   type TransportPeer,
 } from '@holdfast/ports';
 import type { ConnectionGater, PeerId } from '@libp2p/interface';
+import { abortConnection } from './abort-connection.ts';
 import { HandshakeLimits } from './handshake-limits.ts';
 import { type Libp2pNode, makeLibp2pNode } from './libp2p-node.ts';
 import { LinkListeners } from './link-listeners.ts';
@@ -19,7 +20,6 @@ import type { DialAttempt, PeerLink } from './peer-link.ts';
 import { LINK_PROTOCOL, REQUEST_PROTOCOL } from './protocol-ids.ts';
 import { RequestClient, type TransportRequest } from './request-client.ts';
 import { serveRequest } from './request-streams.ts';
-import { abortConnection } from './stream-tuning.ts';
 import { probeTcp } from './tcp-probe.ts';
 import {
   TRANSPORT_LIMITS,

@@ -1,6 +1,7 @@
 import { encodeFrame, FrameDecoder, frameMalformed } from '@holdfast/protocol';
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface';
-import { abortConnection, pingOf } from './stream-tuning.ts';
+import { abortConnection } from './abort-connection.ts';
+import { pingOf } from './muxer.ts';
 import { MAX_LINKS, type TransportLimits } from './transport-options.ts';
 
 /** Callbacks from a `LinkConnection` to its owner. */
@@ -39,7 +40,7 @@ export class LinkConnection {
   constructor(connection: Connection, stream: Stream, limits: TransportLimits, events: LinkConnectionEvents) {
     this.connection = connection;
     this.#stream = stream;
-    this.#ping = pingOf(connection);
+    this.#ping = pingOf(stream);
     this.#limits = limits;
     this.#events = events;
     this.#decoder = new FrameDecoder(limits.maxFrameBytes);

@@ -1,9 +1,9 @@
 import type { LinkState, TransportPeer } from '@holdfast/ports';
 import type { Connection, Stream } from '@libp2p/interface';
+import { abortConnection } from './abort-connection.ts';
 import { LinkConnection } from './link-connection.ts';
 import type { PeerDirectory } from './peer-directory.ts';
 import { PeerLink, type PeerLinkOwner } from './peer-link.ts';
-import { abortConnection } from './stream-tuning.ts';
 
 /** How recently a peer must have sent data to count as reachable; longer than the heartbeat interval. */
 const REACHABLE_WITHIN_MS = 1000;

@@ -1,7 +1,6 @@
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
 import type { ICryptoInterface } from '@libp2p/noise';
 import { defaultCrypto } from '@libp2p/noise/crypto';
-import { toContiguous } from './message-costs.ts';
 
 const CIPHER = 'chacha20-poly1305';
 const TAG_BYTES = 16;
@@ -23,14 +22,14 @@ export const noiseCrypto: ICryptoInterface = {
       return defaultCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, k);
     const cipher = createCipheriv(CIPHER, keyObject(k), nonce, WITH_TAG);
     if (ad.length > 0) cipher.setAAD(ad, { plaintextLength: plaintext.byteLength });
-    const text = cipher.update(toContiguous(plaintext));
+    const text = cipher.update(plaintext.subarray());
     cipher.final();
     return Buffer.concat([text, cipher.getAuthTag()], text.length + TAG_BYTES);
   },
   chaCha20Poly1305Decrypt: (ciphertext, nonce, ad, k, dst) => {
     if (ciphertext.byteLength < OPENSSL_FROM_BYTES)
       return defaultCrypto.chaCha20Poly1305Decrypt(ciphertext, nonce, ad, k, dst);
-    const bytes = toContiguous(ciphertext);
+    const bytes = ciphertext.subarray();
     const length = bytes.length - TAG_BYTES;
     const decipher = createDecipheriv(CIPHER, keyObject(k), nonce, WITH_TAG);
     if (ad.length > 0) decipher.setAAD(ad, { plaintextLength: length });

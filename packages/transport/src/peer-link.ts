@@ -1,9 +1,9 @@
 import type { TransportPeer } from '@holdfast/ports';
 import type { Connection } from '@libp2p/interface';
+import { abortConnection } from './abort-connection.ts';
 import { BackOff } from './back-off.ts';
 import { LinkConnection, type LinkConnectionEvents } from './link-connection.ts';
 import { LINK_PROTOCOL } from './protocol-ids.ts';
-import { abortConnection } from './stream-tuning.ts';
 import type { TransportLimits, TransportTiming } from './transport-options.ts';
 
 /** Initial and maximum time for which a failed link is avoided; it doubles on repeats. Milliseconds. */
