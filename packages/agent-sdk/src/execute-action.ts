@@ -1,3 +1,4 @@
+import { recordActive, wasActive } from './active-marker.ts';
 import { AgentContext } from './agent-context.ts';
 import type { Agent, AgentState } from './define-agent.ts';
 import { AgentError, EXIT_CODE, NotConfiguredError, UnimplementedError } from './exit-code.ts';
@@ -81,7 +82,8 @@ async function stopDespiteParameters<P extends Parameters>(
   } catch (error) {
     if (!(error instanceof NotConfiguredError)) throw error;
     const bare = contextOf({ ...agent, parameters: {} }, options);
-    if (agent.pidFile !== undefined && new SupervisedProcess(bare).strays().length > 0) throw error;
+    if (agent.pidFile === undefined ? wasActive(bare) : new SupervisedProcess(bare).strays().length > 0)
+      throw error;
     // These parameters name no resource, and a start rejects them before doing anything.
     options.log('info', `nothing to stop: ${error.message}`);
     return EXIT_CODE.ok;
@@ -96,7 +98,7 @@ async function perform<P extends Parameters>(
   switch (action) {
     case 'monitor':
     case 'status':
-      return exitCodeOf(await agent.monitor(context));
+      return exitCodeOf(await monitor(agent, context));
     case 'validate-all':
       await agent.validate?.(context);
       return EXIT_CODE.ok;
@@ -116,11 +118,19 @@ async function perform<P extends Parameters>(
   }
 }
 
+async function monitor<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<AgentState> {
+  const state = await agent.monitor(context);
+  // A pid file serves the same purpose. Calls by hand have no resource name, and would share one marker.
+  if (agent.pidFile === undefined && context.environment.OCF_RESOURCE_INSTANCE !== undefined)
+    recordActive(context, state !== 'stopped');
+  return state;
+}
+
 async function start<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<number> {
   await agent.validate?.(context);
-  if ((await agent.monitor(context)) !== 'stopped') return EXIT_CODE.ok;
+  if ((await monitor(agent, context)) !== 'stopped') return EXIT_CODE.ok;
   await agent.start(context);
-  if ((await agent.monitor(context)) === 'stopped') {
+  if ((await monitor(agent, context)) === 'stopped') {
     throw new AgentError('the resource is not running after the start');
   }
   return EXIT_CODE.ok;
@@ -147,11 +157,11 @@ async function stop<P extends Parameters>(agent: Agent<P>, context: AgentContext
 
 async function promote<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<number> {
   if (agent.promote === undefined) throw new UnimplementedError(`${agent.name} cannot be promoted`);
-  const before = await agent.monitor(context);
+  const before = await monitor(agent, context);
   if (before === 'promoted') return EXIT_CODE.ok;
   if (before === 'stopped') return EXIT_CODE.notRunning;
   await agent.promote(context);
-  if ((await agent.monitor(context)) !== 'promoted')
+  if ((await monitor(agent, context)) !== 'promoted')
     throw new AgentError('the resource is not in the promoted role after the promotion');
   return EXIT_CODE.ok;
 }
@@ -162,7 +172,7 @@ async function demote<P extends Parameters>(agent: Agent<P>, context: AgentConte
   if (before === 'running') return EXIT_CODE.ok;
   if (before === 'stopped') return EXIT_CODE.notRunning;
   await agent.demote(context);
-  if ((await agent.monitor(context)) !== 'running')
+  if ((await monitor(agent, context)) !== 'running')
     throw new AgentError('the resource is not in the unpromoted role after the demotion');
   return EXIT_CODE.ok;
 }
@@ -172,7 +182,7 @@ async function stateOrFailed<P extends Parameters>(
   context: AgentContext<P>,
 ): Promise<AgentState | 'failed' | 'misconfigured'> {
   try {
-    return await agent.monitor(context);
+    return await monitor(agent, context);
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     context.log('info', `the resource has failed: ${error.message}`);

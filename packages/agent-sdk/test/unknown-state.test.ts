@@ -139,6 +139,20 @@ describe('the stop of a running resource', () => {
     expect(await stop({ pidFile }, { OCF_RESKEY_port: 'x' })).toEqual({ code: 0 });
   });
 
+  test.each(['start', 'monitor'])(
+    'fails with an invalid value that identifies the resource and no pid file, if a %s has seen it run',
+    async (action) => {
+      await start();
+      const environment = { HA_RSCTMP: directory, OCF_RESOURCE_INSTANCE: 'sleeper' };
+      const invalid = { ...environment, OCF_RESKEY_port: 'x' };
+      expect(await executeAction(agent, { action, environment, log: () => {} })).toEqual({ code: 0 });
+      expect(await stop({}, invalid)).toMatchObject({ code: 6 });
+      expect(await stop({}, { ...invalid, OCF_RESOURCE_INSTANCE: 'other' })).toEqual({ code: 0 });
+      expect(await stop({}, environment)).toEqual({ code: 0 });
+      expect(await stop({}, invalid)).toEqual({ code: 0 });
+    },
+  );
+
   test('fails if the handler rejects the parameters', async () => {
     await start();
     expect(await stop({ stop: () => Promise.reject(new NotConfiguredError('no')) })).toEqual({
