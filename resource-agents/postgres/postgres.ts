@@ -13,6 +13,7 @@ import { stopPostgres } from '../database/stop-postgres.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { readClusterView, standbyName } from './cluster-view.ts';
+import { readControl } from './data-files.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
@@ -84,6 +85,9 @@ export const postgres = defineAgent({
         await bestEffort(context, () => new ReplicationBoard(context).withdraw());
       return 'stopped';
     }
+    // A server reads standby.signal only when it starts, so the file does not prove that it has stopped writing.
+    if (context.operation === 'demote' && isStandby(context))
+      return (await readControl(context)).state === 'in production' ? 'promoted' : 'running';
     // Skip the query when verifying another action, which has just changed the server and has little time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
     const facts = await statusOrFailure(context);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { serverProcesses } from '../database/server-processes.ts';
+import { postmasterPid, serverProcesses } from '../database/server-processes.ts';
 import { changeSettings } from '../postgres/auto-conf.ts';
 import { PARAMETERS } from '../postgres/parameters.ts';
 import { replicationError } from '../postgres/remote-primary.ts';
@@ -107,8 +107,8 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
   });
 
   const start = () => {
-    // PostgreSQL regards a killed postmaster as alive until it has been reaped, so remove its pid file.
-    rmSync(join(pgdata, 'postmaster.pid'), { force: true });
+    // PostgreSQL regards a killed postmaster as alive until it has been reaped, so remove its lock files.
+    for (const file of ['postmaster.pid', '.s.PGSQL.54331.lock']) rmSync(join(pgdata, file), { force: true });
     asPostgres(`${programs}/pg_ctl start -w -D ${pgdata} -l ${pgdata}/startup.log > /dev/null`);
   };
 
@@ -146,4 +146,12 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
     await agents.expectCode('postgres', 'monitor', parameters, 7);
     expect(serverProcesses(pgdata)).toEqual([]);
   }, 60_000);
+
+  test('is demoted although standby.signal was created after its start', async () => {
+    start();
+    const primary = postmasterPid(pgdata);
+    asPostgres(`touch ${pgdata}/standby.signal`);
+    await agents.expectCode('postgres', 'demote', parameters, 0);
+    expect(serverProcesses(pgdata)).not.toContain(primary);
+  });
 });
