@@ -14,6 +14,11 @@ export const ALLOWED_SKIPS = [
     reason: 'the kernel has no autogroups, or does not permit real-time scheduling',
   },
   {
+    file: 'packages/daemon/test/dashboard/dashboard-listener.test.ts',
+    name: 'OOM killer',
+    reason: 'lowering the OOM score needs CAP_SYS_RESOURCE',
+  },
+  {
     file: 'test/conformance/scheduler/fuzz/fuzz.test.ts',
     name: '',
     reason: 'Pacemaker 3, which Debian 12 does not have, could not be downloaded',

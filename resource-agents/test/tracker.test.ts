@@ -7,7 +7,7 @@ import { readIfPresent, recordHeld, resultFile } from '../tracker/run-files.ts';
 import { parseTracks, readHealth } from '../tracker/tracks.ts';
 import { BuiltAgents } from './built-agents.ts';
 
-// test/cluster/migration/keepalived.test.ts compares these agents with keepalived. This file covers what that cannot reach.
+// test/cluster/migration/keepalived.test.ts compares these agents with keepalived. This file covers the rest.
 const agents = new BuiltAgents();
 const run = join(agents.directory, 'run');
 const file = (name: string) => join(agents.directory, name);

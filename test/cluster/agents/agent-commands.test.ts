@@ -58,7 +58,7 @@ describe("the commands that agents call behave like Pacemaker's", () => {
   }
 
   test.each(RECORDINGS)('%s matches the recording', async (name) => {
-    const path = fileURLToPath(new URL(`../conformance/agent-commands/${name}.txt`, import.meta.url));
+    const path = fileURLToPath(new URL(`../../conformance/agent-commands/${name}.txt`, import.meta.url));
     for (const recorded of readRecording(path)) {
       const { command, code, stdout, stderr, afterPause } = recorded;
       // Usage messages are not compared, because ours differ from Pacemaker's.

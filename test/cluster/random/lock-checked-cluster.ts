@@ -23,7 +23,7 @@ export const DETECTION_MS = 3000;
 const LOCKS = ['db', 'web', 'one', 'primary', 'site'];
 const STORE_PORT = 9000;
 
-const here = (path: string) => fileURLToPath(new URL(`../namespaces/${path}`, import.meta.url));
+const inHarness = (path: string) => fileURLToPath(new URL(`../../harness/${path}`, import.meta.url));
 
 /** A cluster whose services hold kernel locks, so that a second instance is detected from outside. */
 export class LockCheckedCluster extends NamespaceCluster {
@@ -39,12 +39,12 @@ export class LockCheckedCluster extends NamespaceCluster {
     await this.open(nodes, {
       heartbeatIntervalMs: 500,
       detectionTimeoutMs: DETECTION_MS,
-      agentDirs: [here('resource-agents')],
+      agentDirs: [inHarness('resource-agents')],
       ...(witness ? { watchdog: WatchdogDevice.path } : {}),
     });
     await this.configure(this.#configuration(witness));
     if (witness) {
-      const words = [here('object-server.mjs'), CLIENT_ADDRESS, String(STORE_PORT)];
+      const words = [inHarness('rack/object-server.mjs'), CLIENT_ADDRESS, String(STORE_PORT)];
       this.#store = this.network.spawnInteractive(process.execPath, ...words);
       await once(this.#store.stdout!, 'data');
       await this.machines[0]?.holdfast(`cluster witness http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`);

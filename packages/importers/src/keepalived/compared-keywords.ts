@@ -20,7 +20,8 @@ const NOTIFY = { notify: COMMAND, notify_master: COMMAND, notify_backup: COMMAND
 
 /**
  * The only keywords that the report may call "kept", by their path in the file. `*` is a line of a list.
- * test/cluster/migration/keepalived.test.ts compares each of them with keepalived, and a test fails if one is not exercised.
+ * test/cluster/migration/keepalived.test.ts compares each of them with keepalived, and a test fails if one is not
+ * exercised.
  */
 export const COMPARED: ReadonlyMap<string, RegExp> = new Map([
   ...within('', { vrrp_instance: WORD, vrrp_sync_group: WORD, vrrp_script: WORD, track_file: WORD }),
