@@ -80,6 +80,8 @@ export class ResetCauseChecker implements ResetObserver {
 
   watchdogExpired(host: string): void {
     const site = this.#site;
+    // An order to reset cannot be revoked, not even by a clean exit that follows it.
+    if (site.causes.fenceRequests.has(host)) return;
     site.observe();
     this.observe();
     const isHealthy = site.isResponsive(host) && !site.causes.failed.has(host);
