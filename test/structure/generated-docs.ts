@@ -69,9 +69,13 @@ export async function loadCommands(): Promise<Map<string, CommandClass>> {
 
 /** Generates the content of docs/cli.md: every command with its arguments and flags. */
 export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
-  const list = [...commands].map(
-    ([name, { summary = '' }]) => `| [\`${name}\`](#${name.replaceAll(' ', '-')}) | ${summary} |`,
-  );
+  const topics = Map.groupBy(commands.keys(), (name) => name.split(' ')[0]);
+  const link = (name: string) => `[${name.replace(/^\S+ /, '')}](#${name.replaceAll(' ', '-')})`;
+  const single = [...topics.values()].filter((names) => names.length === 1).flat();
+  const list = [...topics]
+    .filter(([, names]) => names.length > 1)
+    .map(([topic, names]) => `- **${topic}**: ${names.map(link).join(', ')}`);
+  const others = single.map((name) => `[${name}](#${name.replaceAll(' ', '-')})`);
   const blocks = [...commands].map(([name, command]) => commandText(name, command));
   return `# Commands
 
@@ -88,9 +92,8 @@ accepts these flags:
 The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is
 generated from the help of the commands.
 
-| Command | Description |
-|---|---|
 ${list.join('\n')}
+- Others: ${others.join(', ')}
 
 ## changes
 
@@ -126,7 +129,7 @@ function commandText(name: string, command: CommandClass): string {
       .map(([arg, each]) => `- \`${arg.toUpperCase()}\`: ${each.description ?? ''}`)
       .join('\n'),
     flags.map(([flag, each]) => `- ${flagText(flag, each)}`).join('\n'),
-    isChange ? 'Also accepts the flags for [changes](#changes).' : '',
+    isChange ? 'Accepts the [change flags](#changes).' : '',
     examples.length > 0 ? `\`\`\`\n${examples.map(exampleText).join('\n')}\n\`\`\`` : '',
   ];
   return `${parts.filter((each) => each !== '').join('\n\n')}\n`;
