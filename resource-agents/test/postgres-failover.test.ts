@@ -12,7 +12,7 @@ const { directory } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const POLL_OPTIONS = { timeout: 60_000, interval: 300 };
 
-/** Takes two replicas of a database through the loss of the primary, as described in `docs/databases.md`. */
+/** Takes two replicas of a database through the loss of the primary, as described in `docs/postgresql.md`. */
 describe.skipIf(isMissing(needs, 'a database with a standby'))('two PostgreSQL replicas', () => {
   // These ports are below the ephemeral range, so other tests' connections cannot occupy them.
   const [n1, n2] = [new PostgresNode(directory, 'n1', 5441), new PostgresNode(directory, 'n2', 5442)];

@@ -23,7 +23,7 @@ const { directory } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const POLL_OPTIONS = { timeout: 40_000, interval: 200 };
 const TEST_MS = 120_000;
-/** The grants that docs/databases.md prescribes for the replication role. */
+/** The grants that docs/postgresql.md prescribes for the replication role. */
 const GRANTS = `grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
   pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to replicator`;
 

@@ -4,7 +4,7 @@ import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration } from '../../harness/namespaces/namespace-cluster.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
-/** PostgreSQL under Holdfast, configured as in docs/databases.md, with fencing and without a virtual IP. */
+/** PostgreSQL under Holdfast, configured as in examples/postgres, with fencing and without a virtual IP. */
 export class HoldfastCluster implements ManagedCluster {
   readonly name = 'Holdfast';
   readonly #databases = new DatabaseCluster(holdfastPostgres);
