@@ -26,7 +26,7 @@ describe('documented options', () => {
     for (const [old, name] of RENAMED_OPTIONS) expect(cells.get(name)?.join(), name).toContain(`\`${old}\``);
   });
 
-  it('docs/operations.md lists every setting of the local configuration', () => {
+  it('docs/daemon.md lists every setting of the local configuration', () => {
     const source = readFileSync(
       join(ROOT, 'packages/daemon/src/configuration/local-configuration.ts'),
       'utf8',
@@ -34,7 +34,7 @@ describe('documented options', () => {
     const names = /const SETTINGS[^=]*= \[([^\]]*)\]/.exec(source)?.[1] ?? '';
     const settings = [...names.matchAll(/'(\w+)'/g)].map((match) => match[1] ?? '');
     expect(settings.length).toBeGreaterThan(5);
-    const known = new Set(listed('docs/operations.md'));
+    const known = new Set(listed('docs/daemon.md'));
     expect(settings.filter((name) => !known.has(name))).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@ import { fetchConfiguration } from './edit-configuration.ts';
 import { retryUntil } from './timed-edit.ts';
 
 /**
- * Resource defaults in which a new cluster differs from Pacemaker; docs/operations.md gives the reasons. An imported
+ * Resource defaults in which a new cluster differs from Pacemaker; docs/nodes.md gives the reasons. An imported
  * configuration has its own `rsc_defaults` and so keeps its behaviour.
  */
 const VALUES: Readonly<Record<string, string>> = {
