@@ -1,6 +1,6 @@
 import type { WarningCode } from './status-warning.ts';
 
-/** The conditions that open an incident and are not status warnings. docs/monitoring.md describes them. */
+/** The conditions that open an incident and are not status warnings. docs/incidents.md describes them. */
 export const INCIDENT_CONDITIONS = [
   'NO_QUORUM',
   'FENCING_FAILED',
