@@ -111,9 +111,9 @@ for (const commit of [LAST, FIRST])
       return room.power.executed.splice(0);
     }
 
-    test('are upgraded as docs/two-machines.md describes, and each service moves at most once', async () => {
-      const document = readFileSync(`${ROOT}/docs/two-machines.md`, 'utf8');
-      const upgrades = document.slice(document.indexOf('## Upgrades'));
+    test('are upgraded as docs/upgrading.md describes, and each service moves at most once', async () => {
+      const document = readFileSync(`${ROOT}/docs/upgrading.md`, 'utf8');
+      const upgrades = document.slice(document.indexOf('## Upgrade from a version before'));
       const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
       expect(commands).toHaveLength(2);
       for (const [, command = ''] of commands) await room.machine('m1').holdfast(command);
