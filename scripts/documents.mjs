@@ -9,7 +9,7 @@ const DATA = ['docs/openapi.json'];
 
 /** Copies docs/ and the Markdown files it links to into a directory. Other links become plain text. */
 export function writeDocuments(directory) {
-  const own = readdirSync(join(ROOT, 'docs'))
+  const own = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`);
   const texts = new Map([...own, 'SECURITY.md'].map((page) => [page, read(page)]));

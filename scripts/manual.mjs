@@ -91,7 +91,7 @@ ${ENDING}`;
 }
 
 const ENDING = `.SH FILES
-/etc/holdfast/holdfast.json, /usr/share/doc/holdfast/operations.md
+/etc/holdfast/holdfast.json, /usr/share/doc/holdfast/index.md
 .SH SEE ALSO
 .BR holdfast (1),
 .BR holdfastd (8)

@@ -14,14 +14,14 @@ function compare(path: string, wanted: string): void {
 }
 
 describe('generated documents', () => {
-  it('docs/errors.md matches the error catalogue', () => {
-    compare('docs/errors.md', errorsText());
+  it('docs/reference/errors.md matches the error catalogue', () => {
+    compare('docs/reference/errors.md', errorsText());
   });
 
-  it('docs/cli.md lists every command with its arguments and flags', async () => {
+  it('docs/reference/cli.md lists every command with its arguments and flags', async () => {
     const commands = await loadCommands();
     expect(commands.size).toBeGreaterThan(20);
-    compare('docs/cli.md', cliText(commands));
+    compare('docs/reference/cli.md', cliText(commands));
   });
 
   it('docs/openapi.json matches the routes and their types', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CATALOGUE, type CatalogueEntry, EXIT } from '@holdfast/model';
 import { ROOT } from './source-files.ts';
 
-/** Generates the content of docs/errors.md from the error catalogue. */
+/** Generates the content of docs/reference/errors.md from the error catalogue. */
 export function errorsText(): string {
   const names = new Map<number, string>(Object.entries(EXIT).map(([name, code]) => [code, name]));
   const entries = Object.entries(CATALOGUE) as [string, CatalogueEntry][];
@@ -67,7 +67,7 @@ export async function loadCommands(): Promise<Map<string, CommandClass>> {
   return found;
 }
 
-/** Generates the content of docs/cli.md: every command with its arguments and flags. */
+/** Generates the content of docs/reference/cli.md: every command with its arguments and flags. */
 export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
   const topics = Map.groupBy(commands.keys(), (name) => name.split(' ')[0]);
   const link = (name: string) => `[${name.replace(/^\S+ /, '')}](#${name.replaceAll(' ', '-')})`;
@@ -85,7 +85,7 @@ accepts these flags:
 - \`--json\`: Print the result or the error as JSON.
 - \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running
   development cluster, the default is the socket of its first node.
-- \`--host [USER@]NODE\`: Operate on the cluster of another host [through ssh](api.md#remote-access-with---host).
+- \`--host [USER@]NODE\`: Operate on the cluster of another host [through ssh](../api.md#remote-access-with---host).
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
 - \`--timeout SECONDS\`: How long to wait for a response.
 

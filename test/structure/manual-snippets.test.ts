@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Agent, metadataXml } from '@holdfast/agent-sdk';
 import {
@@ -12,7 +12,7 @@ import { type Configuration, type NodeState, primitivesOf, validateConfiguration
 import { computeTransition, type Decision } from '@holdfast/policy-engine';
 import { settle } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
-import { ROOT } from './source-files.ts';
+import { manualPages, ROOT } from './source-files.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const CRM_BLOCK = /^( *)```crm(?: \S+)?\n([\s\S]*?)^\1```$/gm;
@@ -52,9 +52,7 @@ async function errorsOf(configuration: Configuration): Promise<string[]> {
 }
 
 describe('crm snippets in the manual', () => {
-  const pages = readdirSync(join(ROOT, 'docs')).filter(
-    (page) => page.endsWith('.md') && snippetsOf(page).length > 0,
-  );
+  const pages = manualPages().filter((page) => snippetsOf(page).length > 0);
 
   it('are found in the configuration guide', () => {
     expect(pages).toContain('configuration.md');

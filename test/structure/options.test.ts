@@ -11,12 +11,12 @@ function listed(path: string): string[] {
 }
 
 describe('documented options', () => {
-  it('docs/cluster-options.md lists every cluster option, and only those', () => {
-    expect(listed('docs/cluster-options.md')).toEqual([...CLUSTER_OPTIONS.keys()].sort());
+  it('docs/reference/cluster-options.md lists every cluster option, and only those', () => {
+    expect(listed('docs/reference/cluster-options.md')).toEqual([...CLUSTER_OPTIONS.keys()].sort());
   });
 
-  it('docs/cluster-options.md has the default and the old names of each option', () => {
-    const document = readFileSync(join(ROOT, 'docs/cluster-options.md'), 'utf8');
+  it('docs/reference/cluster-options.md has the default and the old names of each option', () => {
+    const document = readFileSync(join(ROOT, 'docs/reference/cluster-options.md'), 'utf8');
     const rows = [...document.matchAll(/^\| `([^`]+)` \|(.*)/gm)];
     const cells = new Map(
       rows.map(([, name, rest = '']) => [name, rest.split('|').map((cell) => cell.trim())]),
@@ -26,7 +26,7 @@ describe('documented options', () => {
     for (const [old, name] of RENAMED_OPTIONS) expect(cells.get(name)?.join(), name).toContain(`\`${old}\``);
   });
 
-  it('docs/daemon.md lists every setting of the local configuration', () => {
+  it('docs/reference/daemon.md lists every setting of the local configuration', () => {
     const source = readFileSync(
       join(ROOT, 'packages/daemon/src/configuration/local-configuration.ts'),
       'utf8',
@@ -34,7 +34,7 @@ describe('documented options', () => {
     const names = /const SETTINGS[^=]*= \[([^\]]*)\]/.exec(source)?.[1] ?? '';
     const settings = [...names.matchAll(/'(\w+)'/g)].map((match) => match[1] ?? '');
     expect(settings.length).toBeGreaterThan(5);
-    const known = new Set(listed('docs/daemon.md'));
+    const known = new Set(listed('docs/reference/daemon.md'));
     expect(settings.filter((name) => !known.has(name))).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageNames, ROOT, sourceFiles } from './source-files.ts';
+import { manualPages, packageNames, ROOT, sourceFiles } from './source-files.ts';
 
 const PAGE = 'docs/safety.md';
 /** Matches `rule 7`, `rules 11, 17` and `rules 4 and 13`. */
@@ -26,9 +26,7 @@ test('every rule and invariant that is cited is defined in docs/safety.md', () =
   const documents = [
     'README.md',
     'ARCHITECTURE.md',
-    ...readdirSync(join(ROOT, 'docs'))
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => `docs/${name}`),
+    ...manualPages().map((name) => `docs/${name}`),
     ...packageNames().map((name) => `packages/${name}/README.md`),
   ];
   const texts = [

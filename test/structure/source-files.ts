@@ -27,6 +27,11 @@ export function markdownFiles(): string[] {
   return [...readdirSync(ROOT).filter((name) => name.endsWith('.md')), ...below];
 }
 
+/** Returns the paths of the manual's pages, relative to `docs`. */
+export function manualPages(): string[] {
+  return walk(join(ROOT, 'docs'), /\.md$/).map((path) => relative(join(ROOT, 'docs'), path));
+}
+
 /** Returns the sorted names of the packages. */
 export function packageNames(): string[] {
   return readdirSync(join(ROOT, 'packages'), { withFileTypes: true })

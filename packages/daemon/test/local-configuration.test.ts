@@ -89,9 +89,9 @@ describe('local configuration', () => {
   });
 });
 
-test('docs/daemon.md names every setting', async () => {
+test('docs/reference/daemon.md names every setting', async () => {
   const { readFileSync } = await import('node:fs');
-  const guide = readFileSync(new URL('../../../docs/daemon.md', import.meta.url), 'utf8');
+  const guide = readFileSync(new URL('../../../docs/reference/daemon.md', import.meta.url), 'utf8');
   const listed = [...guide.matchAll(/^\| `(\w+)` \|/gm)].map((match) => match[1]).sort();
   expect(listed).toEqual([...SETTINGS].sort());
 });

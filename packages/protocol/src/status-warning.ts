@@ -1,7 +1,7 @@
 /** `critical`: an outage. `warning`: an operator should investigate. `note`: advice, nothing is wrong now. */
 export type WarningLevel = 'critical' | 'warning' | 'note';
 
-/** The level of each warning code. docs/metrics-and-alerts.md describes the codes. */
+/** The level of each warning code. docs/reference/metrics-and-alerts.md describes the codes. */
 export const WARNING_LEVELS = {
   NO_QUORUM: 'critical',
   NO_LEADER: 'critical',

@@ -25,7 +25,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
 ];
 const OTHERWISE = 'programs that the tests do not install';
 
-/** Generates the content of `docs/installed-agents.md`. */
+/** Generates the content of `docs/reference/installed-agents.md`. */
 export function agentTable(agents: readonly InstalledAgent[], versions: string): string {
   const tested = testedAgents();
   const run = agents.filter(({ name }) => tested.has(name));
@@ -45,8 +45,8 @@ Each entry names the programs that the agent looks for, some of them only with c
 
 ## Tested
 
-The [cluster tests](../test/cluster/README.md) and the [kernel tests](../test/kernel/README.md) run these ${run.length} agents.
-\`podman\` and \`VirtualDomain\` run only in the [soak tier](contributing.md#run-the-tests).
+The [cluster tests](../../test/cluster/README.md) and the [kernel tests](../../test/kernel/README.md) run these ${run.length} agents.
+\`podman\` and \`VirtualDomain\` run only in the [soak tier](../internals/contributing.md#run-the-tests).
 
 ${run.map(entry).join('')}${untested.join('')}`;
 }

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { agentTable } from './agent-table.ts';
 import { installedAgents } from './installed-agents.ts';
 
-const DOCUMENT = fileURLToPath(new URL('../../../docs/installed-agents.md', import.meta.url));
+const DOCUMENT = fileURLToPath(new URL('../../../docs/reference/installed-agents.md', import.meta.url));
 const PACKAGES = ['resource-agents', 'pacemaker-resource-agents', 'resource-agents-paf'];
 
 const LIST = new Intl.ListFormat('en');
@@ -37,7 +37,7 @@ describe.skipIf(reason)("Debian's resource agents", () => {
     expect(agents.filter(({ metadata }) => !metadata).map(({ name }) => name)).toEqual([]);
   });
 
-  test('match the table in docs/installed-agents.md', () => {
+  test('match the table in docs/reference/installed-agents.md', () => {
     const wanted = agentTable(agents, versions ?? '');
     if (rewrite) writeFileSync(DOCUMENT, wanted);
     expect(readFileSync(DOCUMENT, 'utf8'), 'write it anew with HOLDFAST_REWRITE=1').toBe(wanted);

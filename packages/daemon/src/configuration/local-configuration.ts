@@ -65,7 +65,7 @@ export interface LocalConfiguration {
   readonly fenceAgentDirs: readonly string[];
   /** Path of the watchdog device; null if there is none. */
   readonly watchdog: string | null;
-  /** Time between heartbeats; see docs/timing.md for the trade-off. */
+  /** Time between heartbeats; see docs/reference/timing.md for the trade-off. */
   readonly heartbeatIntervalMs: number;
   /** How long a node must be silent on all links to be declared lost. At least 4 heartbeat intervals. */
   readonly detectionTimeoutMs: number;

@@ -17,8 +17,8 @@ const RUN = {
   attributes: { OCF_CHECK_LEVEL: '10', trace_ra: '1', trace_file: '/x' },
 };
 
-test('docs/agents.md documents every environment variable that agents receive', () => {
-  const guide = readFileSync(new URL('../../../../docs/agents.md', import.meta.url), 'utf8');
+test('docs/reference/agents.md documents every environment variable that agents receive', () => {
+  const guide = readFileSync(new URL('../../../../docs/reference/agents.md', import.meta.url), 'utf8');
   const base = baseEnvironment(
     { ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandDirectory: '/c' },
     {},

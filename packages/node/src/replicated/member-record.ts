@@ -96,7 +96,7 @@ export function commonFeatureLevel(members: Iterable<MemberRecord>): number {
   return Number.isFinite(level) ? level : 1;
 }
 
-/** An invitation, with which one machine may join once. Stored and sent as a `ticket` (docs/formats.md). */
+/** An invitation, with which one machine may join once. Stored and sent as a `ticket` (docs/internals/formats.md). */
 export interface Invitation {
   /** The peer id that the joining node presents. Its key is in the join token. */
   readonly peerId: string;
