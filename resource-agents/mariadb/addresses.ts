@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { AgentError } from '@holdfast/agent-sdk';
+import { resourceIdOf } from '@holdfast/model';
 import type { Context } from './parameters.ts';
 
 /** Exit codes of `attrd_updater` for an attribute that no node has. */
@@ -13,7 +14,7 @@ export class Addresses {
 
   constructor(context: Context) {
     this.#context = context;
-    this.#name = `address-of-${context.instance.replace(/:\d+$/, '')}`;
+    this.#name = `address-of-${resourceIdOf(context.instance)}`;
   }
 
   /** Publishes this node's address. @throws AgentError if no local address matches the parameter `address` */

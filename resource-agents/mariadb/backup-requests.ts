@@ -1,3 +1,4 @@
+import { resourceIdOf } from '@holdfast/model';
 import type { BackupRequest } from './backup-channel.ts';
 import type { Context } from './parameters.ts';
 
@@ -30,5 +31,5 @@ export async function readRequests(context: Context): Promise<BackupRequest[]> {
 }
 
 function name({ instance }: Context): string[] {
-  return ['--name', `backup-request-of-${instance.replace(/:\d+$/, '')}`];
+  return ['--name', `backup-request-of-${resourceIdOf(instance)}`];
 }

@@ -1,4 +1,5 @@
 import { type AgentContext, parameter } from '@holdfast/agent-sdk';
+import { resourceIdOf } from '@holdfast/model';
 
 /** The value of `keyfile` that turns access control off. */
 export const NO_KEYFILE = 'none';
@@ -51,5 +52,5 @@ export type Context = AgentContext<typeof PARAMETERS>;
 
 /** Returns the id of the primitive, without the clone instance number. */
 export function resourceId({ instance }: Context): string {
-  return instance.replace(/:\d+$/, '');
+  return resourceIdOf(instance);
 }

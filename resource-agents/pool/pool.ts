@@ -10,7 +10,7 @@ import {
   SupervisedProcess,
   unlessAbsent,
 } from '@holdfast/agent-sdk';
-import { readPoolPorts } from '@holdfast/model';
+import { readPoolPorts, resourceIdOf } from '@holdfast/model';
 import type { Backend, Balancer, PoolIdentity } from './balancer.ts';
 import { deleteUdpFlows } from './conntrack.ts';
 import { withHostLock } from './host-lock.ts';
@@ -213,7 +213,7 @@ async function writeSettings(context: Context): Promise<void> {
 }
 
 function nameOf(context: Context): string {
-  return context.instance.replace(/:\d+$/, '');
+  return resourceIdOf(context.instance);
 }
 
 function controllerProcess(context: Context): SupervisedProcess {

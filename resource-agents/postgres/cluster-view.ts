@@ -1,4 +1,5 @@
 import { ReplicationBoard, type replication } from '@holdfast/agent-sdk';
+import { resourceIdOf } from '@holdfast/model';
 import { versionOf } from '../database/server-programs.ts';
 import { pgdataFullReason } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
@@ -105,7 +106,7 @@ export function streamSettings(
 
 /** Returns a standby's `application_name`, which must be unique among the primary's standbys. */
 export function standbyName({ instance }: Context, node: string): string {
-  return `${instance.replace(/:\d+$/, '')}@${node}`;
+  return `${resourceIdOf(instance)}@${node}`;
 }
 
 /** Returns the node for an `application_name`, or undefined for a standby that this resource does not manage. */

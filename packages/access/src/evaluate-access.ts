@@ -6,6 +6,7 @@ import {
   entityId,
   entityKey,
   HoldfastError,
+  resourceIdOf,
   revisionedConfiguration,
   revisionedConfigurationText,
 } from '@holdfast/model';
@@ -109,7 +110,7 @@ function checkStatusWrite(
   const states = (status?.childNodes ?? []).filter(({ id }) => node === undefined || id === node);
   const matching = states
     .flatMap((state) => elementsIn(state))
-    .filter(({ nodeName, id }) => nodeName === about && (!resource || id?.replace(/:\d+$/, '') === resource));
+    .filter(({ nodeName, id }) => nodeName === about && (!resource || resourceIdOf(id ?? '') === resource));
   const targets = matching.length > 0 || !status ? matching : [status];
   return targets.length > 0 && targets.every((each) => rights.mayWrite(each))
     ? { kind: 'answer', value: null }

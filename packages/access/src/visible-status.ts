@@ -1,3 +1,4 @@
+import { resourceIdOf } from '@holdfast/model';
 import {
   type LossForecast,
   type LostService,
@@ -81,8 +82,7 @@ class StatusView {
     }
     const bundles = resources.filter(({ parts }) => parts !== undefined);
     for (const { id, parents } of [...resources, ...withBundlesSplit(bundles)]) {
-      if (!sees(configured.get(id.replace(/:\d+$/, '')) ?? configured.get(parents.at(-1))))
-        this.#hidden.add(id);
+      if (!sees(configured.get(resourceIdOf(id)) ?? configured.get(parents.at(-1)))) this.#hidden.add(id);
       else for (const each of [id, ...parents]) this.#resources.add(each);
     }
     // The id of a group or clone is shown with its readable members.
@@ -94,7 +94,7 @@ class StatusView {
   }
 
   seesResource(id: string): boolean {
-    return this.#resources.has(id) || this.#resources.has(id.replace(/:\d+$/, ''));
+    return this.#resources.has(id) || this.#resources.has(resourceIdOf(id));
   }
 
   seesHistory(resource: string, node: string): boolean {

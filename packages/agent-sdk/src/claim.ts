@@ -1,3 +1,4 @@
+import { resourceIdOf } from '@holdfast/model';
 import type { AgentContext } from './agent-context.ts';
 import { CLUSTER_EXIT, runClusterCommand } from './cluster-command.ts';
 
@@ -21,7 +22,7 @@ export class Claim {
   readonly #name: string;
 
   /** @param name @default the resource name */
-  constructor(context: AgentContext, name = context.instance.replace(/:\d+$/, '')) {
+  constructor(context: AgentContext, name = resourceIdOf(context.instance)) {
     this.#context = context;
     this.#name = name;
   }

@@ -1,5 +1,5 @@
+import { isFenceAgent } from '@holdfast/model';
 import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@holdfast/protocol';
-
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
 import { standbySentence } from './ticket-text.ts';
@@ -42,7 +42,7 @@ export function countServices(status: StatusReport): ServiceCount {
 }
 
 function servicesOf({ resources }: StatusReport): ResourceReport[] {
-  return resources.filter(({ agent, removed }) => !removed && !agent.startsWith('stonith:'));
+  return resources.filter(({ agent, removed }) => !removed && !isFenceAgent(agent));
 }
 
 function isHealthy(resource: ResourceReport): boolean {

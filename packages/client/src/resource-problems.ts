@@ -1,4 +1,4 @@
-import { mayMissPoisonPill } from '@holdfast/model';
+import { isFenceAgent, mayMissPoisonPill } from '@holdfast/model';
 import {
   type FailureReport,
   isStoppedOnPurpose,
@@ -123,7 +123,7 @@ function currentProblems(status: StatusReport): Problem[] {
  * forecast shows the risk. A stopped device is common: it is banned from its target, and the other node may be down.
  */
 function severityOf({ agent, failed, blocked }: ResourceReport, hasFailures: boolean): ProblemLevel {
-  if (!agent.startsWith('stonith:')) return 'critical';
+  if (!isFenceAgent(agent)) return 'critical';
   return failed || blocked || hasFailures ? 'warning' : 'note';
 }
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, isFenceAgent } from '@holdfast/model';
 import { type DevCluster, type DevClusterOptions, startDevCluster } from './dev-cluster.ts';
 import { clientOf, killMember } from './dev-faults.ts';
 import { type Timeline, TimelineRecorder } from './failover-timeline.ts';
@@ -55,7 +55,7 @@ async function waitForService(
   const operation = 'the first start of the web service';
   return waitUntil({ operation, timeoutMs: STEP_TIMEOUT_MS, signal }, async () => {
     const status = await anyStatus(cluster);
-    const services = status.resources.filter((resource) => !resource.agent.startsWith('stonith:'));
+    const services = status.resources.filter((resource) => !isFenceAgent(resource.agent));
     const settled = services.length > 0 && services.every((resource) => resource.role === 'Started');
     return settled && poller.lastResponse && status.transition?.state !== 'running' ? status : undefined;
   });

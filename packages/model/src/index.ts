@@ -120,12 +120,14 @@ export {
   validateConfiguration,
 } from './validate/validate-configuration.ts';
 export { valueProblem } from './validate/value-syntax.ts';
+export * from './values/agent-name.ts';
 export * from './values/boolean.ts';
 export * from './values/control-characters.ts';
 export * from './values/duration.ts';
 export * from './values/edit-distance.ts';
 export * from './values/event-stream.ts';
 export * from './values/expand-variables.ts';
+export * from './values/instance-id.ts';
 export * from './values/ip-address.ts';
 export * from './values/key-identifier.ts';
 export * from './values/member-name.ts';

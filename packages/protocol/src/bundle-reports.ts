@@ -1,4 +1,4 @@
-import { type Bundle, bundleOfPart, type Resource } from '@holdfast/model';
+import { type Bundle, bundleOfPart, type Resource, resourceIdOf } from '@holdfast/model';
 import type { ResourceReport } from './status-report.ts';
 
 /**
@@ -36,7 +36,7 @@ export function reportedId(reports: readonly ResourceReport[], instance: string)
   const isPart =
     bundle !== undefined &&
     reports.some(({ id, parts }) => id === bundle && parts?.some((each) => each.id === instance));
-  return isPart ? bundle : instance.replace(/:\d+$/, '');
+  return isPart ? bundle : resourceIdOf(instance);
 }
 
 function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[]): ResourceReport {

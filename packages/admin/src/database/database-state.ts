@@ -5,6 +5,7 @@ import {
   catchUpProblem,
   HoldfastError,
   type ReplicationRecord,
+  resourceIdOf,
   resourceValues,
 } from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
@@ -91,7 +92,7 @@ export class DatabaseState {
 
   failuresOn(node: string): FailureReport[] {
     return this.status.failures.filter(
-      (each) => each.node === node && each.resource.replace(/:\d+$/, '') === this.id,
+      (each) => each.node === node && resourceIdOf(each.resource) === this.id,
     );
   }
 

@@ -1,5 +1,5 @@
 import { isDrained, listed, replicasOf, type StatusReport, warningsOf } from '@holdfast/client';
-import type { ClusterInformation } from '@holdfast/model';
+import { type ClusterInformation, resourceIdOf } from '@holdfast/model';
 import {
   computeTransition,
   describeSource,
@@ -26,7 +26,7 @@ export function explainPlacement({ id, status, now }: PlacementQuery): string[] 
   const reports = reportsOf(status, id).flatMap((each) => [each, ...replicasOf(each)]);
   const names = new Set(reports.map((each) => each.id));
   const parts = explanation.filter(
-    ({ resource }) => names.has(resource) || names.has(resource.replace(/:\d+$/, '')),
+    ({ resource }) => names.has(resource) || names.has(resourceIdOf(resource)),
   );
   const here = nodesOf(status, id);
   return [

@@ -1,4 +1,5 @@
 import { describeFailed, type FailureReport, type ResourceReport, type StatusReport } from '@holdfast/client';
+import { resourceIdOf } from '@holdfast/model';
 import { instancesOf, reportsOf } from './resource-state.ts';
 
 /** Watches the status during a move, and detects a live migration that fails or is replaced by a stop and start. */
@@ -30,7 +31,7 @@ export class MigrationWatch {
       (each) =>
         each.operation.startsWith('migrate_') &&
         !this.#earlier.has(keyOf(each)) &&
-        reports.some(({ id }) => id === each.resource.replace(/:\d+$/, '')),
+        reports.some(({ id }) => id === resourceIdOf(each.resource)),
     );
     const lost = status.nodes.find(
       ({ name, state }) => this.#nodes.has(name) && (state === 'unclean' || state === 'fenced'),

@@ -8,6 +8,7 @@ import {
   replicationRecordFromText,
   replicationRecordName,
   replicationRecordToText,
+  resourceIdOf,
 } from '@holdfast/model';
 import type { AgentContext } from '../agent-context.ts';
 import { CLUSTER_EXIT, clusterCommandError, runClusterCommand } from '../cluster-command.ts';
@@ -30,7 +31,7 @@ export class ReplicationBoard {
   /** Uses the name of the action's resource, without the clone instance number. */
   constructor(context: AgentContext) {
     this.#context = context;
-    this.#resource = context.instance.replace(/:\d+$/, '');
+    this.#resource = resourceIdOf(context.instance);
     this.#name = replicationRecordName(this.#resource);
   }
 

@@ -1,5 +1,5 @@
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
-import { FENCE_SBD, mayMissPoisonPill } from '@holdfast/model';
+import { FENCE_SBD, isFenceAgent, mayMissPoisonPill } from '@holdfast/model';
 import { checkSecrets } from './check-secrets.ts';
 
 /** The result of one check. */
@@ -198,7 +198,7 @@ function checkAgents({ status, machines: { machines, unheard } }: CheckInput): F
 function checkFencing({ status }: CheckInput): Finding[] {
   const subject = 'fencing';
   const { configured, unsafe } = status.fencing;
-  const devices = status.resources.filter(({ agent }) => agent.startsWith('stonith:'));
+  const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
   if (!configured && !unsafe && hasWatchdogFencing(status)) {
     const text =
       'by watchdog only (armed on every node): the resources of a lost node fail over after the watchdog timeout';

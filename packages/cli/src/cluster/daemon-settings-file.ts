@@ -3,7 +3,7 @@ import { isIP, SocketAddress } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
-import { HoldfastError, isMemberName } from '@holdfast/model';
+import { HoldfastError, isMemberName, withoutPort } from '@holdfast/model';
 
 /** Path of the installed daemon's node-local configuration. */
 export const LOCAL_CONFIGURATION = '/etc/holdfast/holdfast.json';
@@ -78,7 +78,7 @@ function readSettings(): object {
 
 /** Checks that an address belongs to this host, so that the daemon can bind to it. @throws HoldfastError USAGE */
 export function requireLocalAddress(text: string): void {
-  const host = isIP(text) ? text : text.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+  const host = isIP(text) ? text : withoutPort(text).replace(/^\[|\]$/g, '');
   if (!isIP(host)) refuse(`invalid IP address "${text}"`);
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.map(({ address }) => address),

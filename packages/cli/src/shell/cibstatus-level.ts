@@ -4,6 +4,7 @@ import {
   parseBoolean,
   parseDurationMs,
   primitivesOf,
+  resourceIdOf,
 } from '@holdfast/model';
 import type { ShellHost } from './shell-host.ts';
 
@@ -116,7 +117,7 @@ function taskOf(operation: string, resource: string, configuration: Configuratio
   if (name === 'probe') return 'monitor_0';
   if (name !== 'monitor') return `${name}_0`;
   if (seconds !== undefined) return `monitor_${parseDurationMs(seconds) ?? 0}`;
-  const plain = resource.replace(/:\d+$/, '');
+  const plain = resourceIdOf(resource);
   const found = configuration.resources.flatMap(primitivesOf).find(({ id }) => id === plain);
   if (!found) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'resource', id: resource });
   const times = found.operations.map((each) =>

@@ -1,3 +1,4 @@
+import { resourceIdOf } from '@holdfast/model';
 import type { EventFields, HistoryEvent } from '@holdfast/protocol';
 import {
   CLUSTER_EVENTS,
@@ -6,7 +7,6 @@ import {
   known,
   NODE_EVENTS,
   RUNTIME_RECORD,
-  resourceOf,
 } from './event-kinds.ts';
 import type { QuorumLosses } from './quorum-losses.ts';
 
@@ -171,7 +171,7 @@ class EventGrouper {
 
   /** Takes an event about a resource that no transition has caused. */
   #takeLocal(event: HistoryEvent, instance: string): void {
-    const resource = resourceOf(instance);
+    const resource = resourceIdOf(instance);
     const isFailure = isFault(event);
     const concerned = this.#active(this.#byResource.get(resource));
     // A crash loop gets its own entry. It would otherwise keep the entry of a command or of a lost node open forever.
@@ -256,7 +256,7 @@ class EventGrouper {
   }
 
   #assign(instance: string, { main, all }: Owners): Group {
-    const resource = resourceOf(instance);
+    const resource = resourceIdOf(instance);
     const concerned = this.#byResource.get(resource);
     const group = concerned && all.has(concerned) ? concerned : main;
     this.#byResource.set(resource, group);

@@ -61,8 +61,3 @@ export function isOperatorRequest(event: HistoryEvent): boolean {
   if (typed?.event !== 'audit' || typed.fields.action === RUNTIME_RECORD) return false;
   return typed.fields.host !== undefined || typed.fields.version !== undefined;
 }
-
-/** Returns the resource of an instance: `web` for `web:1`. */
-export function resourceOf(instance: string): string {
-  return instance.replace(/:\d+$/, '');
-}

@@ -1,7 +1,7 @@
-import { bundleOfPart } from '@holdfast/model';
+import { bundleOfPart, resourceIdOf } from '@holdfast/model';
 import type { HistoryEvent, Incident } from '@holdfast/protocol';
 import { groupEvents } from './event-groups.ts';
-import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, NODE_EVENTS, resourceOf } from './event-kinds.ts';
+import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, NODE_EVENTS } from './event-kinds.ts';
 import { oneElectionPerTerm, primaryEvents } from './event-order.ts';
 import { QuorumLosses } from './quorum-losses.ts';
 import { lineOf, repeatKey } from './repeats.ts';
@@ -48,12 +48,14 @@ const LEAD_MS = 60_000;
 export function timelineOf(events: readonly HistoryEvent[], incident: Incident): IncidentTimeline {
   const sorted = primaryEvents(events);
   const quorum = new QuorumLosses(sorted);
-  const resources = new Set(incident.resources.map(resourceOf));
+  const resources = new Set(incident.resources.map(resourceIdOf));
   const nodes = new Set<unknown>(incident.nodes);
   const isOwn = ({ fields, from }: HistoryEvent): boolean => {
     if (typeof fields.resource !== 'string') return false;
     if (resources.size > 0)
-      return resources.has(resourceOf(fields.resource)) || resources.has(bundleOfPart(fields.resource) ?? '');
+      return (
+        resources.has(resourceIdOf(fields.resource)) || resources.has(bundleOfPart(fields.resource) ?? '')
+      );
     return nodes.size === 0 || nodes.has(from) || incident.code === 'NO_QUORUM';
   };
   const lost = new Set<unknown>();

@@ -1,7 +1,7 @@
-import { BUNDLE_PART_SUFFIX } from '@holdfast/model';
+import { BUNDLE_PART_SUFFIX, resourceIdOf } from '@holdfast/model';
 import type { HistoryEvent } from '@holdfast/protocol';
 import { groupEvents } from './event-groups.ts';
-import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, resourceOf } from './event-kinds.ts';
+import { CLUSTER_EVENTS, isFault, isOperatorRequest, known } from './event-kinds.ts';
 import { oneElectionPerTerm, primaryEvents } from './event-order.ts';
 import { durationText, eventText } from './event-text.ts';
 import { QuorumLosses } from './quorum-losses.ts';
@@ -112,7 +112,7 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
   const work = events.some(({ event }) => event === 'member-lost' || CLUSTER_EVENTS.has(event))
     ? [...clusterEffects, ...moves, ...returns].map(({ key }) => key)
     : events.flatMap(({ fields }) =>
-        typeof fields.resource === 'string' ? [resourceOf(fields.resource)] : [],
+        typeof fields.resource === 'string' ? [resourceIdOf(fields.resource)] : [],
       );
   const keys = new Set([story.level, ...causeKeys, ...work]);
   return { story, key: [...keys].sort().join('\n') };

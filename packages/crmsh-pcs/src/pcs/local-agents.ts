@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { AgentsReport, ControlClient } from '@holdfast/client';
+import { isFenceAgent } from '@holdfast/model';
 
 const METADATA_TIMEOUT_MS = 10_000;
 /** Where the packages install Holdfast's own resource agents and fence agents. */
@@ -88,7 +89,7 @@ export function programOf(agent: string): string {
 
 /** Runs an agent's metadata action. Resolves with null if it prints nothing before the timeout. */
 function metadataOf(agent: string): Promise<string | null> {
-  const action = agent.startsWith('stonith:') ? ['-o', 'metadata'] : ['meta-data'];
+  const action = isFenceAgent(agent) ? ['-o', 'metadata'] : ['meta-data'];
   const env = { ...process.env, OCF_ROOT: process.env.OCF_ROOT ?? '/usr/lib/ocf' };
   return new Promise((resolve) => {
     const child = spawn(programOf(agent), action, {

@@ -6,6 +6,7 @@ import {
   DETECTION_TIMEOUT_MS,
   HEARTBEAT_INTERVAL_MS,
   HoldfastError,
+  hasPort,
   isMemberName,
   timingFor,
 } from '@holdfast/model';
@@ -248,7 +249,7 @@ function readDevelopment(fields: FieldReader): DevelopmentSettings {
 
 function withPort(address: string, fallback = DEFAULT_PORT): string {
   if (isIP(address) === 6) return `[${address}]:${fallback}`;
-  return /:\d+$/.test(address) ? address : `${address}:${fallback}`;
+  return hasPort(address) ? address : `${address}:${fallback}`;
 }
 
 /** Returns the host part of `host:port`, without the brackets of an IPv6 address. */

@@ -1,5 +1,5 @@
+import { isFenceAgent } from '@holdfast/model';
 import type { InstanceMark, ResourceView } from '../view/cluster-view.ts';
-import { isFenceDevice } from '../view/resource-names.ts';
 
 /** A cell of the matrix. Besides the states of an instance: `?` last seen here, `x` failed here earlier. */
 export type CellMark = InstanceMark | '?' | 'x';
@@ -64,10 +64,14 @@ export function matrixSections(resources: readonly ResourceView[], choices: Matr
     section('Need attention', first, first.length <= MAX_OPEN_RESOURCES),
     section(
       first.length > 0 ? 'Other resources' : 'Resources',
-      others.filter((each) => !isFenceDevice(each)),
+      others.filter((each) => !isFenceAgent(each.agent)),
       opens,
     ),
-    section('Fence devices', others.filter(isFenceDevice), opens),
+    section(
+      'Fence devices',
+      others.filter(({ agent }) => isFenceAgent(agent)),
+      opens,
+    ),
   ].filter(({ count }) => count > 0);
 }
 

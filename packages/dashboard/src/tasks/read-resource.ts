@@ -3,12 +3,12 @@ import { printObject, showObjects } from '@holdfast/formats';
 import {
   type Configuration,
   primitivesOf,
+  resourceIdOf,
   resourceParts,
   revisionedConfigurationFromJson,
   withoutSecrets,
 } from '@holdfast/model';
 import type { ConfiguredOperation, OperationResult, ResourceDetails } from '../view/resource-details.ts';
-import { withoutInstance } from '../view/resource-names.ts';
 import { constraintLinks } from './constraint-links.ts';
 
 const DAY_MS = 86_400_000;
@@ -68,7 +68,7 @@ async function readResults(
   const words = ids.size <= MAX_WORDS ? [...ids] : ['operation-ended', 'fence-run-ended'];
   const report = await client.history({ sinceMs: untilMs - DAY_MS, untilMs, words }).catch(() => undefined);
   const isOwn = ({ event, fields }: HistoryEvent): boolean =>
-    (event === 'operation-ended' && ids.has(withoutInstance(String(fields.resource)))) ||
+    (event === 'operation-ended' && ids.has(resourceIdOf(String(fields.resource)))) ||
     (event === 'fence-run-ended' && ids.has(String(fields.device)));
   return report?.events.filter(isOwn).slice(-MAX_RESULTS).reverse().map(viewResult) ?? null;
 }

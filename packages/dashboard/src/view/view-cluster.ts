@@ -10,8 +10,8 @@ import {
   reportedId,
   type StatusReport,
 } from '@holdfast/client';
+import { isFenceAgent } from '@holdfast/model';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
-import { isFenceDevice } from './resource-names.ts';
 import { viewFencing } from './view-fencing.ts';
 import { viewIncidents, viewProblems } from './view-problems.ts';
 import { viewTickets } from './view-tickets.ts';
@@ -71,7 +71,7 @@ function viewMember(node: NodeReport, status: StatusReport): MemberView {
     marks: marks.filter((each) => each !== ''),
     standby: standby || standbyOnFail,
     maintenance,
-    runs: resources.filter((each) => !isFenceDevice(each) && each.nodes.includes(name)).length,
+    runs: resources.filter((each) => !isFenceAgent(each.agent) && each.nodes.includes(name)).length,
     ...(isUnknown(node, status) ? { unknown: true } : {}),
     ...(loss ? { loss: lossOf(loss) } : {}),
   };
@@ -106,7 +106,7 @@ function viewResource(
     parents,
     agent,
     // A fence device is not a service. It is often stopped only because no permitted node is online.
-    level: isFenceDevice(resource) && level === 'critical' ? deviceLevel(id, problems) : level,
+    level: isFenceAgent(resource.agent) && level === 'critical' ? deviceLevel(id, problems) : level,
     state,
     ...(reason === null || (!status.quorate && nodes.length === 0) ? {} : { reason }),
     copies: instanceMarksOf(resource),

@@ -7,9 +7,9 @@ import {
   type StatusReport,
   warningsOf,
 } from '@holdfast/client';
+import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import { actionForCommand } from '../actions/operator-action.ts';
 import type { IncidentView, ProblemView } from './cluster-view.ts';
-import { isFenceDevice, withoutInstance } from './resource-names.ts';
 
 /** The warnings whose incident has another code. */
 const INCIDENT_OF_WARNING: Readonly<Record<string, Incident['code']>> = {
@@ -68,7 +68,7 @@ function covers(incident: Incident, problem: Problem, status: StatusReport): boo
   const { subjects, level, help = '' } = problem;
   if (subjects.length === 0) return coversSentence(incident, problem, status);
   const areResources = subjects.every((id) =>
-    incident.resources.some((each) => each === id || each === withoutInstance(id)),
+    incident.resources.some((each) => each === id || each === resourceIdOf(id)),
   );
   const areNodes = subjects.every((name) => incident.nodes.includes(name));
   const areOnline = status.nodes.some(({ name, state }) => subjects.includes(name) && state === 'online');
@@ -107,11 +107,9 @@ function isFencingFailure({ subjects, level, cause }: Problem, status: StatusRep
   const isFailedDevice = (id: string) =>
     resources.some(
       (each) =>
-        each.id === withoutInstance(id) &&
-        isFenceDevice(each) &&
-        (each.failed ||
-          each.blocked ||
-          failures.some(({ resource }) => withoutInstance(resource) === each.id)),
+        each.id === resourceIdOf(id) &&
+        isFenceAgent(each.agent) &&
+        (each.failed || each.blocked || failures.some(({ resource }) => resourceIdOf(resource) === each.id)),
     );
   const isUnfenced = (name: string) =>
     nodes.some((node) => node.name === name && node.state === 'unclean' && lastFailedFencing(node, status));

@@ -1,6 +1,7 @@
 import { readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ocfEnvironment } from '@holdfast/formats';
+import { isFenceAgent } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { type AgentLocator, isExecutable, visibleEntries } from './agent-locator.ts';
@@ -94,9 +95,10 @@ export class AgentDescriptions {
     if (this.#running >= PARALLEL) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running++;
     try {
-      const isFenceAgent = agent.startsWith('stonith:');
-      const metadata = await (isFenceAgent ? this.#fenceMetadata(file) : this.#ocfMetadata(agent, file));
-      const reads = isFenceAgent ? [] : scanUsedNames(file, this.#options.ocfRoot);
+      const metadata = await (isFenceAgent(agent)
+        ? this.#fenceMetadata(file)
+        : this.#ocfMetadata(agent, file));
+      const reads = isFenceAgent(agent) ? [] : scanUsedNames(file, this.#options.ocfRoot);
       return { agent, metadata, reads };
     } finally {
       this.#running--;

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ParameterReference } from '@holdfast/model';
+import { type ParameterReference, resourceIdOf } from '@holdfast/model';
 
 /** Where this host keeps the secrets that are not named by a path. */
 export interface SecretDirectories {
@@ -71,7 +71,7 @@ function fileOf(
       : { problem: `the daemon has no systemd credential ${reference.name}` };
   if (owner === undefined) return { problem: 'lrm:// needs a configured resource' };
   // All instances of a clone share the files of its primitive.
-  return join(cibsecret, owner.replace(/:\d+$/, ''), parameter);
+  return join(cibsecret, resourceIdOf(owner), parameter);
 }
 
 /** Reads a file of `cibsecret`, which keeps the MD5 checksum of the value in a second file. */

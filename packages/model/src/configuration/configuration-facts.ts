@@ -1,4 +1,5 @@
 import type { RuleTime } from '../rules/rule-context.ts';
+import { resourceIdOf } from '../values/instance-id.ts';
 import type { AttributeBlock } from './attributes.ts';
 import { type OptionName, type OptionValue, optionValue } from './cluster-options.ts';
 import type { Configuration } from './configuration.ts';
@@ -51,7 +52,7 @@ export function holdingSubject(holding: string): {
 } {
   const promotedRole = holding.endsWith(PROMOTED_SUFFIX);
   const instance = promotedRole ? holding.slice(0, -PROMOTED_SUFFIX.length) : holding;
-  return { resource: instance.replace(/:\d+$/, ''), promotedRole };
+  return { resource: resourceIdOf(instance), promotedRole };
 }
 
 /**

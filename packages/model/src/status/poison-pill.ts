@@ -1,3 +1,5 @@
+import { resourceIdOf } from '../values/instance-id.ts';
+
 /** The fence agent that writes a poison pill to a shared disk, where the target's `sbd` reads it. */
 export const FENCE_SBD = 'fence_sbd';
 
@@ -16,7 +18,7 @@ export function mayMissPoisonPill(
   { member, device }: { readonly member: string; readonly device: string },
 ): boolean {
   const isSbd = resources.some(
-    ({ id, agent }) => id.replace(/:\d+$/, '') === device && agent === `stonith:${FENCE_SBD}`,
+    ({ id, agent }) => resourceIdOf(id) === device && agent === `stonith:${FENCE_SBD}`,
   );
   return isSbd && !nodes.some(({ name, witness }) => name === member && witness === true);
 }

@@ -2,6 +2,7 @@ import { type Entity, type EntityKey, entityKey } from '../change/entity.ts';
 import { OverlayMap } from '../change/overlay-map.ts';
 import { OPERATIONS_PER_SLICE, runToCompletion, SliceCounter } from '../change/slices.ts';
 import { LIMITS } from '../limits.ts';
+import { resourceIdOf } from '../values/instance-id.ts';
 import { type EntityFacts, factsOf, type IdRole, idKey, type Reference } from './entity-facts.ts';
 import type { Finding } from './finding.ts';
 
@@ -97,7 +98,7 @@ function* recount(
   const tally = (references: readonly Reference[], by: number): void => {
     for (const { id } of references) {
       // A reference to a clone instance (`web:0`) also counts as a reference to its resource.
-      for (const each of new Set([id, id.replace(/:\d+$/, '')]))
+      for (const each of new Set([id, resourceIdOf(id)]))
         counts.set(each, (counts.get(each) ?? index.referenced.get(each) ?? 0) + by);
     }
   };
@@ -154,8 +155,9 @@ function isDefined(index: ConfigurationIndex, reference: Reference): boolean {
   const found = index.ids.get(reference.id);
   if (found) return reference.accepts.includes(found.role);
   // Old configurations may refer to clone instances, such as `web:0`.
-  const instance = /^(.+):\d+$/.exec(reference.id);
-  return instance?.[1] !== undefined && isDefined(index, { ...reference, id: instance[1] });
+  const id = resourceIdOf(reference.id);
+  // A reference that has no name, or a line break in it, is not an instance.
+  return id !== reference.id && /^.+$/.test(id) && isDefined(index, { ...reference, id });
 }
 
 function losesReferencedId(

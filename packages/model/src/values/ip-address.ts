@@ -1,3 +1,5 @@
+const PORT_SUFFIX = /:\d+$/;
+
 /** Returns the IP version of an address, or 0 if the string is not an IP address. */
 export function ipVersion(text: string): 0 | 4 | 6 {
   if (/^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/.test(text)) return 4;
@@ -10,4 +12,19 @@ export function shortestIpv6(text: string): string | undefined {
   return /^[\da-f:.]+$/i.test(text) && text.includes(':') && URL.canParse(url)
     ? new URL(url).hostname.slice(1, -1)
     : undefined;
+}
+
+/** Returns whether an address ends in a port. An IPv6 address must be in brackets. */
+export function hasPort(address: string): boolean {
+  return PORT_SUFFIX.test(address);
+}
+
+/** Removes the port from `HOST:PORT`. An IPv6 address keeps its brackets. */
+export function withoutPort(address: string): string {
+  return address.replace(PORT_SUFFIX, '');
+}
+
+/** Returns the host of `HOST:PORT` or `[IPV6]:PORT`, without brackets. */
+export function hostOfAddress(address: string): string {
+  return withoutPort(address).replace(/^\[(.*)\]$/, '$1');
 }

@@ -1,3 +1,4 @@
+import { isFenceAgent } from '@holdfast/model';
 import {
   isStoppedOnPurpose,
   type LostService,
@@ -153,7 +154,7 @@ function quoted({ text }: StatusWarning): string {
 }
 
 function isService({ agent, removed }: ResourceReport): boolean {
-  return !removed && !agent.startsWith('stonith:');
+  return !removed && !isFenceAgent(agent);
 }
 
 function isWanted(resource: ResourceReport): boolean {

@@ -1,4 +1,5 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
+import { resourceIdOf } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 
 const KILL_MS = 10_000;
@@ -62,7 +63,7 @@ async function processesOf({ resource, socket }: Victim): Promise<number[]> {
         environment.find((each) => each.startsWith(`${key}=`))?.slice(key.length + 1);
       // Holdfast's own service agent sets `HOLDFAST_RESOURCE` instead of the OCF variable.
       const name = value('OCF_RESOURCE_INSTANCE') ?? value('HOLDFAST_RESOURCE');
-      if (name?.replace(/:\d+$/, '') !== resource) continue;
+      if (name === undefined || resourceIdOf(name) !== resource) continue;
       // In another mount namespace the same socket path may belong to another daemon.
       if (value('HOLDFAST_SOCKET') === socket && (await readlink(`/proc/${pid}/ns/mnt`)) === ownFiles)
         marked.push(pid);

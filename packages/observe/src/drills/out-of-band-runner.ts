@@ -1,3 +1,4 @@
+import { resourceIdOf } from '@holdfast/model';
 import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
 
 /** First run id for drills and operator requests, far above the ids that the node assigns. */
@@ -37,7 +38,7 @@ export class OutOfBandRunner implements AgentRunner {
   }
 
   run(run: AgentRun): void {
-    const name = nameOf(run.resource);
+    const name = resourceIdOf(run.resource);
     if (run.operation === 'monitor' && run.intervalMs > 0) this.#monitors.set(name, run);
     else if (STOPPING_ACTIONS.has(run.operation)) {
       this.#monitors.delete(name);
@@ -68,12 +69,8 @@ export class OutOfBandRunner implements AgentRunner {
   runOutOfBand(run: Omit<AgentRun, 'runId'>): Promise<AgentResult> {
     return new Promise((resolve) => {
       const runId = ++this.#lastRunId;
-      this.#pending.set(runId, { name: nameOf(run.resource), resolve });
+      this.#pending.set(runId, { name: resourceIdOf(run.resource), resolve });
       this.#runner.run({ ...run, runId });
     });
   }
-}
-
-function nameOf(instance: string): string {
-  return instance.replace(/:\d+$/, '');
 }

@@ -6,6 +6,7 @@ import {
   resourceProblems,
   warningProblem,
 } from '@holdfast/client';
+import { resourceIdOf } from '@holdfast/model';
 import {
   type Incident,
   type IncidentCode,
@@ -162,11 +163,6 @@ export function quorumCondition(status: StatusReport, wait: Wait): Condition {
     severity: 'critical',
     nodes: [...new Set(warnings.flatMap(({ nodes }) => nodes))],
   };
-}
-
-/** Returns the id of the resource to which an instance belongs. */
-export function resourceIdOf(instance: string): string {
-  return instance.replace(/:\d+$/, '');
 }
 
 /** Returns the key of the condition that a resource is down. */

@@ -1,10 +1,10 @@
 import { mergeProblems, sentenceOf } from '@holdfast/client';
+import { resourceIdOf } from '@holdfast/model';
 import type { Incident, StatusReport } from '@holdfast/protocol';
 import {
   type Condition,
   conditionsOf,
   quorumCondition,
-  resourceIdOf,
   resourceKey,
   type Wait,
 } from './incident-conditions.ts';

@@ -1,5 +1,5 @@
+import { resourceIdOf } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
-import { resourceIdOf } from './incident-conditions.ts';
 
 /**
  * Follows the resources of open incidents through renames, because a new name does not end an outage. A resource counts

@@ -1,5 +1,5 @@
+import { resourceIdOf } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
-import { resourceIdOf } from './incident-conditions.ts';
 
 /** A resource is unstable after this many failed monitors within the window. */
 const FAILURES = 3;

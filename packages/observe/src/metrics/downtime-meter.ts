@@ -1,3 +1,4 @@
+import { isFenceAgent } from '@holdfast/model';
 import type { NodeReport, Outage, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { Sample } from './metric-family.ts';
 
@@ -75,7 +76,7 @@ export class DowntimeMeter {
 
 /** Whether the resource counts as a service, which excludes fence devices and deleted resources. */
 export function isService({ agent, removed }: ResourceReport): boolean {
-  return !removed && !agent.startsWith('stonith:');
+  return !removed && !isFenceAgent(agent);
 }
 
 /** Returns the time since the last heartbeat of the named nodes that are lost. The outage counts from then. */

@@ -1,4 +1,12 @@
-import { INFINITY_SCORE, integerOr, isSecretName, metaValues, parseScore } from '@holdfast/model';
+import {
+  INFINITY_SCORE,
+  integerOr,
+  isSecretName,
+  metaValues,
+  parseScore,
+  resourceIdOf,
+  withoutPort,
+} from '@holdfast/model';
 import { nodeFlags, nodeNumber, shownAttributes } from '@holdfast/pacemaker-tools';
 import { type CopyReport, type ResourceReport, withBundlesSplit } from '@holdfast/protocol';
 import { type ClusterView, knowsResources, linksUp } from './cluster-view.ts';
@@ -176,8 +184,7 @@ function failuresByNode({ status }: ClusterView): Iterable<NodeFailCount> {
   };
   for (const { id, copies = [] } of withBundlesSplit(status.resources))
     for (const { node } of copies) add(node, id, 0);
-  for (const { node, resource, failCount } of status.failures)
-    add(node, resource.replace(/:\d+$/, ''), failCount);
+  for (const { node, resource, failCount } of status.failures) add(node, resourceIdOf(resource), failCount);
   return found.values();
 }
 
@@ -217,7 +224,7 @@ function* rings(view: ClusterView): Generator<Sample> {
   const { cluster, addresses } = view;
   const node_id = nodeNumber(cluster, cluster.self);
   for (const [link, up] of linksUp(view)) {
-    const address = addresses[link]?.replace(/:\d+$/, '') ?? '';
+    const address = withoutPort(addresses[link] ?? '');
     yield { labels: { ring_id: '', node_id, number: String(link), address }, value: Number(up) };
   }
 }

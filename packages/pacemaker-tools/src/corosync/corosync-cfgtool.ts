@@ -1,3 +1,4 @@
+import { hostOfAddress } from '@holdfast/model';
 import type { MemberReach } from '@holdfast/protocol';
 import { type Cluster, nodeNumber } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
@@ -39,7 +40,7 @@ export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Prom
     .sort((a, b) => a.id - b.id);
   if (command === 'address') {
     const member = members.find(({ id }) => id === Number(given.get('address')));
-    if (member) return succeed(`${member.addresses.map(withoutPort).join(' ')}\n`);
+    if (member) return succeed(`${member.addresses.map(hostOfAddress).join(' ')}\n`);
     const message = `Could not get node address for nodeid ${given.get('address')}`;
     throw new CommandFailure(EXIT.error, message);
   }
@@ -63,7 +64,7 @@ function linksText({ addresses }: Member, members: readonly Member[], isBrief: b
       return `\t\tnodeid: ${String(id).padStart(10)}:\t${state}\n`;
     });
     const status = isBrief ? `\tstatus\t= ${states.join('')}\n` : `\tstatus:\n${states.join('')}`;
-    return `LINK ID ${link} ${TRANSPORT}\n\taddr\t= ${withoutPort(address)}\n${status}`;
+    return `LINK ID ${link} ${TRANSPORT}\n\taddr\t= ${hostOfAddress(address)}\n${status}`;
   });
   return links.join('');
 }
@@ -73,14 +74,10 @@ function nodesText(self: Member, members: readonly Member[]): string {
   const reached = members.filter(({ isSelf, connected }) => !isSelf && connected.includes(true));
   const texts = reached.map(({ id, addresses, connected }) => {
     const links = addresses.map((address, link) => {
-      const ends = `${withoutPort(self.addresses[link] ?? '')}->${withoutPort(address)}`;
+      const ends = `${hostOfAddress(self.addresses[link] ?? '')}->${hostOfAddress(address)}`;
       return `   LINK: ${link} ${TRANSPORT} (${ends}) enabled${connected[link] ? ' connected' : ''}\n`;
     });
     return `nodeid: ${id} reachable\n${links.join('')}\n`;
   });
   return texts.join('');
-}
-
-function withoutPort(address: string): string {
-  return address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 }

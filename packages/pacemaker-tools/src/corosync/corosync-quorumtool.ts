@@ -1,3 +1,4 @@
+import { withoutPort } from '@holdfast/model';
 import { type Cluster, type ClusterNode, nodeNumber } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule } from '../read-options.ts';
@@ -68,7 +69,7 @@ async function memberTable(
   const reach = given.has('i') || given.has('a') ? ((await cluster.reach?.()) ?? []) : [];
   const rows = present.map(({ name }) => {
     const known = reach.find((each) => each.name === name)?.addresses ?? [];
-    const [first = name, ...others] = known.map((each) => each.replace(/:\d+$/, ''));
+    const [first = name, ...others] = known.map(withoutPort);
     // The node name stands in for a reverse lookup of the first address.
     const all = [given.has('i') ? first : name, ...(given.has('a') ? others : [])];
     return { name, id: nodeNumber(cluster, name), shown: all.join(', ') };

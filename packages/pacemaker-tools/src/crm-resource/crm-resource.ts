@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { type Configuration, parseDurationMs, type Resource } from '@holdfast/model';
+import { type Configuration, parseDurationMs, type Resource, resourceIdOf } from '@holdfast/model';
 import { editCib } from '../cib/cib-edit.ts';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import {
@@ -277,7 +277,7 @@ async function waitForIdle(given: GivenOptions, cluster: Cluster): Promise<ToolR
 
 /** Finds a resource by its id or the id of one of its clone instances. @throws CommandFailure */
 function find(cluster: Cluster, id: string): Resource {
-  const plain = id.replace(/:\d+$/, '');
+  const plain = resourceIdOf(id);
   const found = allResources(cluster).find((each) => each.id === plain);
   if (found) return found;
   const problem = `Resource '${id}' not found\nError performing operation: No such object`;
@@ -285,7 +285,7 @@ function find(cluster: Cluster, id: string): Resource {
 }
 
 function isKnown(cluster: Cluster, id: string): boolean {
-  return allResources(cluster).some((each) => each.id === id.replace(/:\d+$/, ''));
+  return allResources(cluster).some((each) => each.id === resourceIdOf(id));
 }
 
 function allResources(cluster: Cluster): Resource[] {

@@ -1,4 +1,4 @@
-import type { Resource } from '@holdfast/model';
+import { type Resource, resourceIdOf } from '@holdfast/model';
 import {
   type ClusterState,
   isParameter,
@@ -52,7 +52,7 @@ export async function digests(
 function secretsOf({ input }: ClusterState, resource: string, node: string): ReadonlySet<string> {
   const histories = input.status.nodes.find(({ name }) => name === node)?.resources ?? [];
   const records = histories
-    .filter(({ id }) => id.replace(/:\d+$/, '') === resource)
+    .filter(({ id }) => resourceIdOf(id) === resource)
     .flatMap(({ operations }) => operations);
   return new Set(records.flatMap(({ opSecureParams = '' }) => opSecureParams.split(/\s+/)));
 }

@@ -1,5 +1,5 @@
 import type { XmlElement, XmlOutput } from '@holdfast/formats';
-import { OP_STATUS } from '@holdfast/model';
+import { OP_STATUS, resourceIdOf } from '@holdfast/model';
 import { cibDocument } from '../cib/cib-document.ts';
 import type { Cluster } from '../cluster.ts';
 import { timeText } from '../time-text.ts';
@@ -81,7 +81,7 @@ async function operationsOf(cluster: Cluster, wanted: OperationFilter): Promise<
 }
 
 function plainName({ attributes }: XmlElement): string {
-  return (attributes.id ?? '').replace(/:\d+$/, '');
+  return resourceIdOf(attributes.id ?? '');
 }
 
 /** Returns the descendants reached by following the path of element names. */

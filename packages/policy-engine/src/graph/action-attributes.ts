@@ -1,4 +1,4 @@
-import { formatScore } from '@holdfast/model';
+import { formatScore, instanceSuffixOf } from '@holdfast/model';
 import { type Action, ActionFlag, type NodeInstance, type ResourceInstance } from '../state/index.ts';
 import { EXTERNAL_ADDRESS } from '../steps/parameter-digest.ts';
 import { ancestry } from './include-input.ts';
@@ -113,7 +113,7 @@ type MetaSetter = (name: string, value: string) => void;
 function addResourceMeta(resource: ResourceInstance, action: Action, meta: MetaSetter): void {
   if (resource.clone !== undefined) addCloneMeta(resource, meta);
   if (!resource.isPrimitive || resource !== action.resource) return;
-  const instance = /:(\d+)$/.exec(resource.id)?.[1];
+  const instance = instanceSuffixOf(resource.id);
   if (instance !== undefined && isInstance(resource)) meta('clone', instance);
   const remote = resource.meta.get('remote-node');
   if (remote !== undefined) meta('remote_node', remote);

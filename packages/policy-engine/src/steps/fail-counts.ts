@@ -1,4 +1,11 @@
-import { addScores, INFINITY_SCORE, integerOr, type OperationRecord, scoreOr } from '@holdfast/model';
+import {
+  addScores,
+  INFINITY_SCORE,
+  integerOr,
+  type OperationRecord,
+  resourceIdOf,
+  scoreOr,
+} from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
@@ -30,8 +37,7 @@ export function failCount(
 ): FailCount {
   if (!hasFailures(node)) return NONE;
   // Anonymous instances share their fail counts, whatever instance number a node recorded them under.
-  const { historyId } = resource;
-  const shared = historyId.includes(':') ? historyId.replace(/:\d+$/, '') : historyId;
+  const shared = resourceIdOf(resource.historyId);
   const id = resource.unique ? resource.id : `${shared}${ANY_INSTANCE}`;
   let count = 0;
   let lastFailure = 0;
@@ -85,7 +91,7 @@ function failureNames(node: NodeInstance): ReadonlyMap<string, readonly string[]
     const id = FAILURE_KEY.exec(name.slice(prefix.length))?.[1];
     if (id === undefined) continue;
     add(id, name);
-    add(`${id.replace(/:\d+$/, '')}${ANY_INSTANCE}`, name);
+    add(`${resourceIdOf(id)}${ANY_INSTANCE}`, name);
   }
   node.failureNames = names;
   node.failureNamesAttributeCount = attributes.size;

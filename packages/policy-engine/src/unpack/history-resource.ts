@@ -4,6 +4,7 @@ import {
   type Primitive,
   type ResourceHistory,
   resolveMeta,
+  resourceIdOf,
 } from '@holdfast/model';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
@@ -39,7 +40,7 @@ function findConfigured(
   if (found?.removed && isKnownInBundle(index.get(`${id}:0`), id)) found = undefined;
   if (found === undefined) {
     // The history may belong to an anonymous clone instance, recorded under the configured id.
-    const first = index.get(`${id}:0`) ?? index.get(`${id.replace(/:\d+$/, '')}:0`);
+    const first = index.get(`${id}:0`) ?? index.get(`${resourceIdOf(id)}:0`);
     if (first !== undefined && !first.unique) found = first;
   }
   // Only primitives have histories. If the id names another kind, the history belongs to an orphan with that id.
@@ -54,7 +55,7 @@ function findConfigured(
     return instance;
   }
   if (parent.isClone && !parent.unique) {
-    const base = id.replace(/:\d+$/, '');
+    const base = resourceIdOf(id);
     const instance = findAnonymous(context, node, parent, base);
     // A history under the instance's own id does not replace a history id that is already known.
     if (!instance.historyKnown || instance.id !== id) instance.historyId = id;

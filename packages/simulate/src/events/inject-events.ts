@@ -5,6 +5,7 @@ import {
   OCF,
   type Primitive,
   primitivesOf,
+  resourceIdOf,
 } from '@holdfast/model';
 import { countFailure } from './count-failure.ts';
 import type { Modification } from './modification.ts';
@@ -200,7 +201,7 @@ function injectOperation(
 }
 
 function findPrimitive(configuration: Configuration, name: string): Primitive | undefined {
-  const id = name.replace(/:\d+$/, '');
+  const id = resourceIdOf(name);
   return configuration.resources
     .flatMap(primitivesOf)
     .find((primitive) => primitive.id === id || primitive.id === name);

@@ -2,6 +2,7 @@ import {
   type ClusterInformation,
   ConfigurationFacts,
   type NodeState,
+  resourceIdOf,
   stateOfExitCode,
 } from '@holdfast/model';
 
@@ -20,7 +21,7 @@ export function simulateCleanup(
   const facts = new ConfigurationFacts(input.configuration);
   const isSelected = (instance: string): boolean =>
     resources === undefined ||
-    resources.includes(instance.replace(/:\d+$/, '')) ||
+    resources.includes(resourceIdOf(instance)) ||
     resources.includes(facts.definitionOf(instance)?.id ?? '');
   const nodes = input.status.nodes.map((each) =>
     node === undefined || each.name === node ? withoutFailures(each, isSelected) : each,

@@ -3,6 +3,7 @@ import {
   type ClusterInformation,
   INFINITY_SCORE,
   removedPrimitives,
+  resourceIdOf,
 } from '@holdfast/model';
 import {
   type Decision,
@@ -191,7 +192,7 @@ function reasonOf(nodes: readonly NodeExplanation[], { state }: PolicyResult): {
 
 /** Returns whether an instance id matches a subject, either exactly or without its instance number. */
 export function matchesSubject(instance: string, subject: string): boolean {
-  return instance === subject || instance.replace(/:\d+$/, '') === subject;
+  return instance === subject || resourceIdOf(instance) === subject;
 }
 
 function without(all: readonly string[], others: readonly string[]): string[] {

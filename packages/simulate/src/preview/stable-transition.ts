@@ -1,4 +1,4 @@
-import type { ActionGraph, ClusterInformation } from '@holdfast/model';
+import { type ActionGraph, type ClusterInformation, resourceIdOf } from '@holdfast/model';
 import {
   type ComputeOptions,
   computeTransition,
@@ -90,7 +90,7 @@ function onlySwapsInstances({ decisions }: PolicyResult): boolean {
   const nodesFor = (verb: string): string =>
     done
       .flatMap((each) =>
-        each.verb === verb ? [`${each.subject.replace(/:\d+$/, '')} ${each.toNode ?? each.fromNode}`] : [],
+        each.verb === verb ? [`${resourceIdOf(each.subject)} ${each.toNode ?? each.fromNode}`] : [],
       )
       .sort()
       .join();
@@ -162,7 +162,7 @@ function warningOf(decisions: readonly Decision[]): string {
   );
   const more = subjects.length - MAX_NAMED;
   const named = [...subjects.slice(0, MAX_NAMED), ...(more > 0 ? [`${more} more`] : [])].join(', ');
-  const help = `holdfast resource why ${subjects[0]?.replace(/:\d+$/, '')}`;
+  const help = `holdfast resource why ${resourceIdOf(subjects[0] ?? '')}`;
   const cause = 'Their constraints conflict with each other or with node capacity';
   return `Resources left in place because each transition would undo the previous one: ${named}. ${cause}: ${help}`;
 }

@@ -1,4 +1,4 @@
-import type { ClusterInformation } from '@holdfast/model';
+import { type ClusterInformation, resourceIdOf } from '@holdfast/model';
 import { executionDate } from '../effective-time.ts';
 import { containersOf } from './bundle-containers.ts';
 import { type Settled, settle } from './settle.ts';
@@ -28,7 +28,7 @@ export function whyNotPlaced(input: ClusterInformation, wanted: RequestedPlaceme
 
 function reasonsAgainst(name: string, { last }: Settled): { node: string; whyNot: string }[] {
   const found = last.explanation.filter(
-    ({ resource }) => resource === name || resource.replace(/:\d+$/, '') === name,
+    ({ resource }) => resource === name || resourceIdOf(resource) === name,
   );
   return found.flatMap(({ nodes }) =>
     nodes.map(({ node, whyNot }) => ({ node, whyNot: whyNot ?? 'it cannot be started on that node' })),

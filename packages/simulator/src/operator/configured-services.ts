@@ -1,4 +1,4 @@
-import { type AttributeBlock, type Configuration, isTrue, primitivesOf } from '@holdfast/model';
+import { type AttributeBlock, type Configuration, isTrue, primitivesOf, resourceIdOf } from '@holdfast/model';
 import { DATABASE, PROMOTED_DATABASE } from '../workload/extras.ts';
 import { serviceOf } from '../world/service-name.ts';
 
@@ -34,7 +34,7 @@ function isNodeInMaintenance({ nodes }: Configuration, host: string): boolean {
 /** Returns true if a resource instance on a host is unmanaged or in maintenance. */
 export function isUnmanaged(configuration: Configuration, instance: string, host: string): boolean {
   if (isClusterInMaintenance(configuration) || isNodeInMaintenance(configuration, host)) return true;
-  const id = instance.replace(/:\d+$/, '');
+  const id = resourceIdOf(instance);
   return configuration.resources.some((resource) => {
     const primitive = primitivesOf(resource).find((each) => each.id === id);
     if (!primitive) return false;

@@ -1,6 +1,6 @@
 import { formatResources, paint, wantsColour } from '@holdfast/admin';
 import type { ResourceReport } from '@holdfast/client';
-import { escapeControlCharactersDeep } from '@holdfast/model';
+import { escapeControlCharactersDeep, isFenceAgent } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -19,7 +19,7 @@ export class ResourceList extends HoldfastCommand {
     const { flags } = await this.parse(ResourceList);
     const { resources: all } = await this.client(flags).status();
     const isSelected = ({ agent }: ResourceReport): boolean =>
-      flags.only === undefined || agent.startsWith('stonith:') === (flags.only === 'fencing');
+      flags.only === undefined || isFenceAgent(agent) === (flags.only === 'fencing');
     const resources = all.filter(isSelected);
     this.printColoured(
       ...formatResources(

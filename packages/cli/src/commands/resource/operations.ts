@@ -4,6 +4,7 @@ import {
   HoldfastError,
   type OperationRecord,
   operationStatusText,
+  resourceIdOf,
 } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -29,7 +30,7 @@ export class ResourceOperations extends HoldfastCommand {
       if (args.node !== undefined && args.node !== name) continue;
       for (const { id, operations } of resources) {
         // Strip the numeric suffix that instances of a globally unique clone have.
-        const resource = id.replace(/:\d+$/, '');
+        const resource = resourceIdOf(id);
         if (ids && !ids.includes(resource) && facts.definitionOf(resource)?.id !== args.id) continue;
         for (const each of [...operations].sort((a, b) => a.callId - b.callId)) {
           found.push(each);

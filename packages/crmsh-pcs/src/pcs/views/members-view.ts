@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { DaemonReport } from '@holdfast/client';
+import { hostOfAddress } from '@holdfast/model';
 import { indented } from './view-formatting.ts';
 
 /** Formats pcs output from the local daemon's report. `idOf` returns the number of a node. */
@@ -43,7 +44,7 @@ function nodesOf({ reach = [] }: DaemonReport, idOf: (node: string) => string) {
     name,
     nodeid: idOf(name),
     addrs: addresses.map((address, link) => {
-      const addr = address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+      const addr = hostOfAddress(address);
       return { addr, link: String(link), type: ADDRESS_TYPES[isIP(addr)] };
     }),
   }));

@@ -5,6 +5,7 @@ import {
   holdingSubject,
   primitivesOf,
   type Resource,
+  resourceIdOf,
 } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
 
@@ -43,7 +44,7 @@ export class ResourceFamilies {
   of(instance: string): string | undefined {
     const { resource } = holdingSubject(instance);
     const known =
-      [instance, resource, resource.replace(/:\d+$/, '')].find((id) => this.#parents.has(id)) ??
+      [instance, resource, resourceIdOf(resource)].find((id) => this.#parents.has(id)) ??
       this.#bundles.find((id) => resource.startsWith(`${id}-`));
     return known === undefined ? undefined : this.#find(known);
   }
