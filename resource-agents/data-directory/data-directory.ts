@@ -1,14 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import {
-  accessSync,
-  constants,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, constants, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -20,6 +11,7 @@ import {
   parameter,
   unlessAbsent,
 } from '@holdfast/agent-sdk';
+import { replaceFileSync } from '@holdfast/files';
 
 const PARAMETERS = {
   directory: parameter.string({
@@ -83,8 +75,8 @@ export const dataDirectory = defineAgent({
       const claim = `${holder(context)} since ${new Date().toISOString()} ${randomUUID()}\n`;
       mkdirSync(context.runFolder, { recursive: true });
       writeFileSync(ownClaim(context), claim);
-      writeFileSync(temporary, claim);
-      renameSync(temporary, join(directory, CLAIM));
+      // A failover waits for this write, and the next start replaces a claim that a power failure has damaged.
+      replaceFileSync(join(directory, CLAIM), claim, { temporary, flush: 'none' });
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === 'EACCES' || code === 'EPERM') throw new PermissionError(message);

@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { pathExists } from '@holdfast/agent-sdk';
+import { replaceFileSync } from '@holdfast/files';
 
 const DIRECTORY = '/proc/sys/net/ipv4/conf/all';
 /**
@@ -25,8 +26,7 @@ export function suppressArp(runDirectory: string, instance: string, ip: string):
   if (!pathExists(before)) {
     const values = Object.fromEntries(SETTINGS.map((name) => [name, currentValue(name)]));
     // Write atomically, because a truncated file would make every later stop fail.
-    writeFileSync(`${before}.new`, JSON.stringify(values));
-    renameSync(`${before}.new`, before);
+    replaceFileSync(before, JSON.stringify(values), { flush: 'none' });
   }
   for (const name of SETTINGS)
     if (currentValue(name) < WANTED[name]) writeFileSync(join(DIRECTORY, name), String(WANTED[name]));

@@ -1,5 +1,6 @@
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { syncDirectorySync } from '@holdfast/files';
 import type { Context } from './parameters.ts';
 import type { ReplicationState } from './replication-state.ts';
 
@@ -59,9 +60,7 @@ export function consumeSavedProof(context: Context, state: ReplicationState): vo
   if (!existsSync(path)) return;
   const isUnchanged = readFileSync(path, 'utf8') === state.gtid && isProofValid(IDLE, state);
   rmSync(path);
-  const directory = openSync(datadir, 'r');
-  fsyncSync(directory);
-  closeSync(directory);
+  syncDirectorySync(datadir);
   if (isUnchanged) recordProof(context, state);
 }
 

@@ -1,16 +1,7 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
+import { replaceFile, syncDirectorySync } from '@holdfast/files';
 import { INFO_PREFIXES } from './backup-position.ts';
 import { TRANSFER_MS } from './child-exit.ts';
 import { emptyMark, identityOf, makeDirectory } from './data-directory.ts';
@@ -65,8 +56,7 @@ export async function stageBackup(context: Context, backup: StagedBackup): Promi
     if (each.name.startsWith('holdfast-') || (each.isFile() && isInfo(each.name)))
       rmSync(join(directory, each.name), { recursive: true });
   await context.runChecked('sync', ['-f', directory], { timeoutMs: TRANSFER_MS });
-  writeFileSync(pathOf(context, `${DESCRIPTION}.new`), JSON.stringify(backup));
-  renameSync(pathOf(context, `${DESCRIPTION}.new`), pathOf(context, DESCRIPTION));
+  await replaceFile(pathOf(context, DESCRIPTION), JSON.stringify(backup));
 }
 
 export function stagedBackup(context: Context): StagedBackup | undefined {
@@ -113,9 +103,7 @@ function replaceFiles(context: Context): void {
     if (!kept.some((each) => name.startsWith(each))) rmSync(join(datadir, name), { recursive: true });
   for (const name of readdirSync(folder)) renameSync(join(folder, name), join(datadir, name));
   removeStagingDirectory(context);
-  const directory = openSync(datadir, 'r');
-  fsyncSync(directory);
-  closeSync(directory);
+  syncDirectorySync(datadir);
 }
 
 function pathOf({ parameters }: Context, name: string): string {

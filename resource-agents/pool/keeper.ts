@@ -1,7 +1,8 @@
 // Entry point of a pool's controller process. Usage: pool-keeper.mjs SETTINGS_FILE READY_FILE. Once load balancing is
 // active, the pid is written to READY_FILE, followed by the current error if there is one. SIGHUP reloads the settings
 // and rewrites the file.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { replaceFileSync } from '@holdfast/files';
 import { makeBalancer } from './make-balancer.ts';
 import { PoolController } from './pool-controller.ts';
 import { PoolRegistry } from './pool-registry.ts';
@@ -12,8 +13,8 @@ if (!settingsFile || !readyFile) throw new Error('usage: SETTINGS_FILE READY_FIL
 const read = () => JSON.parse(readFileSync(settingsFile, 'utf8')) as PoolSettings;
 const log = (text: string) => process.stdout.write(`${new Date().toISOString()} ${text}\n`);
 const writeStatus = (problem: string | undefined) => {
-  writeFileSync(`${readyFile}.new`, `${process.pid}${problem === undefined ? '' : ` ${problem}`}`);
-  renameSync(`${readyFile}.new`, readyFile);
+  const status = `${process.pid}${problem === undefined ? '' : ` ${problem}`}`;
+  replaceFileSync(readyFile, status, { flush: 'none' });
 };
 
 const settings = read();

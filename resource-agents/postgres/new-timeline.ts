@@ -1,7 +1,8 @@
-import { lchownSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
+import { replaceServerFile } from './server-file.ts';
 import { readReplayEnd } from './server-status.ts';
 import { formatLsn, historyName, newestTimeline } from './wal-position.ts';
 
@@ -60,10 +61,5 @@ export async function prepareTimeline(context: Context, timeline: number): Promi
 function writeHistory(pgdata: string, timeline: number, text: string): void {
   // Create the temporary file in pg_wal, which is often a symlink to another disk.
   const temporary = join(pgdata, 'pg_wal', `holdfast-history-${process.pid}`);
-  rmSync(temporary, { force: true });
-  // `wx` does not follow symlinks, which matters because root is writing to the server's directory.
-  writeFileSync(temporary, text, { mode: 0o600, flag: 'wx', flush: true });
-  const { uid, gid } = statSync(pgdata);
-  if (process.getuid?.() === 0) lchownSync(temporary, uid, gid);
-  renameSync(temporary, join(pgdata, 'pg_wal', historyName(timeline)));
+  replaceServerFile(pgdata, { path: join(pgdata, 'pg_wal', historyName(timeline)), temporary }, text);
 }

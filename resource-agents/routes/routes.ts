@@ -9,7 +9,7 @@ import {
   parameter,
   pathExists,
 } from '@holdfast/agent-sdk';
-import { recordHeld, replaceFile } from '../tracker/run-files.ts';
+import { recordHeld, writeRunFile } from '../tracker/run-files.ts';
 
 const PARAMETERS = {
   name: parameter.string({
@@ -66,7 +66,7 @@ export const routes = defineAgent({
 
   async start(context) {
     // Written first, so that the stop after a failed start removes what was added.
-    replaceFile(startedFile(context), '');
+    writeRunFile(startedFile(context), '');
     await addMissing(context);
     recordHeld(context.runFolder, context.parameters.name, true);
   },
@@ -103,7 +103,7 @@ async function addMissing(context: Context): Promise<void> {
     if (code === 0 || /File exists/.test(stderr)) continue;
     // A stop could not delete an invalid entry either. A killed `ip` may have added its entry.
     if (context.operation === 'start')
-      replaceFile(startedFile(context), String(code === 128 ? index + 1 : index));
+      writeRunFile(startedFile(context), String(code === 128 ? index + 1 : index));
     throw failure('add', entry, stderr);
   }
 }

@@ -1,6 +1,6 @@
 // The background process of ocf:holdfast:track-script. It runs the script and writes each change of its result.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { replaceFile, type ScriptResult } from '../tracker/run-files.ts';
+import { type ScriptResult, writeRunFile } from '../tracker/run-files.ts';
 import { spawnScript } from './script.ts';
 import type { TrackScriptSettings } from './track-script.ts';
 
@@ -48,7 +48,7 @@ let result: ScriptResult | undefined;
 let contrary = 0;
 if (settings.startsDown) {
   result = 'down';
-  replaceFile(settings.readyFile, result);
+  writeRunFile(settings.readyFile, result);
 }
 for (;;) {
   const startMs = performance.now();
@@ -59,7 +59,7 @@ for (;;) {
   if (result === undefined || contrary >= (seen === 'up' ? settings.rise : settings.fall)) {
     result = seen;
     contrary = 0;
-    replaceFile(settings.readyFile, result);
+    writeRunFile(settings.readyFile, result);
     console.log(`${new Date().toISOString()} ${result}${problem === undefined ? '' : `: ${problem}`}`);
   }
   // Runs never overlap: one that outlasts the interval skips the starts that it has missed.

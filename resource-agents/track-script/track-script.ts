@@ -7,7 +7,7 @@ import {
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
 import { keeperState, startKeeper } from '../tracker/keeper-process.ts';
-import { replaceFile, resultFile, type ScriptResult } from '../tracker/run-files.ts';
+import { resultFile, type ScriptResult, writeRunFile } from '../tracker/run-files.ts';
 import { resolveScript, type Script } from './script.ts';
 
 const PARAMETERS = {
@@ -85,7 +85,7 @@ export const trackScript = defineAgent({
     const script = await resolveScript(context, command, user, secure).catch((error: unknown) => {
       if (!(error instanceof NotInstalledError)) throw error;
       // keepalived ignores such a script. The failed start makes that visible in the status.
-      replaceFile(readyFile, 'disabled' satisfies ScriptResult);
+      writeRunFile(readyFile, 'disabled' satisfies ScriptResult);
       throw new NotInstalledError(`the check is ignored on this node: ${error.message}`);
     });
     const timing = { intervalMs: interval, timeoutMs: timeout ?? interval };

@@ -1,5 +1,6 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { replaceFileSync } from '@holdfast/files';
 
 /** The result of a tracked script. A script that cannot be run is `disabled`, and trackers ignore it. */
 export type ScriptResult = 'up' | 'down' | 'disabled';
@@ -16,16 +17,14 @@ export function heldFile(runFolder: string, name: string): string {
 
 /** Creates or removes the file of `heldFile`. */
 export function recordHeld(runFolder: string, name: string, isHeld: boolean): void {
-  if (isHeld) replaceFile(heldFile(runFolder, name), '');
+  if (isHeld) writeRunFile(heldFile(runFolder, name), '');
   else rmSync(heldFile(runFolder, name), { force: true });
 }
 
-/** Writes a file atomically, because another process polls it. */
-export function replaceFile(path: string, text: string): void {
+/** Writes a file atomically, because another process polls it. It is not synced, because a reboot discards it. */
+export function writeRunFile(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
-  const temporary = `${path}.${process.pid}`;
-  writeFileSync(temporary, text);
-  renameSync(temporary, path);
+  replaceFileSync(path, text, { temporary: `${path}.${process.pid}`, flush: 'none' });
 }
 
 /** Returns the trimmed content of a file, or undefined if it cannot be read. */

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Script, spawnScript } from '../track-script/script.ts';
-import { replaceFile } from './run-files.ts';
+import { writeRunFile } from './run-files.ts';
 import type { TrackerSettings } from './tracker.ts';
 import { type Health, readHealth } from './tracks.ts';
 
@@ -66,7 +66,7 @@ async function publish(): Promise<void> {
     log(error.message.trim());
     return sleep(1000);
   }
-  if (published === undefined) replaceFile(settings.readyFile, '');
+  if (published === undefined) writeRunFile(settings.readyFile, '');
   published = { score: value, atMs: performance.now() };
 }
 

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DevClusterRecord } from '@holdfast/admin';
+import { replaceFileSync } from '@holdfast/files';
 import { HoldfastError } from '@holdfast/model';
 import { isFree } from './free-address.ts';
 
@@ -18,9 +19,7 @@ const FILE = 'kept.json';
 
 /** Records that a cluster is fully set up, so that the next start resumes it. */
 export function saveCluster(saved: SavedCluster): void {
-  const path = join(saved.directory, FILE);
-  writeFileSync(`${path}.new`, JSON.stringify(saved, null, 2));
-  renameSync(`${path}.new`, path);
+  replaceFileSync(join(saved.directory, FILE), JSON.stringify(saved, null, 2));
 }
 
 /** Returns the saved cluster, or undefined if its setup never finished or it was copied from elsewhere. */

@@ -1,5 +1,6 @@
-import { mkdir, open } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { syncDirectory } from '@holdfast/files';
 
 /** Creates a directory and its parents, and syncs them so that they survive a power failure. */
 export async function makeDurableDirectory(path: string): Promise<void> {
@@ -9,15 +10,5 @@ export async function makeDurableDirectory(path: string): Promise<void> {
   for (let directory = resolve(path); directory !== top; ) {
     directory = dirname(directory);
     await syncDirectory(directory);
-  }
-}
-
-/** Calls fsync on a directory to make its entries durable. */
-export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { replaceFileSync } from '@holdfast/files';
 import { HoldfastError } from '@holdfast/model';
 import { processStartTime } from './marked-processes.ts';
 
@@ -151,9 +152,7 @@ export function writeMemberConfiguration(
 
 /** Replaces the record of the development cluster in `directory` atomically. */
 export function writeDevRecord(directory: string, record: DevRecord): void {
-  const path = join(directory, 'cluster.json');
-  writeFileSync(`${path}.new`, JSON.stringify(record, null, 2));
-  renameSync(`${path}.new`, path);
+  replaceFileSync(join(directory, 'cluster.json'), JSON.stringify(record, null, 2));
 }
 
 /** @throws HoldfastError NOT_CONNECTED when no development cluster was started in the directory */

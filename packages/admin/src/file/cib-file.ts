@@ -1,5 +1,6 @@
-import { chownSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
+import { replaceFileSync } from '@holdfast/files';
 import {
   decodeText,
   formatCib,
@@ -65,15 +66,8 @@ export class CibFile {
     try {
       const path = realpathSync(this.path);
       const { mode, uid, gid } = statSync(path);
-      const tempPath = `${path}.${process.pid}.new`;
-      try {
-        writeFileSync(tempPath, next, { mode: mode & 0o777, flush: true });
-        // Keep the original owner. Only root can change the owner of a file, and only root needs to.
-        if (process.geteuid?.() === 0) chownSync(tempPath, uid, gid);
-        renameSync(tempPath, path);
-      } finally {
-        rmSync(tempPath, { force: true });
-      }
+      const temporary = `${path}.${process.pid}.new`;
+      replaceFileSync(path, next, { mode: mode & 0o777, owner: { uid, gid }, temporary });
     } catch (error) {
       const problem = String((error as NodeJS.ErrnoException).code);
       throw new HoldfastError('FILE_UNWRITABLE', { path: this.path, problem });

@@ -1,16 +1,8 @@
 import { spawn } from 'node:child_process';
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname } from 'node:path';
+import { replaceFileSync } from '@holdfast/files';
 import { unlessAbsent } from '../absence.ts';
 import { AgentError } from '../exit-code.ts';
 import { asIdentity } from './identity.ts';
@@ -158,8 +150,8 @@ export class SupervisedProcess {
 
   #record(found: HostProcess): void {
     const temporary = `${this.#pidFile}.${process.pid}`;
-    writeFileSync(temporary, `${found.pid}\n${found.startedAt}\n`);
-    renameSync(temporary, this.#pidFile);
+    // The process does not survive a power failure, so its pid file need not.
+    replaceFileSync(this.#pidFile, `${found.pid}\n${found.startedAt}\n`, { temporary, flush: 'none' });
   }
 }
 

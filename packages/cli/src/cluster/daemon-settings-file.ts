@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { isIP, SocketAddress } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
+import { replaceFileSync } from '@holdfast/files';
 import { HoldfastError, isMemberName, withoutPort } from '@holdfast/model';
 
 /** Path of the installed daemon's node-local configuration. */
@@ -44,8 +45,7 @@ export function writeLocalConfiguration({ name, addresses, timing }: LocalNodeSe
   try {
     mkdirSync(dirname(LOCAL_CONFIGURATION), { recursive: true });
     const mode = isConfigured() ? statSync(LOCAL_CONFIGURATION).mode & 0o777 : 0o644;
-    writeFileSync(`${LOCAL_CONFIGURATION}.new`, `${JSON.stringify(settings, null, 2)}\n`, { mode });
-    renameSync(`${LOCAL_CONFIGURATION}.new`, LOCAL_CONFIGURATION);
+    replaceFileSync(LOCAL_CONFIGURATION, `${JSON.stringify(settings, null, 2)}\n`, { mode });
   } catch (error) {
     const problem = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new HoldfastError('FILE_UNWRITABLE', { path: LOCAL_CONFIGURATION, problem });

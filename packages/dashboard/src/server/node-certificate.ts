@@ -1,8 +1,9 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { chmodSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { ControlClient, PageAuthority } from '@holdfast/client';
+import { replaceFile } from '@holdfast/files';
 import { hasKeyIdentifier } from '@holdfast/model';
 import { confinableHosts, mayServe } from './certificate-scope.ts';
 import { makeCertificate, type ServerCertificate } from './make-certificate.ts';
@@ -51,7 +52,8 @@ export async function nodeCertificate(
   if (!hasAuthority && present) return present;
   const made = newCertificate(name, hasAuthority ? authority : undefined);
   // Save the certificate unless a CA may sign a later one, as when there is no leader. An older daemon has no CA.
-  if (hasAuthority || authority.code === 'REQUEST_INVALID') saveCertificate(path, made);
+  if (hasAuthority || authority.code === 'REQUEST_INVALID')
+    await replaceFile(path, made.key + made.cert, { mode: 0o600 });
   if (hasAuthority) writeFileSync(authorityPath, authority.certificate);
   return made;
 }
@@ -72,12 +74,6 @@ function newCertificate(name: string, authority?: PageAuthority): ServerCertific
   const { certificate, key: issuerKey } = authority;
   const { cert, key } = makeCertificate({ ...options, issuer: { cert: certificate, key: issuerKey } });
   return { key, cert: cert + certificate };
-}
-
-function saveCertificate(path: string, { key, cert }: ServerCertificate): void {
-  writeFileSync(`${path}.new`, key + cert, { mode: 0o600 });
-  chmodSync(`${path}.new`, 0o600);
-  renameSync(`${path}.new`, path);
 }
 
 /** Creates a CA for the cluster's dashboards. @param names the known dashboard hosts */

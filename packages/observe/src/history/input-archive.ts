@@ -1,5 +1,6 @@
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replaceFile } from '@holdfast/files';
 import type { SerialQueue } from '@holdfast/store';
 
 /** Stores each transition's input as a file so that any decision can be replayed. Evicts the oldest. */
@@ -41,8 +42,8 @@ export class InputArchive {
 
   async #write(path: string, packed: Uint8Array): Promise<void> {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
-    await writeFile(`${path}.tmp`, packed, { mode: 0o600 });
-    await rename(`${path}.tmp`, path);
+    // Inputs are written during a failover, when a sync would compete with those of the replicated log.
+    await replaceFile(path, packed, { mode: 0o600, flush: 'none' });
     const files = await Promise.all(
       (await readdir(this.#directory)).map(async (name) => {
         const { size, mtimeMs } = await stat(join(this.#directory, name));

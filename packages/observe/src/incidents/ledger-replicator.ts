@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { replaceFile } from '@holdfast/files';
 import { IncidentLedger, type LedgerEntry, parseLedger } from './incident-ledger.ts';
 
 /** Gossip topic on which nodes exchange their incident ledgers. */
@@ -108,8 +109,7 @@ export class LedgerReplicator {
     this.#isSaveQueued = false;
     const text = JSON.stringify(this.ledger.toData());
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-    await writeFile(`${file}.new`, text, { mode: 0o600, flush: true });
-    await rename(`${file}.new`, file);
+    await replaceFile(file, text, { mode: 0o600 });
   }
 
   #report(action: string, error: unknown): void {

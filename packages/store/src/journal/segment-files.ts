@@ -1,7 +1,8 @@
-import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { replaceFile } from '@holdfast/files';
 
 /** A segment that decompresses to more than this was not written by the journal. */
 const MAX_UNPACKED_BYTES = 128 * 1024 * 1024;
@@ -74,8 +75,7 @@ export class SegmentFiles {
   async compress(number: number): Promise<void> {
     const path = this.pathOf(number);
     const packed = await promisify(gzip)(await readFile(path));
-    await writeFile(`${path}.gz.tmp`, packed, { mode: 0o600 });
-    await rename(`${path}.gz.tmp`, `${path}.gz`);
+    await replaceFile(`${path}.gz`, packed, { mode: 0o600, temporary: `${path}.gz.tmp` });
     await rm(path, { force: true });
   }
 }
