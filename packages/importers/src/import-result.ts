@@ -1,4 +1,4 @@
-import type { Configuration } from '@holdfast/model';
+import { type Configuration, formatTable } from '@holdfast/model';
 
 /** What the import did with a setting. `dropped` means that Holdfast has no equivalent. */
 export type OutcomeKind = 'kept' | 'changed' | 'dropped';
@@ -73,9 +73,9 @@ export class ImportReport {
 export function formatImportNotes(notes: readonly ImportNote[]): string[] {
   const locations = notes.map(({ file, line }) => `${file}:${line}`);
   const width = Math.min(Math.max(0, ...locations.map(({ length }) => length)), MAX_LOCATION_WIDTH);
-  return notes.map(
-    ({ outcome, subject, reason }, at) =>
-      `${outcome.padEnd('changed'.length)}  ${(locations[at] ?? '').padEnd(width)}  ${subject}: ${reason}`,
+  return formatTable(
+    notes.map(({ outcome, subject, reason }, at) => [outcome, locations[at] ?? '', `${subject}: ${reason}`]),
+    { widths: ['changed'.length, width] },
   );
 }
 

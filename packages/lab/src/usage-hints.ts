@@ -1,5 +1,5 @@
 import { defaultDevDirectory } from '@holdfast/admin';
-import { quoteForShell } from '@holdfast/model';
+import { formatTable, quoteForShell } from '@holdfast/model';
 import type { DevCluster } from './dev-cluster.ts';
 import type { RunnableExample } from './machines/start-example.ts';
 
@@ -19,7 +19,6 @@ export function clusterHints(
     [type(`cut ${names.at(-1)}`), 'disconnect a node from the network (undo: heal)'],
     [type('fail web'), 'kill the web service'],
   ];
-  const width = Math.max(...rows.map(([command = '']) => command.length)) + 3;
   const status = isHere ? 'status' : `status --socket ${record.members[0]?.socket}`;
   const freshCommand =
     process.env.npm_command === 'start' ? 'npm start -- --fresh' : `${program} dev --fresh`;
@@ -34,7 +33,7 @@ export function clusterHints(
     `The web service will be at http://${record.endpoint}/`,
     `Dashboard: ${dashboardUrl}`,
     `Break something from a second terminal${isHere ? ' in this directory' : ''}, and watch it here:`,
-    ...rows.map(([command = '', text]) => `${command.padEnd(width)}${text}`),
+    ...formatTable(rows, { gap: 3 }),
     `Show the cluster status: ${program} ${status}`,
     `All files are in ${directory}. Press Ctrl-C to stop the cluster.`,
     '',
@@ -57,13 +56,12 @@ export function exampleHints(
     [`${type} cut n1`, 'disconnect a node from the network (undo: heal)'],
     [`${type} enter n1 holdfast node standby n1`, 'move all resources off a node (undo: node online)'],
   ];
-  const width = Math.max(...rows.map(([command = '']) => command.length)) + 3;
   return [
     '',
     `${design.name} is up: ${design.title}`,
     `Dashboard: ${dashboardUrl}`,
     'From a second terminal:',
-    ...rows.map(([command = '', text]) => `  ${command.padEnd(width)}${text}`),
+    ...formatTable(rows, { gap: 3 }).map((line) => `  ${line}`),
     'Press Ctrl-C to stop the cluster and delete its files.',
     '',
   ];

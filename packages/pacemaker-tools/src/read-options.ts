@@ -1,13 +1,7 @@
+import { type OptionRule, scanArguments } from '@holdfast/model';
 import { CommandFailure, EXIT, HelpRequested } from './command-call.ts';
 
-/** Whether an option takes a value. `maybe` takes the next argument unless that is itself an option. */
-export type OptionValue = 'none' | 'text' | 'maybe';
-
-/** An option of a tool, with all of its short and long names. */
-export interface OptionRule {
-  readonly names: readonly string[];
-  readonly value: OptionValue;
-}
+export type { OptionRule };
 
 /** Parsed options, keyed by the first name in their rule. Flags map to ''. The last occurrence wins. */
 export type GivenOptions = ReadonlyMap<string, string>;
@@ -26,46 +20,27 @@ export function readOptions(
   words: string[] = [],
 ): GivenOptions {
   const given = new Map<string, string>();
-  const left = [...args];
-  const take = (name: string, shown: string, attached: string | undefined): void => {
-    const rule = rules.find(({ names }) => names.includes(name));
+  for (const { start, end, option } of scanArguments(args, rules, { hasShortOptions: true })) {
+    if (args[start] === '--') {
+      words.push(...args.slice(end));
+      break;
+    }
+    if (!option) {
+      words.push(...args.slice(start, end));
+      continue;
+    }
+    const { name, shown, rule, value } = option;
     // Every Pacemaker tool accepts this layout option, so it is ignored.
-    if (!rule && name === 'text-fancy') return;
+    if (!rule && name === 'text-fancy') continue;
     if (!rule && /^(help(-.*)?|h|\?)$/.test(name)) throw new HelpRequested(rules.map(ruleText).join(''));
     if (!rule) throw new CommandFailure(EXIT.usage, `Unknown option ${shown}`);
+    if (rule.value === 'text' && value === undefined)
+      throw new CommandFailure(EXIT.usage, `Missing argument for ${shown}`);
     const [key = name] = rule.names;
     // Deleting first moves a repeated option to the end of the map, so that the last command wins.
     given.delete(key);
-    if (attached !== undefined) given.set(key, attached);
-    else if (rule.value === 'text') {
-      const value = left.shift();
-      if (value === undefined) throw new CommandFailure(EXIT.usage, `Missing argument for ${shown}`);
-      given.set(key, value);
-    } else {
-      const hasValue = rule.value === 'maybe' && left[0] !== undefined && !left[0].startsWith('-');
-      given.set(key, hasValue ? (left.shift() as string) : '');
-    }
-    each?.(key, given.get(key) ?? '');
-  };
-  for (let arg = left.shift(); arg !== undefined; arg = left.shift()) {
-    if (arg === '--') {
-      words.push(...left);
-      break;
-    }
-    if (arg.startsWith('--')) {
-      const at = arg.indexOf('=');
-      const shown = at < 0 ? arg : arg.slice(0, at);
-      take(shown.slice(2), shown, at < 0 ? undefined : arg.slice(at + 1));
-    } else if (arg.startsWith('-') && arg.length > 1) {
-      for (let letters = arg.slice(1); letters !== ''; ) {
-        const name = letters[0] as string;
-        letters = letters.slice(1);
-        const takesRest = rules.some(({ names, value }) => value !== 'none' && names.includes(name));
-        const attached = takesRest && letters !== '' ? letters : undefined;
-        take(name, `-${name}`, attached);
-        if (attached !== undefined) break;
-      }
-    } else words.push(arg);
+    given.set(key, value ?? '');
+    each?.(key, value ?? '');
   }
   return given;
 }

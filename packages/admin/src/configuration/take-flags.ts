@@ -1,30 +1,18 @@
-/** Flags that may appear anywhere in a statement's arguments, and whether each takes a value. */
-const KNOWN: ReadonlyMap<string, boolean> = new Map([
-  ['--socket', true],
-  ['--file', true],
-  ['--timeout', true],
-  ['--json', false],
-  ['--dry-run', false],
-  ['--force', false],
-  ['--ask', false],
-  ['--yes', false],
-  ['--help', false],
-]);
+import { type OptionRule, scanArguments } from '@holdfast/model';
+
+/** Flags that may appear anywhere in a statement's arguments. */
+const KNOWN: readonly OptionRule[] = [
+  ...['socket', 'file', 'timeout'].map((name): OptionRule => ({ names: [name], value: 'text' })),
+  ...['json', 'dry-run', 'force', 'ask', 'yes', 'help'].map(
+    (name): OptionRule => ({ names: [name], value: 'none' }),
+  ),
+];
 
 /** Separates the command's flags from the tokens of a statement, which may also start with a hyphen. */
 export function takeFlags(argv: readonly string[]): { flags: string[]; words: string[] } {
   const flags: string[] = [];
   const words: string[] = [];
-  for (let index = 0; index < argv.length; index++) {
-    const word = argv[index] ?? '';
-    const [name = ''] = word.split('=');
-    const takesValue = KNOWN.get(name);
-    if (takesValue === undefined) {
-      words.push(word);
-      continue;
-    }
-    flags.push(word);
-    if (takesValue && !word.includes('=') && argv[index + 1] !== undefined) flags.push(argv[++index] ?? '');
-  }
+  for (const { start, end, option } of scanArguments(argv, KNOWN))
+    (option?.rule ? flags : words).push(...argv.slice(start, end));
   return { flags, words };
 }

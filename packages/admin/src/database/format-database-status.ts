@@ -1,5 +1,6 @@
 import {
   type CopyReport,
+  formatTable,
   isStaleReport,
   type PromotionNote,
   type ReplicaSetState,
@@ -15,7 +16,6 @@ const UNITS = ['KB', 'MB', 'GB', 'TB'] as const;
 export function formatDatabase(database: DatabaseView, nowMs: number, paint: Paint): string[] {
   const { id, copies, record, replicaSet, unmonitored } = database;
   const rows = copies.map((report) => rowOf(report, nowMs));
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const safe = database.safeToLose;
   const { count = 0, among = [] } = record?.acknowledgement ?? {};
   const demand = database.blocked
@@ -23,9 +23,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
     : syncRequirementText(count, among);
   return [
     `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
-    ...rows.map((row) =>
-      `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
-    ),
+    ...formatTable(rows).map((line) => `  ${line}`),
     ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
     ...(unmonitored
       ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]

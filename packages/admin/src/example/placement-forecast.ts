@@ -1,4 +1,10 @@
-import { type ClusterInformation, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  type Configuration,
+  formatTable,
+  type Primitive,
+  primitivesOf,
+} from '@holdfast/model';
 import { type Activity, containersOf, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
 import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/initial-defaults.ts';
 
@@ -48,14 +54,7 @@ export function formatPlacementForecast(forecasts: readonly PlacementForecast[])
       return running === undefined ? '' : running.join(', ') || '-';
     }),
   ]);
-  const table = [['', ...machines], ...rows];
-  const widths = ['', ...machines].map((_, at) => Math.max(...table.map((row) => row[at]?.length ?? 0)));
-  return table.map((row) =>
-    row
-      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
+  return formatTable([['', ...machines], ...rows]);
 }
 
 /** Returns true if the configuration contains a fence device. */

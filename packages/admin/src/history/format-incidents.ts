@@ -1,4 +1,5 @@
 import { type AgentOutput, type Downtime, durationText, type TimelineLine } from '@holdfast/client';
+import { formatTable } from '@holdfast/model';
 import type { Coverage, FetchedIncidents, PastIncident, PostMortem } from './fetch-incidents.ts';
 import { timeText } from './read-time.ts';
 
@@ -46,11 +47,12 @@ export function postMortemLines(postMortem: PostMortem): string[] {
     ['Resources', incident.resources.join(', ')],
     ['Next step', incident.state === 'open' ? incident.help : null],
   ];
+  const known = facts.flatMap(([name, value]) => (value ? [[`${name}:`, value]] : []));
   const section = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
   return [
     `Incident ${incident.id}: ${incident.summary}`,
-    ...facts.flatMap(([name, value]) => (value ? [`${`${name}:`.padEnd(11)}${value}`] : [])),
+    ...formatTable(known, { gap: 1, widths: ['Resources:'.length] }),
     ...coverageLines(postMortem, 'too many events, so part of the timeline is omitted'),
     ...section('Timeline', timeline.map(timelineText)),
     ...section('Downtime', downtime.map(downtimeText)),

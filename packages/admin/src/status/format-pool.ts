@@ -1,5 +1,6 @@
 import {
   type ClusterInformation,
+  formatTable,
   type PoolState,
   poolStateFromText,
   poolStateName,
@@ -46,15 +47,9 @@ export function formatPool(pool: PoolView, nowMs: number, paint: Paint): string[
     ],
     problem: problem ?? (isSorry && state === 'off' && weight > 0 ? TOO_FEW : undefined),
   }));
-  const widths = [0, 1, 2, 3, 4].map((column) =>
-    Math.max(0, ...rows.map(({ cells }) => cells[column]!.length)),
-  );
-  const lines = rows.map(({ state, cells, problem }) => {
-    const text = cells
-      .map((cell, column) => cell.padEnd(widths[column]!))
-      .join('  ')
-      .trimEnd();
-    const line = `  ${text}${problem === undefined ? '' : `: ${problem}`}`;
+  const table = formatTable(rows.map(({ cells }) => cells));
+  const lines = rows.map(({ state, problem }, at) => {
+    const line = `  ${table[at]}${problem === undefined ? '' : `: ${problem}`}`;
     return state === 'down' ? paint.bad(line) : line;
   });
   const serving = servers.filter(({ state }) => state === 'up').length;

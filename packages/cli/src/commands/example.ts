@@ -17,7 +17,7 @@ import {
   TerminalPrompter,
 } from '@holdfast/admin';
 import { readConfiguration, readStatements } from '@holdfast/formats';
-import { HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
+import { formatTable, HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../command/confirmation.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
@@ -127,8 +127,7 @@ export class Example extends EditCommand {
       const example = loadExample(name);
       return { name, title: example.title, machines: machinesText(example) };
     });
-    const width = Math.max(...examples.map(({ name }) => name.length));
-    for (const { name, title } of examples) this.printLines(`${name.padEnd(width)}  ${title}`);
+    this.printLines(...formatTable(examples.map(({ name, title }) => [name, title])));
     this.printLines('', 'To generate one for your nodes: holdfast example NAME --for n1,n2');
     return { examples };
   }

@@ -1,4 +1,4 @@
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, type OptionRule, scanArguments } from '@holdfast/model';
 import type { RemoteNode } from './remote-node.ts';
 
 /** Commands that pass their arguments on to another program, which may have a `--host` of its own. */
@@ -11,18 +11,20 @@ export function takeOptions(
 ): { readonly given: ReadonlyMap<string, string>; readonly rest: readonly string[] } {
   const given = new Map<string, string>();
   const rest: string[] = [];
-  const waiting = [...argv];
-  while (waiting.length > 0 && waiting[0] !== '--') {
-    const word = waiting.shift() ?? '';
-    const [, name = '', attached] = /^--([a-z]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (names.includes(name)) {
-      const value = attached ?? waiting.shift();
+  const rules = names.map((name): OptionRule => ({ names: [name], value: 'text' }));
+  let taken = 0;
+  for (const { start, end, option } of scanArguments(argv, rules)) {
+    const word = argv[start] ?? '';
+    if (word === '--') break;
+    taken = end;
+    if (option?.rule) {
+      const { name, value } = option;
       if (!value) refuse(`--${name} requires a value`);
       if (given.has(name)) refuse(`--${name} is given more than once`);
       given.set(name, value);
     } else if (rest.push(word) > 1 && PASSING_ON.includes(rest[0] ?? '')) break;
   }
-  return { given, rest: [...rest, ...waiting] };
+  return { given, rest: [...rest, ...argv.slice(taken)] };
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { StatusReport } from '@holdfast/client';
 import type { AdvisedAction, ConfigurationDraft, XmlElement } from '@holdfast/formats';
-import { HoldfastError, type NodeState } from '@holdfast/model';
+import { HoldfastError, type NodeState, type OptionRule, scanArguments } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import type { MembersView } from './views/members-view.ts';
 
@@ -104,7 +104,9 @@ export interface PcsArguments {
 }
 
 /** Options whose value may be the next argument. */
-const WITH_VALUE = ['group', 'before', 'after', 'name', 'output-format', 'request-timeout'];
+const WITH_VALUE = ['group', 'before', 'after', 'name', 'output-format', 'request-timeout'].map(
+  (name): OptionRule => ({ names: [name], value: 'text' }),
+);
 
 /** Accepted options that request Holdfast's default behaviour or affect only the output. */
 const WITHOUT_EFFECT = [
@@ -148,16 +150,14 @@ const KNOWN = [
 export function parsePcsArguments(argv: readonly string[]): PcsArguments {
   const words: string[] = [];
   const options = new Map<string, string>();
-  for (let at = 0; at < argv.length; at++) {
-    const arg = argv[at] ?? '';
-    const [, written, value] = /^--([a-z-]+)(?:=(.*))?$/s.exec(arg) ?? [];
-    const name = written === 'master' ? 'promoted' : written;
+  for (const { start, option } of scanArguments(argv, WITH_VALUE)) {
+    const arg = argv[start] ?? '';
+    const name = option?.name === 'master' ? 'promoted' : (option?.name ?? '');
     if (arg === '--') continue;
-    if (name === undefined) words.push(arg);
+    if (!/^[a-z-]+$/.test(name)) words.push(arg);
     else if (!KNOWN.includes(name) && !WITHOUT_EFFECT.includes(name))
       throw usageError(`option --${name} is not supported`);
-    else if (value === undefined && WITH_VALUE.includes(name)) options.set(name, argv[++at] ?? '');
-    else options.set(name, value ?? '');
+    else options.set(name, option?.value ?? '');
   }
   return { words, options };
 }

@@ -1,6 +1,6 @@
 import { installedAgents } from '@holdfast/admin';
 import { type AgentQuery, formatAgentQuery, parseAgentQuery, useLocalAgents } from '@holdfast/crmsh-pcs';
-import { EXIT } from '@holdfast/model';
+import { EXIT, formatTable } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -63,12 +63,12 @@ export class AgentList extends HoldfastCommand {
         machines.filter(({ missing }) => missing.includes(agent) !== on).map(({ node }) => node);
       return { agent, on: has(true), missing: has(false) };
     });
-    const width = Math.max(...agents.map(({ length }) => length));
-    for (const { agent, on, missing } of availability) {
+    const rows = availability.map(({ agent, on, missing }) => {
       const lack =
         missing.length === 0 ? '' : `${on.length === 0 ? '' : '; '}missing on ${missing.join(' ')}`;
-      this.printLines(`${agent.padEnd(width)}  ${on.join(' ')}${lack}`);
-    }
+      return [agent, `${on.join(' ')}${lack}`];
+    });
+    for (const line of formatTable(rows)) this.printLines(line);
     if (unheard.length > 0) this.logToStderr(`no response from ${unheard.join(', ')}`);
     if (unheard.length > 0 || availability.some(({ missing }) => missing.length > 0))
       process.exitCode = EXIT.error;

@@ -1,5 +1,5 @@
 import { fetchConfiguration, withoutNode } from '@holdfast/admin';
-import { HoldfastError, namedAgents } from '@holdfast/model';
+import { formatTable, HoldfastError, namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster, type Finding } from '../../cluster/check-cluster.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
@@ -61,7 +61,7 @@ export class ClusterCheck extends PreviewableCommand {
   #printFinding({ level, subject, text, action }: Finding): void {
     // The subject `members` is a JSON value, so it cannot be renamed at its source.
     const label = subject === 'members' ? 'nodes' : subject;
-    this.printLines(`${MARKS[level].padEnd(8)} ${label.padEnd(8)} ${text}`);
-    if (action !== undefined) this.printLines(`${' '.repeat(18)}-> ${action}`);
+    const rows = [[MARKS[level], label, text], ...(action === undefined ? [] : [['', '', `-> ${action}`]])];
+    this.printLines(...formatTable(rows, { gap: 1, widths: [8, 8] }));
   }
 }
