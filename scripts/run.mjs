@@ -149,9 +149,9 @@ async function test(tier, selection) {
   process.exitCode = broken || failures.length > 0 ? 1 : 0;
 }
 
-/** Type-checks the tests and checks formatting and lint rules. Errors fail the run; warnings do not. */
+/** Checks what the build does not: other types, formatting, lint rules and unused code. Warnings do not fail it. */
 function checkTests() {
-  say('checking the test types, formatting and lint rules');
+  say('checking types, formatting, lint rules and unused code');
   runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, 'test')]);
   runOrExit(PINNED_NODE, [
     join(ROOT, 'node_modules/@biomejs/biome/bin/biome'),
@@ -159,6 +159,7 @@ function checkTests() {
     '--diagnostic-level=error',
     ROOT,
   ]);
+  runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/knip/bin/knip.js'), '--no-progress']);
 }
 
 function vitest() {

@@ -48,7 +48,7 @@ interface SetConfig {
 }
 
 /** Returns the `HOST:PORT` of this node's server in a new replica set. */
-export function ownAddress({ nodeName, parameters: { domain, port } }: Context): string {
+function ownAddress({ nodeName, parameters: { domain, port } }: Context): string {
   return `${nodeName}${domain === undefined ? '' : `.${domain}`}:${port}`;
 }
 

@@ -98,7 +98,7 @@ export function initialStandbyNames(context: Context, others: readonly string[])
 }
 
 /** Formats an acknowledgement requirement as `synchronous_standby_names`. */
-export function standbyNames(context: Context, { count, among }: replication.Acknowledgement): string {
+function standbyNames(context: Context, { count, among }: replication.Acknowledgement): string {
   if (count === 0) return '';
   // Use a dummy name so that commits block. With an empty list PostgreSQL would not wait.
   const names = among.length === 0 ? ['nobody'] : among.map((node) => standbyName(context, node));

@@ -101,7 +101,7 @@ export async function reconcileStandby(
 }
 
 /** Returns true if replay has paused because this server needs a restart with the primary's higher settings. */
-export async function needsHigherSettings(context: Context, { ordered }: ServerStatus): Promise<boolean> {
+async function needsHigherSettings(context: Context, { ordered }: ServerStatus): Promise<boolean> {
   return Object.keys(await higherValuesNeeded(context, ordered)).length > 0;
 }
 

@@ -113,17 +113,13 @@ export function exampleConfiguration(name: string, values: Readonly<Record<strin
 }
 
 /** Returns the output of `crm_mon -1`, or '' if it fails. The daemon serves it, so polling starts no Node.js. */
-export async function crmMon(guest: Guest): Promise<string> {
+async function crmMon(guest: Guest): Promise<string> {
   const { code, output } = await tryRun(guest, 'crm_mon -1', 60);
   return code === 0 ? output : '';
 }
 
 /** Waits until the output of `crm_mon -1` matches, and returns the match. */
-export function waitForStatus(
-  guest: Guest,
-  pattern: RegExp,
-  timeoutSeconds?: number,
-): Promise<RegExpExecArray> {
+function waitForStatus(guest: Guest, pattern: RegExp, timeoutSeconds?: number): Promise<RegExpExecArray> {
   return waitFor(`${guest} shows ${pattern}`, async () => pattern.exec(await crmMon(guest)), timeoutSeconds);
 }
 

@@ -2,7 +2,7 @@
  * Maximum characters per part of a staged change, and for a change that is sent whole. Each part takes one log round
  * trip, so smaller parts take longer in total and larger ones delay other requests.
  */
-export const PART_CHARS = 128 * 1024;
+const PART_CHARS = 128 * 1024;
 
 /** Splits a large change's operations into parts. Returns undefined if it can be sent in one request. */
 export function partsOf(change: unknown): readonly (readonly unknown[])[] | undefined {

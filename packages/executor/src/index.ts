@@ -1,11 +1,11 @@
 /** @holdfast/executor: runs resource agents and fence agents as processes of this host. See README.md. */
-export { AgentDescriptions, type InstalledAgent } from './agents/agent-descriptions.ts';
-export { type AgentDirectories, AgentLocator } from './agents/agent-locator.ts';
-export { type InstalledAgentDirectories, missingAgents } from './agents/missing-agents.ts';
+
+export { AgentLocator } from './agents/agent-locator.ts';
+export { missingAgents } from './agents/missing-agents.ts';
 export { createHostExecutor, type HostExecutor, type HostExecutorOptions } from './host-executor.ts';
 export { readSecret } from './secrets/read-secret.ts';
 export { resolveSecrets } from './secrets/resolve-secrets.ts';
 export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner/cpu-priority.ts';
 export { dropOomProtection } from './spawner/oom-protection.ts';
-export { LinuxWatchdog, type LinuxWatchdogOptions } from './watchdog/linux-watchdog.ts';
+export { LinuxWatchdog } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

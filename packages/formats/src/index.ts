@@ -3,32 +3,28 @@ export * from './agent-metadata/agent-metadata.ts';
 export { checkAgents } from './agent-metadata/check-agents.ts';
 export {
   type DescribedAgent,
-  type KnownAgent,
   type KnownAgents,
   knownAgents,
   privateParameterNames,
 } from './agent-metadata/known-agent.ts';
 export {
   baseEnvironment,
-  type HostEnvironment,
-  type OcfRun,
   ocfEnvironment,
 } from './agent-metadata/ocf-environment.ts';
-export { type AgentMetadataResult, parseAgentMetadata } from './agent-metadata/parse-agent-metadata.ts';
+export { parseAgentMetadata } from './agent-metadata/parse-agent-metadata.ts';
 export { pidFileOf } from './agent-metadata/pid-file.ts';
 export { suggestAgent } from './agent-metadata/suggest-name.ts';
 export { declaredConfiguration } from './apply/declared-configuration.ts';
 export { type CibWarning, childOf } from './cib-xml/element-reader.ts';
 export { formatCib, formatEntity } from './cib-xml/format-cib.ts';
 export { escapeAttribute, escapeText, formatXml, type XmlOutput, xml } from './cib-xml/format-xml.ts';
-export { type ParseCibOptions, parseCib } from './cib-xml/parse-cib.ts';
+export { parseCib } from './cib-xml/parse-cib.ts';
 export { readEntities } from './cib-xml/read-entity.ts';
 export { MOVED_OPTIONS } from './cib-xml/upgrade/upgrade-legacy-options.ts';
-export { readXml, type XmlElement, type XmlLimits } from './cib-xml/xml-element.ts';
+export { readXml, type XmlElement } from './cib-xml/xml-element.ts';
 export type { XmlEvents } from './cib-xml/xml-scanner.ts';
 export { canonicalStatement } from './crm-syntax/canonical-statement.ts';
 export {
-  type ParseStatementsOptions,
   parseStatement,
   parseStatements,
   STATEMENT_KEYWORDS,
@@ -36,11 +32,9 @@ export {
 export {
   printConfiguration,
   printObject,
-  type ShownObject,
-  type ShowOptions,
   showObjects,
 } from './crm-syntax/print-configuration.ts';
-export { nameMatcher, type PrintOptions, printStatement } from './crm-syntax/print-statement.ts';
+export { nameMatcher, printStatement } from './crm-syntax/print-statement.ts';
 export { assignment, assignments, quote } from './crm-syntax/print-values.ts';
 export * from './crm-syntax/statement.ts';
 export { type AdvisedAction, adviseOperations } from './edit/advise-operations.ts';
@@ -48,14 +42,14 @@ export { addWeakBond, shareTemplate } from './edit/assist-commands.ts';
 export { configurationOf } from './edit/build-configuration.ts';
 export { setClusterMaintenance } from './edit/cluster-maintenance.ts';
 export { commitEdit, type EditTarget } from './edit/commit-edit.ts';
-export { completeIds } from './edit/complete-ids.ts';
+
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
 export { resourcesOf } from './edit/constraint-resources.ts';
 export { findInBlocks, findPair, type PairIds, setInBlocks } from './edit/edit-attributes.ts';
-export { type GroupPosition, modifyGroup } from './edit/modify-group.ts';
+export { modifyGroup } from './edit/modify-group.ts';
 export { noSuchObject } from './edit/no-such-object.ts';
 export { preserveRuntimeRecords } from './edit/preserve-runtime-records.ts';
-export type { PutMode } from './edit/put-statement.ts';
+
 export type { ResourceSection } from './edit/resource-blocks.ts';
 export * from './edit/resource-commands.ts';
 export { selectObjects } from './edit/select-objects.ts';
@@ -65,4 +59,4 @@ export { clearTimedStop, stopUntil } from './edit/timed-stop.ts';
 export * from './edit/trace-operations.ts';
 export { formatActionGraph } from './graph/format-action-graph.ts';
 export { decodeText } from './text/decode-text.ts';
-export { isXml, type ReadTextOptions, readConfiguration, readStatements } from './text/read-text.ts';
+export { isXml, readConfiguration, readStatements } from './text/read-text.ts';

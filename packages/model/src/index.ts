@@ -4,7 +4,6 @@ export * from './change/configuration-change.ts';
 export * from './change/diff-configurations.ts';
 export * from './change/entity.ts';
 export {
-  type ConfigurationList,
   configurationLists,
   listFromJsonChunks,
   listToJsonChunks,
@@ -23,7 +22,6 @@ export {
   OPTION_DEFAULTS,
   OPTIONS_WITHOUT_EFFECT,
   type OptionName,
-  type OptionValue,
   optionValue,
   RENAMED_OPTIONS,
 } from './configuration/cluster-options.ts';
@@ -50,7 +48,6 @@ export { inWrittenOrder, writtenOrder } from './configuration/section-order.ts';
 export {
   type BlockById,
   resourceBlocks,
-  type UnconditionalBlocksOptions,
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
 export * from './detection-timing.ts';
@@ -80,7 +77,7 @@ export * from './replication/reinit-request.ts';
 export { withRecordsRenamed } from './replication/renamed-databases.ts';
 export * from './replication/replica-report.ts';
 export * from './replication/replica-set.ts';
-export type { MemberView, SetMember } from './replication/replica-set-view.ts';
+export type { SetMember } from './replication/replica-set-view.ts';
 export * from './replication/replication-record.ts';
 export {
   blocksCommits,
@@ -93,8 +90,8 @@ export { expandSubmatches } from './rules/attribute-expression.ts';
 export { calendarFromEpoch, formatDateText, formatUtc } from './rules/calendar.ts';
 export { addDuration, type CalendarDuration, parseCalendarDuration } from './rules/calendar-duration.ts';
 export { compareVersions } from './rules/compare-values.ts';
-export { type DatePosition, datePosition } from './rules/date-expression.ts';
-export { type EvaluateBlocksOptions, evaluateBlocks } from './rules/evaluate-blocks.ts';
+export { datePosition } from './rules/date-expression.ts';
+export { evaluateBlocks } from './rules/evaluate-blocks.ts';
 export { evaluateRule } from './rules/evaluate-rule.ts';
 export { parseTime, writtenOffset } from './rules/parse-time.ts';
 export { ReferenceIndex } from './rules/reference-index.ts';
@@ -114,11 +111,7 @@ export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known
 export { agentsIn, namedAgents } from './validate/named-agents.ts';
 export * from './validate/secret-uses.ts';
 export * from './validate/unsupported.ts';
-export {
-  type ValidationOptions,
-  type ValidationResult,
-  validateConfiguration,
-} from './validate/validate-configuration.ts';
+export { validateConfiguration } from './validate/validate-configuration.ts';
 export { valueProblem } from './validate/value-syntax.ts';
 export * from './values/agent-name.ts';
 export * from './values/boolean.ts';

@@ -5,13 +5,13 @@ export { type StoreReply, type StoreRequest, witnessExchange } from './authority
 export { ClusterNode } from './cluster-node.ts';
 export * from './first-record.ts';
 export { hasBootedSince } from './incarnations/boot-record.ts';
-export type { RememberedPeer } from './incarnations/peer-memory.ts';
+
 export { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 export * from './io.ts';
 export { SPARSE_MESH_LEVEL } from './mesh.ts';
 export { decodePeerEnvelope } from './peer-envelope.ts';
 export { emptyPolicyAnswer, failedPolicyAnswer, policyAnswer } from './policy-answer.ts';
-export type { Holder, Holding, ReleaseEvidence, ReplicatedCommand } from './replicated/command.ts';
-export { forcedRecovery, type RecoveryDecision } from './replicated/forced-recovery.ts';
+export type { ReplicatedCommand } from './replicated/command.ts';
+export { forcedRecovery } from './replicated/forced-recovery.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export { STATUS_TOPIC } from './status/status-publisher.ts';

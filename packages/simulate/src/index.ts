@@ -1,14 +1,14 @@
 /** @holdfast/simulate: applies hypothetical events to a cluster and reports the outcome. See README.md. */
 
 export { effectiveTime, executionDate } from './effective-time.ts';
-export { type InjectedEvents, type InjectionResult, injectEvents } from './events/inject-events.ts';
-export { formatModification, type Modification } from './events/modification.ts';
-export { type OperationSpec, parseOperationSpec } from './events/operation-spec.ts';
-export { type FailureFilter, simulateCleanup } from './events/simulate-cleanup.ts';
-export { StatusEditor } from './events/status-editor.ts';
+export { type InjectedEvents, injectEvents } from './events/inject-events.ts';
+export { formatModification } from './events/modification.ts';
+export { parseOperationSpec } from './events/operation-spec.ts';
+export { simulateCleanup } from './events/simulate-cleanup.ts';
+
 export * from './output/index.ts';
-export type { ExecutedAction, ExecuteOptions, InjectedFailure } from './playback/execute-action.ts';
-export { type PlaybackResult, playGraph } from './playback/play-graph.ts';
+
+export { playGraph } from './playback/play-graph.ts';
 export { containersOf } from './preview/bundle-containers.ts';
 export { computePreview } from './preview/compute-preview.ts';
 export { inactiveAfterLoss } from './preview/inactive-after-loss.ts';
@@ -18,10 +18,10 @@ export { type PreviewStep, previewLines, type TransitionPreview } from './previe
 export { type Activity, settle } from './preview/settle.ts';
 export type { InactiveResource } from './preview/sort-causes-first.ts';
 export { computeStableTransition } from './preview/stable-transition.ts';
-export { type RequestedPlacement, whyNotPlaced } from './preview/why-not-placed.ts';
+export { whyNotPlaced } from './preview/why-not-placed.ts';
 export { simulationToJson } from './report/simulation-json.ts';
-export { formatReport, type ReportOptions } from './report/simulation-report.ts';
+export { formatReport } from './report/simulation-report.ts';
 export { formatReportXml } from './report/simulation-xml.ts';
-export { formatSimulation, type SimulationTexts, simulate, simulateDocument } from './simulate.ts';
+export { formatSimulation, simulate, simulateDocument } from './simulate.ts';
 export { type SimulateEventsOptions, type SimulationOutcome, simulateEvents } from './simulate-events.ts';
 export type { SimulateOptions, Simulation } from './simulation.ts';

@@ -1,5 +1,5 @@
 /** @holdfast/simulator: deterministic, seeded simulation of a cluster of node cores. See README.md. */
-export type { Finding } from './checkers/finding.ts';
+
 export type { RecoveryTime } from './checkers/l9-recovery-time.ts';
 export type { DlmCounts } from './checkers/s26-dlm.ts';
 export type { FaultKind } from './faults/fault-set.ts';
@@ -10,7 +10,7 @@ export { configuredWith, drawSiteDesign, type SiteDesign } from './operator/site
 export { spellConfiguration } from './operator/spelling.ts';
 export { runPlainFailures } from './plain-failures.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
-export { Scenario, type ScenarioOptions } from './scenario.ts';
+export { Scenario } from './scenario.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';
 export type { ClusterShape } from './workload/cluster-shape.ts';
 export { SimulatedDisk } from './world/disk.ts';

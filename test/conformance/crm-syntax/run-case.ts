@@ -205,7 +205,7 @@ function canonicalForms(statements: readonly ParsedStatement[]): string[] {
 }
 
 /** Joins continuation lines and collapses whitespace. */
-export function oneLine(text: string): string {
+function oneLine(text: string): string {
   return text
     .replace(/ *\\\n\s*/g, ' ')
     .replace(/[ \t]+/g, ' ')

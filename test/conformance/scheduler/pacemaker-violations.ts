@@ -15,7 +15,7 @@ import type { Property } from './properties.ts';
  *   waited for fencing or for another stop happen only in the next one;
  * - transitions that do not settle: the causes of a non-empty second transition, repeated indefinitely.
  */
-export function pacemakerViolations(property: Property, ours: Simulation, graph: ActionGraph): string[] {
+function pacemakerViolations(property: Property, ours: Simulation, graph: ActionGraph): string[] {
   const { nowSeconds, input } = ours;
   const playback = playGraph(graph, input, { nowSeconds, failures: [] });
   const revised = unpackCluster(playback.information, {

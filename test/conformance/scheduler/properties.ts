@@ -102,7 +102,7 @@ function mandatoryColocations(simulation: Simulation): string[] {
 const MAX_RUNS = 6;
 
 /** Runs further transitions until one is empty or repeats the last, and returns the actions of each. */
-export function leftovers({ playback, nowSeconds, current }: Simulation): string[][] {
+function leftovers({ playback, nowSeconds, current }: Simulation): string[][] {
   const runs: string[][] = [];
   const { pacemakerCompatible } = current;
   let { information, outcome } = playback;

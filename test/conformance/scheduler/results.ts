@@ -33,7 +33,7 @@ export function runCase(test: SchedulerCase, pacemakerCompatible = true): CaseOu
   return simulateDocument(readInput(test), { ...timeOf(test), pacemakerCompatible });
 }
 
-export function checkCase(test: SchedulerCase, withFeatures = true): CaseResult {
+function checkCase(test: SchedulerCase, withFeatures = true): CaseResult {
   const features = withFeatures ? featuresOf(readInput(test)) : [];
   try {
     const actual = runCase(test);

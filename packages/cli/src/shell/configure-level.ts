@@ -68,7 +68,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   ptest: 'simulate',
 };
 /** All keywords of the `configure` level that may be abbreviated. */
-export const CONFIGURE_KEYWORDS: readonly string[] = [
+const CONFIGURE_KEYWORDS: readonly string[] = [
   ...CONFIGURE_COMMANDS,
   ...Object.keys(ALIASES),
   ...STATEMENT_KEYWORDS,

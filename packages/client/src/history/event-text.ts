@@ -95,7 +95,7 @@ function auditText({ who, host, action, reason, version }: EventFields['audit'])
 }
 
 /** Describes a finished operation and its duration, including the agent's exit reason if it failed. */
-export function operationText(fields: EventFields['operation-ended']): string {
+function operationText(fields: EventFields['operation-ended']): string {
   const { resource, operation, node, failed, tookMs, rcCode, targetRc = OCF.ok, opStatus, reason } = fields;
   if (!failed) return `${resource}: ${operation} on ${node} succeeded after ${durationText(tookMs)}`;
   if (operation === 'monitor' && rcCode === OCF.notRunning)

@@ -88,7 +88,7 @@ export function argumentAt(args: readonly string[], at: number, what: string): s
   return found;
 }
 
-export function describeEntry(entry: Entry): string {
+function describeEntry(entry: Entry): string {
   if (entry.kind === 'command') return `${entry.index} "${entry.payload}"`;
   if (entry.kind === 'noop') return `${entry.index} (opens term ${entry.term})`;
   return `${entry.index} members ${describeMembers(entry.payload.members)}`;

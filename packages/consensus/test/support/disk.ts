@@ -33,7 +33,7 @@ export class Disk {
 }
 
 /** Returns the persistent state after a batch is applied. */
-export function applyBatch(state: PersistentState, batch: PersistBatch): PersistentState {
+function applyBatch(state: PersistentState, batch: PersistBatch): PersistentState {
   let entries = batch.replacesLog ? [] : [...state.entries];
   const { truncateFrom, compactTo } = batch;
   if (truncateFrom !== undefined) entries = entries.filter(({ index }) => index < truncateFrom);

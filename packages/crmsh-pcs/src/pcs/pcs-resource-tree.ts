@@ -22,7 +22,7 @@ export function resourceOf(draft: ConfigurationDraft, id: string): ResourceState
 }
 
 /** Returns the primitive with the given id. @throws HoldfastError NO_SUCH_OBJECT, USAGE for other kinds */
-export function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveStatement {
+function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveStatement {
   const found = resourceOf(draft, id);
   if (found.kind !== 'primitive') throw usageError(`${id} is a ${found.kind}: specify a primitive in it`);
   return found;

@@ -15,7 +15,7 @@ import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
 
 /** The default port of a cluster link. */
-export const DEFAULT_PORT = 7420;
+const DEFAULT_PORT = 7420;
 /** The default metrics port, the same as ha_cluster_exporter's. */
 const METRICS_PORT = 9664;
 /** The default port for load balancer health checks, the same as Patroni's. */

@@ -87,7 +87,7 @@ Object.setPrototypeOf(Attributes.prototype, null);
 Reflect.deleteProperty(Attributes.prototype, 'constructor');
 
 /** Returns all attributes of a tag, by name. */
-export function attributesOf(tag: XmlTag): Attributes {
+function attributesOf(tag: XmlTag): Attributes {
   const attributes = new Attributes();
   const { names } = tag.shape;
   for (let i = 0; i < names.length; i++) attributes[names[i] as string] = tag.values[i] as string;

@@ -87,6 +87,6 @@ export function isSameAgent(one: AgentOf, other: AgentOf): boolean {
 }
 
 /** Returns an agent's unique name, `class:provider:type`. */
-export function nameOf(agent: AgentOf): string {
+function nameOf(agent: AgentOf): string {
   return `${agent.class}:${agent.provider ?? ''}:${agent.type}`;
 }

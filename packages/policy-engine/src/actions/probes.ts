@@ -31,7 +31,7 @@ function waitsForReconnect({ connection, remoteWasFenced }: NodeInstance): boole
 }
 
 /** Schedules any probes that a resource or its children need on a node. Returns whether it added one. */
-export function probe(state: ClusterState, resource: ResourceInstance, node: NodeInstance): boolean {
+function probe(state: ClusterState, resource: ResourceInstance, node: NodeInstance): boolean {
   switch (resource.kind) {
     case 'primitive':
       return probePrimitive(state, resource, node);

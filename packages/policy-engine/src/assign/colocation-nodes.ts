@@ -5,7 +5,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
 /** Returns the value that a colocation compares nodes by: its `node-attribute`, or the node name. */
-export function placeOf(node: NodeInstance, colocation: Colocation | undefined): string | undefined {
+function placeOf(node: NodeInstance, colocation: Colocation | undefined): string | undefined {
   const attribute = colocation?.nodeAttribute;
   return attribute === undefined ? node.colocationKey : node.attributes.get(attribute);
 }

@@ -74,9 +74,3 @@ export function ancestry(resource: ResourceInstance | undefined): ResourceInstan
   for (let each = resource; each !== undefined; each = each.parent) result.push(each);
   return result;
 }
-
-/** Returns a guest node's host: the container's assigned node, else its current node. */
-export function hostOf(node: NodeInstance): NodeInstance | undefined {
-  const launcher = node.connection?.launcher;
-  return launcher?.assignedTo ?? launcher?.runningOn[0];
-}

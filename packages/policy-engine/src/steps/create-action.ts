@@ -155,7 +155,7 @@ function applyQuorumPolicy(state: ClusterState, action: Action, resource: Resour
 }
 
 /** Returns whether a resource is active. With `all`, every child must be active; otherwise one suffices. */
-export function isActive(resource: ResourceInstance, all: boolean): boolean {
+function isActive(resource: ResourceInstance, all: boolean): boolean {
   if (resource.isPrimitive) {
     for (const node of resource.runningOn) {
       // A managed resource on an offline node counts as active only while that node is unclean.

@@ -39,7 +39,7 @@ function guestConnection(host: ResourceInstance, name: string): Primitive {
 }
 
 /** Builds the `ocf:pacemaker:remote` primitive that connects to a guest node. */
-export function connectionPrimitive(init: {
+function connectionPrimitive(init: {
   id: string;
   container: string;
   allowMigrate?: string | undefined;
