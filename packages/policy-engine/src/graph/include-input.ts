@@ -1,11 +1,4 @@
-import {
-  type Action,
-  ActionFlag,
-  type NodeInstance,
-  OrderFlag,
-  type Relation,
-  type ResourceInstance,
-} from '../state/index.ts';
+import { type Action, ActionFlag, OrderFlag, type Relation, type ResourceInstance } from '../state/index.ts';
 
 /** Ordering flags under which an unrunnable `first` action still counts as an input of `then`. */
 const BLOCKING =
