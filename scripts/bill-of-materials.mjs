@@ -4,14 +4,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PINNED_NODE, ROOT } from './setup.mjs';
 
+/** @import { Dependency } from './dependencies.mjs' */
+
 /** Entries of `process.versions` that are not libraries. */
 const NOT_LIBRARIES = new Set(['node', 'modules', 'napi', 'unicode', 'tz', 'cldr']);
+/** @type {Record<string, string>} */
 const LIBRARY_NAMES = { ares: 'c-ares', uv: 'libuv' };
 
 /**
  * Returns the bill of materials as JSON. It has no timestamp, so that builds are reproducible.
- * @param version the Holdfast version
- * @param packages the result of `withDependencies`
+ * @param {string} version the Holdfast version
+ * @param {readonly Dependency[]} packages
  */
 export function billOfMaterials(version, packages) {
   const { packages: locked } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
@@ -31,6 +34,10 @@ export function billOfMaterials(version, packages) {
   return `${JSON.stringify(bill, null, 2)}\n`;
 }
 
+/**
+ * @param {Dependency} entry
+ * @param {{ integrity?: string } | undefined} locked
+ */
 function packageComponent(entry, locked) {
   const { name, version, license } = entry;
   const [, integrity] = /^sha512-(.+)$/.exec(locked?.integrity ?? '') ?? [];
@@ -74,12 +81,16 @@ function nodeComponent() {
   };
 }
 
-/** Returns the packages that no other package needs, which are Holdfast's direct dependencies. */
+/**
+ * Returns the packages that no other package needs, which are Holdfast's direct dependencies.
+ * @param {readonly Dependency[]} packages
+ */
 function directOf(packages) {
   const needed = new Set(packages.flatMap(({ needs }) => needs));
   return packages.filter(({ place }) => !needed.has(place));
 }
 
+/** @param {Dependency} entry */
 function refOf({ place }) {
   return place;
 }

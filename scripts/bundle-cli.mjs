@@ -18,6 +18,7 @@ const QUICK = ['simulate/quick-crm-simulate.ts', 'tool/quick-tool.ts', 'complete
 /**
  * The fast path of `status` executes no `import()`. esbuild would still follow those in unused modules, and it cannot
  * remove dead code from any package that they reach.
+ * @type {import('esbuild').Plugin}
  */
 const withoutDynamicImports = {
   name: 'without-dynamic-imports',
@@ -25,6 +26,7 @@ const withoutDynamicImports = {
     onResolve({ filter: /./ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined));
   },
 };
+/** @type {import('esbuild').Plugin} */
 const externalQuickEntries = {
   name: 'quick-apart',
   setup({ onResolve }) {
@@ -41,9 +43,10 @@ const externalQuickEntries = {
 export async function bundleCli() {
   rmSync(BUNDLE, { recursive: true, force: true });
   mkdirSync(BUNDLE, { recursive: true });
-  const commands = readdirSync(join(SOURCES, 'commands'), { recursive: true })
+  const commands = readdirSync(join(SOURCES, 'commands'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts'))
     .map((path) => join(SOURCES, 'commands', path));
+  /** @type {import('esbuild').BuildOptions} */
   const common = {
     absWorkingDir: ROOT,
     outdir: BUNDLE,
@@ -91,7 +94,11 @@ export async function bundleCli() {
   await writeManifest(commands.length);
 }
 
-/** Writes a shell script without a file extension that runs the bundle. */
+/**
+ * Writes a shell script without a file extension that runs the bundle.
+ * @param {string} name
+ * @param {string} word
+ */
 function writeLauncher(name, word) {
   const called = word === '' ? '' : `export HOLDFAST_CALLED_AS=${word}\n`;
   // Each subprocess costs milliseconds, so `readlink` runs only if the script is called through a symlink.
@@ -119,14 +126,21 @@ exec "\${self%/*}/holdfast" tool "$name" "$@"
   chmodSync(join(BUNDLE, 'cluster-tool'), 0o755);
 }
 
-/** Writes the oclif manifest. Checks the command count, since oclif omits commands that fail to load. */
+/**
+ * Writes the oclif manifest. Checks the command count, since oclif omits commands that fail to load.
+ * @param {number} expected
+ */
 async function writeManifest(expected) {
   const { Config, settings } = await import('@oclif/core');
   settings.enableAutoTranspile = false;
   rmSync(join(PACKAGE, 'oclif.manifest.json'), { force: true });
   const config = new Config({ root: PACKAGE, ignoreManifest: true });
   await config.load();
-  const manifest = config.plugins.get('@holdfast/cli')?.manifest;
+  // The class of a plugin declares its manifest, but the interface that `plugins` returns does not.
+  const plugin = /** @type {import('@oclif/core').Plugin | undefined} */ (
+    config.plugins.get('@holdfast/cli')
+  );
+  const manifest = plugin?.manifest;
   const found = Object.keys(manifest?.commands ?? {}).length;
   if (found !== expected) throw new Error(`the manifest contains only ${found} of ${expected} commands`);
   writeFileSync(join(PACKAGE, 'oclif.manifest.json'), `${JSON.stringify(manifest)}\n`);

@@ -12,6 +12,7 @@ const BUNDLE = join(ROOT, 'packages/dashboard/dist/bundle');
 export async function bundleDashboard() {
   rmSync(BUNDLE, { recursive: true, force: true });
   mkdirSync(join(BUNDLE, 'page'), { recursive: true });
+  /** @type {import('esbuild').BuildOptions} */
   const common = {
     absWorkingDir: ROOT,
     bundle: true,

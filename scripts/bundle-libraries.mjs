@@ -27,12 +27,16 @@ for (const name of LIBRARIES) {
   copyTypes(name, join(directory, 'types'));
 }
 
-/** Copies a package's declarations and all that they import, rewriting the imports as relative paths. */
+/**
+ * Copies a package's declarations and all that they import, rewriting the imports as relative paths.
+ * @param {string} name
+ * @param {string} directory
+ */
 function copyTypes(name, directory) {
   const waiting = [`${name}/index.d.ts`];
   const seen = new Set(waiting);
   for (const path of waiting) {
-    const [owner, ...rest] = path.split('/');
+    const [owner = '', ...rest] = path.split('/');
     const text = readFileSync(join(ROOT, 'packages', owner, 'dist', ...rest), 'utf8');
     const rewritten = text.replace(IMPORT, (whole, before, target) => {
       const found = declarationOf(path, target);
@@ -47,7 +51,11 @@ function copyTypes(name, directory) {
   }
 }
 
-/** Returns the declaration file of an import as PACKAGE/FILE, or undefined for a third-party module. */
+/**
+ * Returns the declaration file of an import as PACKAGE/FILE, or undefined for a third-party module.
+ * @param {string} path
+ * @param {string} target
+ */
 function declarationOf(path, target) {
   if (target.startsWith('@holdfast/')) return `${target.slice('@holdfast/'.length)}/index.d.ts`;
   return target.startsWith('.') ? join(dirname(path), target).replace(/\.[jt]s$/, '.d.ts') : undefined;

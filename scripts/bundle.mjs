@@ -77,6 +77,7 @@ await buildAgents();
  * Writes the shell script that starts the daemon. It limits malloc to two arenas to save memory. It enlarges the libuv
  * thread pool, because a hung disk blocks one thread each for the store, history, log and measurements. It trusts the
  * system CAs for self-hosted object stores; older Node.js versions ignore that variable.
+ * @param {string} bundle
  */
 function writeLauncher(bundle) {
   const launcher = bundle.replace(/\.mjs$/, '');

@@ -5,7 +5,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 
-/** esbuild options for a bundle that `writeCachedProgram` can load: one function, without `import` statements. */
+/**
+ * esbuild options for a bundle that `writeCachedProgram` can load: one function, without `import` statements.
+ * @type {import('esbuild').BuildOptions}
+ */
 export const CACHED_BUNDLE_OPTIONS = {
   format: 'iife',
   define: { 'import.meta.url': '__moduleUrl' },
@@ -23,12 +26,19 @@ for (const flag of flags) require('node:v8').setFlagsFromString(flag);
 const script = new (require('node:vm').Script)(readFileSync(source, 'latin1'), { filename: source });
 writeFileSync(cache, script.createCachedData());`;
 
-/** Returns the path of the bundle that the program `file` loads. */
+/**
+ * Returns the path of the bundle that the program `file` loads.
+ * @param {string} file
+ */
 export function sourceOf(file) {
   return file.replace(/\.mjs$/, '.js');
 }
 
-/** Writes the program `file`, which runs the bundle `sourceOf(file)` from its code cache, or without it if it must. */
+/**
+ * Writes the program `file`, which runs the bundle `sourceOf(file)` from its code cache, or without it if it must.
+ * @param {string} file
+ * @param {readonly string[]} v8Flags
+ */
 export function writeCachedProgram(file, v8Flags) {
   const source = sourceOf(file);
   // V8 needs two bytes per character for the whole source if one character does. esbuild leaves those in regular
@@ -46,6 +56,10 @@ export function writeCachedProgram(file, v8Flags) {
   writeFileSync(file, loaderText(basename(source), digest.length));
 }
 
+/**
+ * @param {string} name
+ * @param {number} digestLength
+ */
 function loaderText(name, digestLength) {
   return `const { existsSync, readFileSync } = process.getBuiltinModule('node:fs');
 const { createRequire } = process.getBuiltinModule('node:module');

@@ -3,7 +3,12 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readCommands } from './manual.mjs';
 
-/** Writes the three completion files to their standard locations in the package tree. */
+/** @typedef {Map<string, Map<string, string>>} Completions */
+
+/**
+ * Writes the three completion files to their standard locations in the package tree.
+ * @param {string} tree
+ */
 export function writeCompletion(tree) {
   const words = completionsByPath(readCommands());
   const files = {
@@ -33,10 +38,19 @@ const LIVE_BASH = `_holdfast_names() {
 }
 `;
 
-/** Maps each command path, joined by spaces, to its subcommands and flags with their descriptions. */
+/**
+ * Maps each command path, joined by spaces, to its subcommands and flags with their descriptions.
+ * @param {ReturnType<typeof readCommands>} commands
+ */
 function completionsByPath(commands) {
+  /** @type {Completions} */
   const places = new Map([['', new Map()]]);
-  const at = (place) => places.get(place) ?? places.set(place, new Map()).get(place);
+  /** @param {string} place */
+  const at = (place) => {
+    const next = places.get(place) ?? new Map();
+    places.set(place, next);
+    return next;
+  };
   for (const { id, summary = '', flags = {} } of commands) {
     const words = id.split(':');
     words.forEach((word, index) => {
@@ -62,11 +76,13 @@ const FIND_COMMAND_PATH = `  local place= reached= word= behind=
   done
 `;
 
+/** @param {Completions} words */
 function findCommandPath(words) {
   const known = [...words.keys()].filter((place) => place !== '').map((place) => `'${place}'`);
   return FIND_COMMAND_PATH.replace('%PLACES%', known.join('|'));
 }
 
+/** @param {Completions} words */
 function bash(words) {
   const cases = [...words].map(([place, next]) => `    '${place}') words='${[...next.keys()].join(' ')}' ;;`);
   return `# bash completion of holdfast(1)
@@ -89,9 +105,10 @@ complete -o default -F _holdfast_names crm pcs
 `;
 }
 
+/** @param {Completions} words */
 function zsh(words) {
-  const quote = (text) => `'${text.replaceAll("'", "'\\''")}'`;
-  const entries = (next) =>
+  const quote = (/** @type {string} */ text) => `'${text.replaceAll("'", "'\\''")}'`;
+  const entries = (/** @type {Map<string, string>} */ next) =>
     [...next].map(([word, meaning]) => quote(`${word}:${meaning.replaceAll(':', '\\:')}`)).join(' ');
   const cases = [...words].map(([place, next]) => `    '${place}') next=(${entries(next)}) ;;`);
   return `#compdef holdfast crm pcs
@@ -117,8 +134,9 @@ _holdfast "$@"
 `;
 }
 
+/** @param {Completions} words */
 function fish(words) {
-  const quote = (text) => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
+  const quote = (/** @type {string} */ text) => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
   const lines = [...words].flatMap(([place, next]) =>
     [...next].map(([word, meaning]) => {
       const what = word.startsWith('--') ? `-l ${word.slice(2)}` : `-f -a ${word}`;

@@ -9,6 +9,7 @@ import { SBIN_LINKS, TOOLS } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
 
 const FILES = join(ROOT, 'scripts/packaging');
+/** @type {Record<string, string>} */
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 const CONFIGURATION = 'etc/logrotate.d/holdfast';
 
@@ -26,8 +27,9 @@ export function hasDebianTools() {
 
 /**
  * Writes dist/holdfast_VERSION_ARCHITECTURE.deb.
- * @param tree the package tree, to which Debian-only files are added temporarily
- * @param arch CPU architecture, as in `process.arch`
+ * @param {string} tree the package tree, to which Debian-only files are added temporarily
+ * @param {string} version
+ * @param {string} arch CPU architecture, as in `process.arch`
  * @returns the path of the package
  */
 export function packDebian(tree, version, arch) {
@@ -70,6 +72,7 @@ export function packDebian(tree, version, arch) {
   return target;
 }
 
+/** @param {{ version: string, architecture: string, kibibytes: number }} fields */
 function controlText({ version, architecture, kibibytes }) {
   return `Package: holdfast
 Version: ${version}
@@ -96,6 +99,7 @@ License: Apache-2.0
  On Debian systems the text is in /usr/share/common-licenses/Apache-2.0.
 `;
 
+/** @param {string} tree */
 function filesBelow(tree) {
   return treeEntries(tree)
     .filter(({ isFile }) => isFile)

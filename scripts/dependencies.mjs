@@ -4,13 +4,22 @@ import { dirname, join, relative } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 /**
+ * @typedef {object} Dependency
+ * @property {string} place its path in the repository, which is also its key
+ * @property {string} name
+ * @property {string} version
+ * @property {string | undefined} license
+ * @property {string[]} needs the places of its own dependencies
+ */
+
+/**
  * Returns the given packages and their transitive dependencies, sorted by path.
- * @param names names of packages in node_modules
- * @returns for each: `place` (its path in the repository, also its key), `name`, `version`, `license`, and the paths it
- * `needs`
+ * @param {readonly string[]} names names of packages in node_modules
  */
 export function withDependencies(names) {
+  /** @type {Map<string, Dependency>} */
   const found = new Map();
+  /** @type {(name: string, from: string) => string[]} */
   const visit = (name, from) => {
     const directory = installedFrom(name, from);
     // Optional dependencies for other platforms are not installed.
@@ -19,6 +28,7 @@ export function withDependencies(names) {
     if (found.has(place)) return [place];
     const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
     const { version, license, dependencies, optionalDependencies } = manifest;
+    /** @type {Dependency} */
     const entry = { place, name, version, license, needs: [] };
     found.set(place, entry);
     const needed = Object.keys({ ...dependencies, ...optionalDependencies });
@@ -32,7 +42,12 @@ export function withDependencies(names) {
   return [...found.values()].sort((a, b) => (a.place < b.place ? -1 : 1));
 }
 
-/** Resolves a package from a directory upwards, as Node.js does. Undefined if it is not installed. */
+/**
+ * Resolves a package from a directory upwards, as Node.js does. Undefined if it is not installed.
+ * @param {string} name
+ * @param {string} directory
+ * @returns {string | undefined}
+ */
 function installedFrom(name, directory) {
   const candidate = join(directory, 'node_modules', name);
   if (existsSync(join(candidate, 'package.json'))) return candidate;

@@ -3,7 +3,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, runOrExit, say } from './setup.mjs';
 
-/** Maps each installed package, which fixes the version, to the name of its platform-specific package. */
+/**
+ * Maps each installed package, which fixes the version, to the name of its platform-specific package.
+ * @type {Record<'node' | 'koffi', (platform: string) => string>}
+ */
 const PARTS = {
   node: (platform) => `node-${platform}`,
   koffi: (platform) => `@koromix/koffi-${platform}`,
@@ -11,10 +14,11 @@ const PARTS = {
 
 /**
  * Downloads the packages into dist/parts-PLATFORM, unless they are already there.
- * @param platform for example `linux-arm64`
+ * @param {string} platform for example `linux-arm64`
  * @returns the directory of each package, keyed as in `PARTS`
  */
 export function foreignParts(platform) {
+  /** @type {Record<string, string>} */
   const directories = {};
   for (const [name, foreignName] of Object.entries(PARTS)) {
     const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8'));
@@ -42,5 +46,5 @@ export function foreignParts(platform) {
     ]);
     rmSync(archive);
   }
-  return directories;
+  return /** @type {Record<keyof typeof PARTS, string>} */ (directories);
 }

@@ -2,6 +2,7 @@
  * An esbuild plugin that loads `node:http`, `node:fs` and `node:util` with `process.getBuiltinModule`. An ES import
  * would evaluate their lazy exports: `WebSocket` loads all of undici (40 ms and several MiB per process), and `promises`
  * loads the stream modules.
+ * @type {import('esbuild').Plugin}
  */
 export const lazyBuiltins = {
   name: 'lazy-builtins',

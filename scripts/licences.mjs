@@ -3,12 +3,16 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { ROOT } from './setup.mjs';
 
+/** @import { Dependency } from './dependencies.mjs' */
+
 const LICENCE = /^(un)?licen[cs]e|^copying|^notice|^copyright/i;
 /** Directory in which npm installs the pinned Node.js. */
 const NODE = join(ROOT, `node_modules/node/node_modules/node-${process.platform}-${process.arch}`);
 
 /**
  * Writes a directory of licence texts for Node.js and for each package, and the index `packages.txt`.
+ * @param {string} directory
+ * @param {readonly Dependency[]} packages
  * @throws Error if a package has no licence text and therefore must not be redistributed
  */
 export function writeLicences(directory, packages) {
@@ -27,13 +31,20 @@ export function writeLicences(directory, packages) {
   writeFileSync(join(directory, 'packages.txt'), lines.sort().join(''));
 }
 
-/** Returns the directory name for a package. A nested second version gets a version suffix. */
+/**
+ * Returns the directory name for a package. A nested second version gets a version suffix.
+ * @param {Dependency} entry
+ */
 function directoryNameOf({ place, name, version }) {
   const plain = name.replace('/', '__');
   return place === `node_modules/${name}` ? plain : `${plain}@${version}`;
 }
 
-/** Finds a package's licence texts, falling back to another package from the same repository. */
+/**
+ * Finds a package's licence texts, falling back to another package from the same repository.
+ * @param {Dependency} entry
+ * @param {readonly Dependency[]} packages
+ */
 function textsOf(entry, packages) {
   const repository = repositoryOf(entry);
   const related = packages.filter((each) => repository !== undefined && repositoryOf(each) === repository);
@@ -44,12 +55,17 @@ function textsOf(entry, packages) {
   return undefined;
 }
 
+/** @param {Dependency} entry */
 function repositoryOf({ place }) {
   const { repository } = JSON.parse(readFileSync(join(ROOT, place, 'package.json'), 'utf8'));
   return typeof repository === 'object' ? repository.url : repository;
 }
 
-/** Finds licence files recursively, which includes those of vendored code. */
+/**
+ * Finds licence files recursively, which includes those of vendored code.
+ * @param {string} directory
+ * @returns {string[]}
+ */
 function textsIn(directory, below = '') {
   return readdirSync(join(directory, below), { withFileTypes: true }).flatMap((each) => {
     const path = join(below, each.name);
@@ -58,6 +74,11 @@ function textsIn(directory, below = '') {
   });
 }
 
+/**
+ * @param {string} from
+ * @param {string} to
+ * @param {readonly string[]} texts
+ */
 function copyTexts(from, to, texts) {
   for (const text of texts) {
     if (!existsSync(join(from, text))) throw new Error(`${join(from, text)} does not exist`);

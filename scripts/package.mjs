@@ -29,6 +29,8 @@ import { PINNED_NODE, ROOT, runOrExit, say } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
 
+/** @import { Dependency } from './dependencies.mjs' */
+
 const HOME = 'usr/lib/holdfast';
 /** The parts of the repository that are installed on a node. */
 const PARTS = [
@@ -77,7 +79,7 @@ const GROUP = 'g haclient -\n';
 /**
  * Writes dist/holdfast-VERSION-PLATFORM.tar.gz, its bill of materials and the distribution packages, and prints how to
  * install them.
- * @param arch target CPU architecture, as in `process.arch`
+ * @param {string} arch target CPU architecture, as in `process.arch`
  */
 export function packageAll(arch = process.arch) {
   const platform = `linux-${arch}`;
@@ -85,6 +87,7 @@ export function packageAll(arch = process.arch) {
   const archive = join(ROOT, `dist/holdfast-${version}-${platform}.tar.gz`);
   const packages = packagesInside();
   const bill = billOfMaterials(version, JSON.parse(JSON.stringify(packages).replaceAll(HERE, platform)));
+  /** @type {[where: string, path: string][]} */
   const made = [];
   const tree = mkdtempSync(join(tmpdir(), 'holdfast-package-'));
   try {
@@ -114,7 +117,10 @@ export function packageAll(arch = process.arch) {
     process.stdout.write(`${path}\non ${where} install ./${path.split('/').pop()}\n`);
 }
 
-/** Lists the archive entries in order: all files and symlinks, and the directories that Holdfast owns. */
+/**
+ * Lists the archive entries in order: all files and symlinks, and the directories that Holdfast owns.
+ * @param {string} tree
+ */
 function entriesOf(tree) {
   return treeEntries(tree)
     .filter(
@@ -123,8 +129,14 @@ function entriesOf(tree) {
     .map(({ path }) => path);
 }
 
+/**
+ * @param {string} tree
+ * @param {{ packages: readonly Dependency[], bill: string, version: string, platform: string }} release
+ */
 function layOut(tree, { packages, bill, version, platform }) {
+  /** @type {(path: string) => boolean} */
   const filter = (path) => isWanted(path, platform);
+  /** @type {(from: string, to: string) => void} */
   const place = (from, to) => cpSync(join(ROOT, from), join(tree, to), { recursive: true, filter });
   const foreign = platform === HERE ? undefined : foreignParts(platform);
   for (const part of PARTS) place(part, `${HOME}/${part}`);
@@ -185,6 +197,10 @@ const FOR_MUSL = /\/musl_[^/]+$|\.musl\.node$/;
 /** The command-line programs and release scripts of dependencies. */
 const OWN_TOOLS = /\/(?:bin\.js|build-test\.js|optional\.js|cnoke\.cjs|trampolines\.cjs|[^/]+\.sh)$/;
 
+/**
+ * @param {string} path
+ * @param {string} platform
+ */
 function isWanted(path, platform) {
   if (/\.map$|\/\.stamp$/.test(path) || FOR_MUSL.test(path)) return false;
   if (

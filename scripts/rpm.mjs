@@ -8,6 +8,7 @@ import { ROOT, runOrExit } from './setup.mjs';
 import { SHELL_LINKS } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
 
+/** @type {Record<string, string>} */
 const ARCHITECTURES = { x64: 'x86_64', arm64: 'aarch64' };
 /** Directories that Holdfast owns entirely. Elsewhere, files are listed individually. */
 const OWN_DIRECTORIES = ['/usr/lib/holdfast', '/usr/share/doc/holdfast'];
@@ -27,7 +28,12 @@ export function hasRpmTools() {
   return spawnSync('rpmbuild', ['--version'], { stdio: 'ignore' }).status === 0;
 }
 
-/** Writes dist/holdfast-VERSION-1.ARCHITECTURE.rpm from the tree. Returns its path. */
+/**
+ * Writes dist/holdfast-VERSION-1.ARCHITECTURE.rpm from the tree. Returns its path.
+ * @param {string} tree
+ * @param {string} version
+ * @param {string} arch
+ */
 export function packRpm(tree, version, arch) {
   const architecture = ARCHITECTURES[arch] ?? arch;
   const work = mkdtempSync(join(tmpdir(), 'holdfast-rpm-'));
@@ -52,8 +58,12 @@ export function packRpm(tree, version, arch) {
   }
 }
 
-// An upgrade deletes the files of the previous version after %post, so %posttrans adds the links once more.
+/**
+ * An upgrade deletes the files of the previous version after %post, so %posttrans adds the links once more.
+ * @param {{ tree: string, version: string }} release
+ */
 function specText({ tree, version }) {
+  /** @type {(name: string) => string} */
   const script = (name) => readFileSync(join(ROOT, 'scripts/packaging', name), 'utf8').replace(/^#!.*\n/, '');
   const files = treeEntries(tree)
     .filter(({ isFolder }) => !isFolder)

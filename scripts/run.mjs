@@ -152,7 +152,8 @@ async function test(tier, selection) {
 /** Checks what the build does not: other types, formatting, lint rules and unused code. Warnings do not fail it. */
 function checkTests() {
   say('checking types, formatting, lint rules and unused code');
-  runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, 'test')]);
+  for (const project of ['test', 'scripts'])
+    runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, project)]);
   runOrExit(PINNED_NODE, [
     join(ROOT, 'node_modules/@biomejs/biome/bin/biome'),
     'check',

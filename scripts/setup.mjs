@@ -12,7 +12,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -96,17 +96,23 @@ export function ensureBundled() {
 /** Links the commands. npm does not, because they are built only after it has installed the workspaces. */
 function linkCommands() {
   for (const command of COMMANDS) {
-    const link = join(ROOT, 'node_modules/.bin', command.split('/').pop());
+    const link = join(ROOT, 'node_modules/.bin', basename(command));
     rmSync(link, { force: true });
     symlinkSync(join('../..', command), link);
   }
 }
 
+/** @param {string} text */
 export function say(text) {
   process.stderr.write(`holdfast: ${text}\n`);
 }
 
-/** Runs a program with inherited stdio. If it fails, exits with its exit code. */
+/**
+ * Runs a program with inherited stdio. If it fails, exits with its exit code.
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {import('node:child_process').SpawnSyncOptions} options
+ */
 export function runOrExit(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: ROOT, stdio: 'inherit', ...options });
   if (result.error) say(`${command}: ${result.error.message}`);
@@ -116,6 +122,9 @@ export function runOrExit(command, args, options = {}) {
 /**
  * Like `runOrExit`, for long-running commands. A signal kills the command's whole process group, even if npm would
  * ignore it, and then exits this process.
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {{ env: NodeJS.ProcessEnv }} options
  */
 async function runInterruptible(command, args, options) {
   // A separate process group allows all of the command's descendants to be killed.
@@ -125,15 +134,17 @@ async function runInterruptible(command, args, options) {
     detached: true,
     ...options,
   });
+  /** @type {(signal: NodeJS.Signals) => void} */
   const killGroup = (signal) => {
     try {
-      process.kill(-child.pid, signal);
+      if (child.pid !== undefined) process.kill(-child.pid, signal);
     } catch {
       // The process group has already exited.
     }
   };
   const numbers = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 };
   let interrupted = false;
+  /** @type {(signal: keyof typeof numbers) => void} */
   const onSignal = (signal) => {
     interrupted = true;
     killGroup('SIGTERM');
@@ -156,13 +167,18 @@ async function runInterruptible(command, args, options) {
   if (code !== 0) process.exit(code);
 }
 
+/** @param {string} path */
 function stampOf(path) {
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
-/** Hashes file contents and relative paths, so that a copied checkout still counts as installed and built. */
+/**
+ * Hashes file contents and relative paths, so that a copied checkout still counts as installed and built.
+ * @param {readonly string[]} paths
+ */
 function hashOf(paths) {
   const hash = createHash('sha256').update(process.platform + process.arch);
+  /** @type {(path: string) => void} */
   const visit = (path) => {
     const stat = statSync(path, { throwIfNoEntry: false });
     if (!stat) return;

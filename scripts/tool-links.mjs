@@ -51,7 +51,10 @@ export const SBIN_LINKS = Object.fromEntries(
   ]),
 );
 
-/** Writes the script that maintains the links into the package tree. */
+/**
+ * Writes the script that maintains the links into the package tree.
+ * @param {string} tree
+ */
 export function writeLinker(tree) {
   const calls = Object.entries({ ...SHELL_LINKS, ...SBIN_LINKS }).map(
     ([link, target]) => `"$1"_link ${link} ${target}\n`,

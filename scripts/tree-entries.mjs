@@ -4,6 +4,8 @@ import { join } from 'node:path';
 /**
  * Lists a directory recursively in sorted order, with relative paths. Unlike Node.js's recursive `readdir`, it does not
  * follow symlinks.
+ * @param {string} directory
+ * @returns {{ path: string, isFolder: boolean, isFile: boolean }[]}
  */
 export function treeEntries(directory, below = '') {
   return readdirSync(join(directory, below), { withFileTypes: true })
