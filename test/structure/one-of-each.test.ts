@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { packageNames, sourceFiles } from './source-files.ts';
+
+interface SharedJob {
+  /** The function to call instead. */
+  readonly use: string;
+  readonly pattern: RegExp;
+  /** The files that may match the pattern. */
+  readonly allowed: readonly string[];
+}
+
+const JOBS: readonly SharedJob[] = [
+  {
+    use: 'resourceIdOf, instanceSuffixOf or withoutPort',
+    pattern: /\/(?:\^\(\.[+*]\))?:\(?(?:\\d|\[0-9\])\+\)?\$\//,
+    // Both match the port of an address.
+    allowed: ['packages/model/src/values/ip-address.ts', 'resource-agents/postgres/cluster-view.ts'],
+  },
+  {
+    use: 'isFenceAgent',
+    pattern: /startsWith\('stonith:'\)/,
+    allowed: ['packages/model/src/values/agent-name.ts'],
+  },
+  {
+    use: 'replaceFile',
+    pattern: /\brenameSync\b|import \{[^}]*\brename\b[^}]*\} from 'node:fs/,
+    allowed: [
+      'packages/files/src/replace-file.ts',
+      // These move data directories, or files that another program wrote.
+      'resource-agents/database/new-database.ts',
+      'resource-agents/database/set-aside.ts',
+      'resource-agents/mariadb/staged-backup.ts',
+    ],
+  },
+];
+
+const FILES = sourceFiles(...packageNames().map((name) => `packages/${name}/src`), 'resource-agents').filter(
+  ({ path }) => !path.startsWith('resource-agents/test/'),
+);
+
+it.each(JOBS)('no file repeats the work of $use', ({ pattern, allowed }) => {
+  expect(FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path)).toEqual(allowed);
+});
