@@ -14,7 +14,7 @@ export function instanceSuffixOf(instance: string): string | undefined {
   return at < 0 ? undefined : instance.slice(at + 1);
 }
 
-/** Finds the colon before the instance number. Uses no regular expression, because the engine calls it while sorting. */
+/** Finds the colon before the instance number. Parsed by hand, because the engine calls it while sorting. */
 function separatorIndex(id: string): number {
   const last = id.length - 1;
   for (let at = last; at >= 0; at--) {

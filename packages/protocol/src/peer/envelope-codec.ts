@@ -20,8 +20,8 @@ const MAX_POOLED_CHARS = 2 * 1024;
 let pool = new Uint8Array(0);
 let pooled = 0;
 const DECODER = new TextDecoder('utf-8', { fatal: true });
-/** Maximum number of messages in one envelope. */
-const MAX_PARTS = 10_000;
+/** Maximum number of messages in one envelope. @public */
+export const MAX_PARTS = 10_000;
 
 /** Encodes an envelope. @throws HoldfastError FRAME_TOO_LARGE */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
