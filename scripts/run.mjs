@@ -149,16 +149,18 @@ async function test(tier, selection) {
   process.exitCode = broken || failures.length > 0 ? 1 : 0;
 }
 
-/** Type-checks the tests and checks formatting and lint rules. Errors fail the run; warnings do not. */
+/** Checks what the build does not: other types, formatting, lint rules and unused code. Warnings do not fail it. */
 function checkTests() {
-  say('checking the test types, formatting and lint rules');
-  runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, 'test')]);
+  say('checking types, formatting, lint rules and unused code');
+  for (const project of ['test', 'scripts'])
+    runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, project)]);
   runOrExit(PINNED_NODE, [
     join(ROOT, 'node_modules/@biomejs/biome/bin/biome'),
     'check',
     '--diagnostic-level=error',
     ROOT,
   ]);
+  runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/knip/bin/knip.js'), '--no-progress']);
 }
 
 function vitest() {

@@ -8,8 +8,9 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DlmController, type KernelAction } from '@holdfast/dlm';
+import { hostOfAddress } from '@holdfast/model';
 import type { ApiResponse, DlmBatchAnswer, DlmView } from '@holdfast/protocol';
-import { replaceFile } from '../tracker/run-files.ts';
+import { writeRunFile } from '../tracker/run-files.ts';
 import type { DlmSettings } from './dlm.ts';
 import { KernelEvents, tryToLock } from './kernel-events.ts';
 import { changeKernel, configureCluster, listLockspaces } from './kernel-lockspaces.ts';
@@ -97,7 +98,7 @@ async function followState(): Promise<never> {
     carryOut(view ? controller.observe(view) : []);
     if (isReady || controller.phase !== 'registered') continue;
     isReady = true;
-    replaceFile(settings.readyFile, '');
+    writeRunFile(settings.readyFile, '');
   }
 }
 
@@ -126,7 +127,7 @@ writeFileSync('/proc/self/oom_score_adj', '-1000');
 await takeOverKernel();
 let first: DlmView | undefined;
 while (!first) first = await post<DlmView>('/v1/dlm/view', {});
-const { address } = await lookup(first.link.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''));
+const { address } = await lookup(hostOfAddress(first.link));
 configureCluster(first.clusterName);
 const kernel = new KernelEvents();
 const controller = new DlmController(randomUUID(), address);

@@ -6,6 +6,7 @@ import {
   DETECTION_TIMEOUT_MS,
   HEARTBEAT_INTERVAL_MS,
   HoldfastError,
+  hasPort,
   isMemberName,
   timingFor,
 } from '@holdfast/model';
@@ -14,7 +15,7 @@ import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
 
 /** The default port of a cluster link. */
-export const DEFAULT_PORT = 7420;
+const DEFAULT_PORT = 7420;
 /** The default metrics port, the same as ha_cluster_exporter's. */
 const METRICS_PORT = 9664;
 /** The default port for load balancer health checks, the same as Patroni's. */
@@ -248,7 +249,7 @@ function readDevelopment(fields: FieldReader): DevelopmentSettings {
 
 function withPort(address: string, fallback = DEFAULT_PORT): string {
   if (isIP(address) === 6) return `[${address}]:${fallback}`;
-  return /:\d+$/.test(address) ? address : `${address}:${fallback}`;
+  return hasPort(address) ? address : `${address}:${fallback}`;
 }
 
 /** Returns the host part of `host:port`, without the brackets of an IPv6 address. */

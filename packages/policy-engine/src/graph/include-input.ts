@@ -1,11 +1,4 @@
-import {
-  type Action,
-  ActionFlag,
-  type NodeInstance,
-  OrderFlag,
-  type Relation,
-  type ResourceInstance,
-} from '../state/index.ts';
+import { type Action, ActionFlag, OrderFlag, type Relation, type ResourceInstance } from '../state/index.ts';
 
 /** Ordering flags under which an unrunnable `first` action still counts as an input of `then`. */
 const BLOCKING =
@@ -73,10 +66,4 @@ export function ancestry(resource: ResourceInstance | undefined): ResourceInstan
   const result: ResourceInstance[] = [];
   for (let each = resource; each !== undefined; each = each.parent) result.push(each);
   return result;
-}
-
-/** Returns a guest node's host: the container's assigned node, else its current node. */
-export function hostOf(node: NodeInstance): NodeInstance | undefined {
-  const launcher = node.connection?.launcher;
-  return launcher?.assignedTo ?? launcher?.runningOn[0];
 }
