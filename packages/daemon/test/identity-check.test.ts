@@ -71,7 +71,7 @@ describe('a daemon that starts with an identity', () => {
 
   test('exits if it was removed, and reports by whom and when', async () => {
     const removal = { by: 'ann on n1', atMs: Date.UTC(2026, 0, 2, 3, 4, 5) };
-    // Nodes of version 0.6.0 do not report the details of a removal.
+    // Nodes before 0.9.0 do not report the details of a removal.
     const answers: IdentityStanding[] = [{ kind: 'replaced' }, { kind: 'replaced', removal }];
     await expect(refuseDuplicateIdentity(async () => answers, FACTS, DEFAULT_TIMING)).rejects.toThrow(
       'this host is no longer node n2: ann on n1 removed it at 2026-01-02T03:04:05.000Z',

@@ -321,7 +321,7 @@ test('parses durations in the formats of the CIB', () => {
   ]);
 });
 
-describe('applying a change, for compatibility with nodes of version 0.3.0,', () => {
+describe('applying a change, for compatibility with nodes of feature level 2,', () => {
   const put = (id: string, name: string, value: string) => {
     const options: Entity = { kind: 'options', value: { id, rules: [], pairs: [{ name, value }] } };
     return applyChange(EMPTY_REVISIONED_CONFIGURATION, {
@@ -329,7 +329,7 @@ describe('applying a change, for compatibility with nodes of version 0.3.0,', ()
     });
   };
 
-  test('accepts an invalid value of an option that 0.3.0 does not know', () => {
+  test('accepts an invalid value of an option that level 2 does not know', () => {
     const next = put('o', 'early-warning-health', 'perhaps') as RevisionedConfiguration;
     expect(next).not.toBeInstanceOf(HoldfastError);
     const { errors } = validateConfiguration(next.configuration);
@@ -338,7 +338,7 @@ describe('applying a change, for compatibility with nodes of version 0.3.0,', ()
     ]);
   });
 
-  test('rejects an invalid value of an option that 0.3.0 knows, also in the property set for drills', () => {
+  test('rejects an invalid value of an option that level 2 knows, also in the property set for drills', () => {
     expect(put('holdfast-drills', 'no-quorum-policy', 'perhaps')).toBeInstanceOf(HoldfastError);
     expect(put('holdfast-drills', 'drill-running', '{}')).not.toBeInstanceOf(HoldfastError);
   });

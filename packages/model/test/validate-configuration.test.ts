@@ -89,7 +89,7 @@ test('warns about an alert that names neither a program nor a built-in delivery 
   ]);
 });
 
-test('the options that are validated when a change is applied are exactly those of version 0.3.0', () => {
+test('the options that are validated when a change is applied are exactly those of level 2', () => {
   const digests = [APPLIED_OPTIONS, RESOURCE_META, OPERATION_META].map((table) => {
     const checked = [...table].filter(([, type]) => type !== 'text').sort();
     return createHash('sha256').update(JSON.stringify(checked)).digest('hex').slice(0, 16);
@@ -97,7 +97,7 @@ test('the options that are validated when a change is applied are exactly those 
   expect(digests).toEqual(['a2b7c0dec5156a78', '9b9e38ce7690f95c', '19d55e5eca5c133c']);
 });
 
-test('an attribute added after 0.3.0 is validated when a change is proposed, wherever it can appear', () => {
+test('an attribute added after level 2 is validated when a change is proposed, wherever it can appear', () => {
   const later = 'meta move-back-after=soon';
   const agent = 'ocf:pacemaker:Dummy';
   const problems = (text: string) =>

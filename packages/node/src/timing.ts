@@ -7,8 +7,8 @@ export const RECORDED_TIMING_LEVEL = 8;
 
 /**
  * Timeouts and grace periods, all in milliseconds. T is the detection timeout. A wait for the protocol is a multiple of
- * T. A wait for hardware, such as a boot or a switch port, does not shrink with T. docs/reference/timing.md lists when each
- * grace period applies; a plain failure pays none of them (L9).
+ * T. A wait for hardware, such as a boot or a switch port, does not shrink with T. docs/reference/timing.md lists
+ * when each grace period applies; a plain failure pays none of them (L9).
  */
 export interface Timing {
   readonly heartbeatMs: number;

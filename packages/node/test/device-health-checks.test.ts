@@ -158,7 +158,7 @@ describe('a node that does not monitor a fence device', () => {
     expect(world.run(8000, () => world.fenceCancels.includes(asked))).toBe(true);
   });
 
-  test('is sent no health check if a node of version 0.3.0 would mistake it for a fence command', () => {
+  test('is sent no health check if a node of feature level 2 would mistake it for a fence command', () => {
     const world = new FenceDeviceWorld(['n1', 'n2'], 2);
     const watcher = world.configureDevice();
     world.run(60_000);

@@ -47,7 +47,7 @@ type ApiRequestBody =
   | DrainRequest
   /**
    * Returns the latest status known to the node. `ofLeader` fetches the leader's current status, for clients that must
-   * see their own changes; a leader of version 0.2.0 rejects it. `ofSelf` is for clients that need only the local
+   * see their own changes; a leader of version 0.1.0 rejects it. `ofSelf` is for clients that need only the local
    * resources, which are known even during an election; it is never sent to another node.
    */
   | { readonly kind: 'status'; readonly ofLeader?: true; readonly ofSelf?: true }
@@ -77,7 +77,7 @@ type ApiRequestBody =
       readonly resource?: string;
       readonly node?: string;
       readonly operation?: string;
-      /** Whether to also reprobe where the resource is believed stopped. Leaders before 0.4.0 ignore this. */
+      /** Whether to also reprobe where the resource is believed stopped. Leaders of 0.1.0 ignore this. */
       readonly refresh?: boolean;
       readonly origin: string;
     }

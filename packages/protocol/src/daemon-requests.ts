@@ -18,7 +18,7 @@ export interface TokenRequest {
   readonly voter?: boolean;
   readonly witness?: boolean;
   readonly validMs?: number;
-  /** Number of nodes that may join with the token. Version 0.2.0 always admits one. @default 1 */
+  /** Number of nodes that may join with the token. Version 0.1.0 always admits one. @default 1 */
   readonly machines?: number;
   readonly origin: string;
 }
@@ -135,7 +135,7 @@ export interface MachinesRequest {
 export interface MachinesReport {
   /** Sorted by name, including the responding node. */
   readonly machines: readonly MachineReport[];
-  /** Nodes that did not respond, because they are unreachable or run version 0.2.0 or earlier. */
+  /** Nodes that did not respond, because they are unreachable or run version 0.1.0. */
   readonly unheard: readonly string[];
 }
 
@@ -154,7 +154,7 @@ export interface MachineFacts {
   readonly firewall: 'firewalld' | 'ufw' | null;
   /** `host:port` of the node's dashboard; absent if it has none or runs an older version. */
   readonly dashboard?: string;
-  /** The node's failure detector timing; absent before version 0.4.0. */
+  /** The node's failure detector timing; absent up to feature level 2. */
   readonly timing?: MemberTiming;
   /** The state of the secrets that the configuration refers to; absent unless requested, and before version 0.10.0. */
   readonly secrets?: SecretsReport;

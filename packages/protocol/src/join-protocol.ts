@@ -31,7 +31,7 @@ export interface JoinRequest {
   readonly peerId: string;
   readonly name: string;
   readonly addresses: readonly string[];
-  /** The joiner's highest feature level. Versions up to 0.3.0 omit it and support at most level 2. */
+  /** The joiner's highest feature level. A node that omits it supports at most level 2. */
   readonly featureLevel?: number;
 }
 
@@ -40,7 +40,7 @@ export const STANDING_PROTOCOL = '/holdfast/standing/1';
 
 /**
  * A peer's view of the requester's identity. `member`: a current node, last seen `silentMs` ago (null if it has no
- * link). `replaced`: a former node; `removal` names the operator who removed it, if any. Versions up to 0.6.0 neither
+ * link). `replaced`: a former node; `removal` names the operator who removed it, if any. Nodes before 0.9.0 neither
  * send nor read `removal`.
  */
 export type IdentityStanding =

@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { statusWarning, WARNING_LEVELS, warningFields, warningsOf } from '../src/status-warning.ts';
 
 test('docs/reference/metrics-and-alerts.md lists every warning code with its level', () => {
-  const page = readFileSync(new URL('../../../docs/reference/metrics-and-alerts.md', import.meta.url), 'utf8');
+  const page = readFileSync(
+    new URL('../../../docs/reference/metrics-and-alerts.md', import.meta.url),
+    'utf8',
+  );
   const rows = [...page.matchAll(/^\| `([A-Z_]+)` \| (\w+) \|/gm)].map(([, code, level]) => [code, level]);
   expect(rows).toEqual(Object.entries(WARNING_LEVELS));
 });

@@ -45,7 +45,8 @@ Each entry names the programs that the agent looks for, some of them only with c
 
 ## Tested
 
-The [cluster tests](../../test/cluster/README.md) and the [kernel tests](../../test/kernel/README.md) run these ${run.length} agents.
+The [cluster tests](../../test/cluster/README.md) and the [kernel tests](../../test/kernel/README.md)
+run these ${run.length} agents.
 \`podman\` and \`VirtualDomain\` run only in the [soak tier](../internals/contributing.md#run-the-tests).
 
 ${run.map(entry).join('')}${untested.join('')}`;

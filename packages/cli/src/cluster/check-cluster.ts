@@ -59,7 +59,7 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
       (name): Finding => ({
         level: 'advice',
         subject,
-        text: `${name} did not report its host details: it runs version 0.2.0 or older, or is overloaded`,
+        text: `${name} did not report its host details: it runs version 0.1.0, or is overloaded`,
         action: 'upgrade the nodes, one at a time',
       }),
     );

@@ -85,7 +85,7 @@ const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 async function daemonProgram(program: string, to: Destination): Promise<string | undefined> {
   // With `--host`, a script at the reported path would belong to another daemon.
   if (cibFileOf(to) !== undefined || process.env[BY_DAEMON] || remoteNode()) return undefined;
-  // Daemons before 0.6.0 do not report this directory. PATH is no fallback, as it may lead to Pacemaker's program.
+  // Daemons of 0.1.0 do not report this directory. PATH is no fallback, as it may lead to Pacemaker's program.
   const { commands } = await createClient(to).daemon();
   // Only the daemon's user can list the directory. For other users the script would only start this program again.
   return commands !== undefined && listing(commands).includes(program) ? join(commands, program) : undefined;

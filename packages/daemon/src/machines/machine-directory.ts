@@ -64,7 +64,7 @@ export class MachineDirectory {
   }
 }
 
-/** Decodes host information. @throws HoldfastError FRAME_MALFORMED, also for versions up to 0.2.0 */
+/** Decodes host information. @throws HoldfastError FRAME_MALFORMED, also for version 0.1.0 */
 function readFacts(bytes: Uint8Array): MachineFacts {
   const { node, version, wallMs, missing, watchdog, firewall, dashboard, timing, ...more } =
     readPeerObject(bytes);
@@ -86,7 +86,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
   };
 }
 
-/** Reads a node's failure detector timing, which versions up to 0.3.0 do not send. */
+/** Reads a node's failure detector timing, which is absent up to feature level 2. */
 function timingIn(value: unknown): Pick<MachineFacts, 'timing'> {
   const { heartbeatIntervalMs, detectionTimeoutMs } = (value ?? {}) as Partial<MemberTiming>;
   if (typeof heartbeatIntervalMs !== 'number' || typeof detectionTimeoutMs !== 'number') return {};

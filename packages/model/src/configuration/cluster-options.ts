@@ -12,7 +12,7 @@ type Definition = readonly [
 ];
 
 /**
- * Options that version 0.3.0 knows. Every node validates them when it applies a change and must reach the same result,
+ * Options of feature level 2. Every node validates them when it applies a change and must reach the same result,
  * so their types are frozen. Add a new option to `LATER`.
  */
 const ORIGINAL = {
@@ -72,7 +72,7 @@ const ORIGINAL = {
   'last-lrm-refresh': ['text', null, "Recorded by Pacemaker's tools"],
 } as const satisfies Record<string, Definition>;
 
-/** Options added after version 0.3.0. Nodes of that version accept any value for them: see `findProposalErrors`. */
+/** Options added after feature level 2. Nodes of that level accept any value for them: see `findProposalErrors`. */
 const LATER = {
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
   'incident-delay': [

@@ -1,6 +1,6 @@
 import { type CatalogueEntry, EXIT } from './catalogue-entry.ts';
 
-/** All errors that can be returned to a user or peer. Codes are stable; a test compares them with docs/reference/errors.md. */
+/** All errors that can be returned to a user or peer. Codes are stable, and listed in docs/reference/errors.md. */
 export const CATALOGUE = {
   EDITOR_FAILED: {
     what: 'editor {editor} failed: {problem}',

@@ -68,7 +68,7 @@ const CLONE_META: Readonly<Record<string, ValueType>> = {
   'master-node-max': 'integer',
 };
 
-/** Meta attributes added after version 0.3.0. Nodes of that version accept any value: see `findProposalErrors`. */
+/** Meta attributes added after feature level 2. Older nodes accept any value: see `findProposalErrors`. */
 export const PROPOSAL_CHECKED_META: Readonly<Record<string, ValueType>> = {
   /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',

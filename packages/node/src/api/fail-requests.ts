@@ -36,7 +36,7 @@ export function orderFailure(
   if (!history || provesStopped(history)) return notRunning(request);
   const { term } = replica.consensus;
   const order = { kind: 'records', term, order: 'fail', resource, operation: null } as const;
-  // Nodes that run version 0.5.0 ignore `name`.
+  // Nodes before 0.9.0 may ignore `name`.
   outbox.send(node, { ...order, name: declarer(request) || null, value: null });
   return { ok: true, value: null };
 }

@@ -129,7 +129,7 @@ export type ReplicatedCommand =
       readonly life?: string;
       /** Highest feature level that the incarnation supports. Absent: 1. */
       readonly featureLevel?: number;
-      /** Absent in logs before 0.4.0. Older versions ignore it. */
+      /** Absent in logs of 0.1.0. Older versions ignore it. */
       readonly atMs?: number;
     }
   /** Raises the cluster's feature level (S14). Void unless every node supports it. */

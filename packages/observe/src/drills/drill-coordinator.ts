@@ -160,7 +160,7 @@ export class DrillCoordinator {
     const { seen, policyWorker, featureLevel } = this.#options;
     if (featureLevel() < DRILLS_FEATURE_LEVEL)
       throw new HoldfastError('DRILL_REFUSED', {
-        problem: 'drills require version 0.4.0 or later on all nodes',
+        problem: 'drills require version 0.9.0 or later on all nodes',
       });
     const prepared = await prepareDrill(spec, by, { actions: this.#actionsFor(by), policyWorker });
     const { source, targets, forecast, id } = prepared;

@@ -34,7 +34,7 @@ function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
 test('no drill starts while a node without drill support could become leader', async () => {
   const { coordinator } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
   await expect(coordinator.submit(wish, by)).rejects.toThrow(
-    'drills require version 0.4.0 or later on all nodes',
+    'drills require version 0.9.0 or later on all nodes',
   );
 });
 

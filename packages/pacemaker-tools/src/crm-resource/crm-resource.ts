@@ -246,7 +246,7 @@ async function clearAll(given: GivenOptions, cluster: Cluster): Promise<ToolResu
   return succeed(given.has('quiet') ? '' : text);
 }
 
-/** Treats `-q` beside another command as `--quiet`, as versions before 0.5.0 did and scripts may expect. */
+/** Treats `-q` beside another command as `--quiet`, as early versions did and scripts may expect. */
 function withQuiet(given: GivenOptions): GivenOptions {
   if (!given.has('query-xml') || !COMMANDS.some((each) => each !== 'query-xml' && given.has(each)))
     return given;
