@@ -15,9 +15,12 @@ export abstract class ResourceCommand extends EditCommand {
     }),
   };
 
-  /** Returns the number of seconds to wait for completion, which is 0 for a CIB file. */
-  protected waitOf(flags: ConnectionFlags & { readonly wait: number }): number {
-    return this.fileOf(flags) === undefined ? flags.wait : 0;
+  /**
+   * Returns the number of seconds to wait for completion, which is 0 for a CIB file and a dry run. A command waits even
+   * if it changes nothing, because an earlier request may not have been carried out yet.
+   */
+  protected waitOf(flags: ConnectionFlags & { readonly wait: number; readonly 'dry-run': boolean }): number {
+    return this.fileOf(flags) === undefined && !flags['dry-run'] ? flags.wait : 0;
   }
 
   /** Waits until a condition on a resource is met and stable. @throws HoldfastError TIMEOUT */

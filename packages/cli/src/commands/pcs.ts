@@ -125,7 +125,7 @@ export class Pcs extends EditCommand {
     }
     const result = await this.change(flags, edit, { done, isIntended });
     if (warning !== undefined) this.logToStderr(`warning: ${warning}`);
-    if (!result.applied || this.fileOf(flags)) return result;
+    if (flags['dry-run'] || this.fileOf(flags)) return result;
     if (waitMs !== undefined)
       await waitForEffect(client, waitFor, { timeoutMs: waitMs, log: (line) => this.printLines(line) });
     else if (translation.deletes && !flags.force) await waitForRemoval(client, stopped, DEFAULT_WAIT_MS);

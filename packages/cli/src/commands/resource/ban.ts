@@ -36,7 +36,7 @@ export class ResourceBan extends ResourceCommand {
       (draft) => banNode(draft, args.id, { node, ...expiry }),
       `${args.id} is banned from ${node}`,
     );
-    if (edit.applied && this.waitOf(flags) > 0)
+    if (this.waitOf(flags) > 0)
       await this.waitFor(
         client,
         flags.wait,

@@ -29,7 +29,7 @@ export class ResourceStart extends ResourceCommand {
       },
       `${ids.join(' ')}: start requested`,
     );
-    if (edit.applied && this.waitOf(flags) > 0)
+    if (this.waitOf(flags) > 0)
       for (const id of named) {
         const reached = await this.waitFor(
           this.client(flags),

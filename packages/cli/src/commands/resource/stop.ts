@@ -32,7 +32,7 @@ export class ResourceStop extends ResourceCommand {
         isIntended: ({ subject }) => named.includes(subject) || named.includes(bundleOfPart(subject) ?? ''),
       },
     );
-    if (edit.applied && this.waitOf(flags) > 0)
+    if (this.waitOf(flags) > 0)
       for (const id of named) {
         await this.waitFor(this.client(flags), flags.wait, id, `stopping ${id}`, (status) =>
           isStopped(status, id),
