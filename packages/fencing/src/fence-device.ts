@@ -6,7 +6,7 @@ import {
   ResolvedResources,
 } from '@holdfast/model';
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
-import { withFixedTarget } from './fixed-target.ts';
+import { withFixedTarget, withoutForeignPorts } from './fixed-target.ts';
 import { readHostList, readHostMap } from './pcmk-parameters.ts';
 
 /** A fencing action. */
@@ -60,6 +60,8 @@ export interface DeviceContext {
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
+/** Agent actions that succeed without stopping the target. */
+const HARMLESS_ACTION = /^(on|status|monitor|list(-status)?|meta-?data|manpage|validate(-all)?)$/i;
 
 /** Returns all enabled fence devices, in configuration order. */
 export function fenceDevices(
@@ -77,7 +79,8 @@ export function fenceDevices(
   }
   const names = [...members, ...configuration.nodes.map(({ name }) => name)];
   const nodes = new Set(names.map((name) => name.toLowerCase()));
-  return devices.map((device) => withFixedTarget(device, { nodes, levels: configuration.fencingTopology }));
+  const cluster = { nodes, levels: configuration.fencingTopology };
+  return devices.map((device) => withFixedTarget(withoutForeignPorts(device, nodes), cluster));
 }
 
 /** Returns whether the device's configuration allows it to fence the target. */
@@ -123,6 +126,9 @@ function makeDevice(id: string, { agent, traits, parameters, timeoutMs }: Device
   const own = [...parameters].filter(([name]) => !name.startsWith('pcmk_'));
   const targetArgument = parameters.get('pcmk_host_argument');
   const delayBase = parameters.get('pcmk_delay_base');
+  const isHarmless = ['off', 'reboot'].some((action) =>
+    HARMLESS_ACTION.test(parameters.get(`pcmk_${action}_action`) ?? ''),
+  );
   return {
     id,
     agent,
@@ -144,7 +150,7 @@ function makeDevice(id: string, { agent, traits, parameters, timeoutMs }: Device
       list: parameters.get('pcmk_list_action') ?? 'list',
       status: parameters.get('pcmk_status_action') ?? 'status',
     },
-    traits,
+    traits: isHarmless ? { ...traits, effect: 'nothing' } : traits,
     priority: readInteger(parameters.get('priority'), 0),
   };
 }

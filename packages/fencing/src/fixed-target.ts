@@ -45,6 +45,15 @@ export function withFixedTarget(device: FenceDevice, cluster: FencedCluster): Fe
   };
 }
 
+/** Drops each entry of the host map whose port has the name of another node and is mapped to that node too. */
+export function withoutForeignPorts(device: FenceDevice, nodes: FencedCluster['nodes']): FenceDevice {
+  const own = [...device.hostMap].filter(([host, port]) => {
+    const name = port.toLowerCase();
+    return name === host || !nodes.has(host) || !nodes.has(name) || device.hostMap.get(name) !== port;
+  });
+  return own.length === device.hostMap.size ? device : { ...device, hostMap: new Map(own) };
+}
+
 /** Returns the names of the parameters by which the agent selects a machine. */
 function selectorsOf(device: FenceDevice): string[] {
   const { agent, targetArgument = 'port', traits } = device;
@@ -68,10 +77,7 @@ function synonymsOf({ traits }: FenceDevice, name: string): string[] {
 /** Returns true if the agent selects the machine by its address alone, as `fence_ipmilan` does. */
 function ignoresPort({ agent, parameters, traits }: FenceDevice): boolean {
   if (ANY_TARGET.test(agent) || /^(1|yes|on|true)$/i.test(parameters.port_as_ip ?? '')) return false;
-  return (
-    CONTROLLER.test(agent) ||
-    (!traits.lists && traits.parameters?.some(({ name }) => name === 'port_as_ip') === true)
-  );
+  return CONTROLLER.test(agent) || traits.parameters?.some(({ name }) => name === 'port_as_ip') === true;
 }
 
 /** Returns true if the agent receives no target, or receives it in a parameter that has no effect. */

@@ -11,9 +11,10 @@ import {
 
 const members = ['n1', 'n2', 'n3'];
 const ALL = 'pcmk_host_list="n1 n2 n3"';
-/** The parameters of agents whose metadata has been read. None of them has a `list` action. */
+/** The parameters of agents whose metadata has been read. Only `fence_listing_bmc` has a `list` action. */
 const METADATA: Record<string, ListedParameter[]> = {
   fence_bmc: [{ name: 'port' }, { name: 'plug' }, { name: 'port_as_ip' }],
+  fence_listing_bmc: [{ name: 'port' }, { name: 'port_as_ip' }],
   fence_bare: [],
   fence_dummy: [],
   fence_own: [{ name: 'port' }, { name: 'vm', obsoletes: 'guest' }, { name: 'domain', replacedWith: 'vm' }],
@@ -23,8 +24,10 @@ function read(text: string) {
   const draft = new ConfigurationDraft();
   draft.update(parseStatements(text));
   const configuration = draft.configuration();
+  const actionsOf = (agent: string) =>
+    agent.includes('listing') ? [{ name: 'list', automatic: false, onTarget: false }] : [];
   const traitsOf = (agent: string) =>
-    METADATA[agent] ? traitsByMetadata(agent, [], METADATA[agent]) : traitsByName(agent);
+    METADATA[agent] ? traitsByMetadata(agent, actionsOf(agent), METADATA[agent]) : traitsByName(agent);
   return {
     devices: fenceDevices(configuration, { members, traitsOf }),
     levels: configuration.fencingTopology,
@@ -60,6 +63,12 @@ test.each([
   ['x', `port=secret:file:/port ${ALL}`, ''],
   ['x', `pcmk_host_argument=none ${ALL}`, ''],
   ['x', 'port=dynamic', 'n1 n2 n3'],
+  ['x', 'pcmk_host_map="n1:n1;n2:n2;n3:n2"', 'n1 n2'],
+  ['x', 'pcmk_host_map="n1:n2;n2:n1"', 'n1 n2'],
+  ['x', `pcmk_reboot_action=status ${ALL}`, ''],
+  ['x', `pcmk_off_action=on ${ALL}`, ''],
+  ['x', `pcmk_off_action=reboot ${ALL}`, 'n1 n2 n3'],
+  ['listing_bmc', `ip=a ${ALL}`, ''],
   ['pve', `nodename=hypervisor ${ALL}`, 'n1 n2 n3'],
   ['mpath', 'key=2 pcmk_host_map="n1:1;n2:2"', 'n2'],
   ['ipmilan', 'ip=a port=623 pcmk_host_map=n2:1', 'n2'],
