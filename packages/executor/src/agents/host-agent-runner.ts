@@ -166,7 +166,7 @@ export class HostAgentRunner implements AgentRunner {
     if (entry.isCancelled) this.#finish(entry, cancelled());
     else if (problem !== undefined && !runsWithoutSecret(run))
       this.#finish(entry, outcomeWithoutSecret(run, problem));
-    else this.#spawn(entry, Math.max(1, Math.round(run.timeoutMs - (performance.now() - entry.startedAtMs))));
+    else this.#spawn(entry, remainingMs(entry));
   }
 
   #spawn(entry: Entry, timeoutMs: number): void {
@@ -228,7 +228,14 @@ export class HostAgentRunner implements AgentRunner {
       ...(errorOutput === '' ? {} : { errorOutput }),
     };
     const problem = resolved?.problem;
-    this.#finish(entry, problem === undefined ? outcome : outcomeWithoutSecret(run, problem, outcome));
+    const result = problem === undefined ? outcome : outcomeWithoutSecret(run, problem, outcome);
+    const repetition = resolved && this.#secrets.repetitionOf(run, resolved, result);
+    if (!repetition) this.#finish(entry, result);
+    else if (entry.isCancelled) this.#finish(entry, cancelled());
+    else {
+      entry.resolved = repetition;
+      this.#spawn(entry, remainingMs(entry));
+    }
   }
 
   /** Whether to use a long-lived process. Only recurring monitors are safe to retry and frequent enough for one. */
@@ -295,6 +302,10 @@ type Outcome = Omit<AgentResult, 'runId' | 'queueTimeMs'>;
 /** Returns the run as the agent receives it. */
 function withSecrets({ run, resolved }: Entry): AgentRun {
   return resolved ? { ...run, attributes: resolved.parameters } : run;
+}
+
+function remainingMs({ run, startedAtMs }: Entry): number {
+  return Math.max(1, Math.round(run.timeoutMs - (performance.now() - startedAtMs)));
 }
 
 function cancelled(): Outcome {

@@ -58,6 +58,11 @@ export async function resolveSecrets(
     if (value === undefined) problem ??= text;
     else stale ??= text;
   }
+  return { parameters: insertSecrets(parameters, secrets), secrets, problem, stale };
+}
+
+/** Replaces the references in parameters by the `secrets` that `resolveSecrets` has returned. */
+export function insertSecrets(parameters: Parameters, secrets: ReadonlyMap<string, string>): Parameters {
   const resolved = Object.entries(parameters).map(([parameter, value]) => [
     parameter,
     replaceSecretReferences(
@@ -68,7 +73,7 @@ export async function resolveSecrets(
         `unavailable-${randomBytes(12).toString('hex')}`,
     ),
   ]);
-  return { parameters: Object.fromEntries(resolved), secrets, problem, stale };
+  return Object.fromEntries(resolved);
 }
 
 function keyOf({ parameter, variable, reference }: ParameterReference): string {

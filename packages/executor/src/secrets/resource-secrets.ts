@@ -1,7 +1,7 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult, AgentRun, Logger } from '@holdfast/ports';
 import type { SecretDirectories } from './read-secret.ts';
-import { type ResolvedParameters, resolveSecrets } from './resolve-secrets.ts';
+import { insertSecrets, type ResolvedParameters, resolveSecrets } from './resolve-secrets.ts';
 
 type Outcome = Omit<AgentResult, 'runId' | 'queueTimeMs'>;
 
@@ -30,6 +30,8 @@ export class ResourceSecrets {
   readonly #host: SecretHost;
   readonly #logger: Logger;
   readonly #active = new Map<string, Pick<ResolvedParameters, 'secrets' | 'stale'>>();
+  /** The values with which each resource was started or first probed. */
+  readonly #initial = new Map<string, ResolvedParameters['secrets']>();
 
   constructor(host: SecretHost, logger: Logger) {
     this.#host = host;
@@ -43,6 +45,9 @@ export class ResourceSecrets {
     const { secrets, stale, problem } = resolved;
     if (operation !== 'validate-all')
       this.#active.set(resource, { secrets: new Map([...(known?.secrets ?? []), ...secrets]), stale });
+    const isInitial = NEED_CURRENT.has(operation) || !this.#initial.has(resource);
+    if (isInitial && operation !== 'validate-all' && problem === undefined)
+      this.#initial.set(resource, secrets);
     if (stale !== undefined && stale !== known?.stale)
       this.#warn(resource, `${stale}; its last value is used`);
     if (problem !== undefined && (operation === 'stop' || operation === 'demote'))
@@ -50,16 +55,33 @@ export class ResourceSecrets {
     return resolved;
   }
 
+  /**
+   * Returns the parameters with which a successful stop must be repeated, if a secret has changed since the start. A
+   * password must be current, but a secret that identifies the service must be the one of the start (rule 20).
+   */
+  repetitionOf(run: AgentRun, used: ResolvedParameters, outcome: Outcome): ResolvedParameters | undefined {
+    if (!isSuccessfulStop(run, outcome)) return undefined;
+    const initial = this.#initial.get(run.resource);
+    if (![...used.secrets].some(([key, value]) => (initial?.get(key) ?? value) !== value)) return undefined;
+    const secrets = new Map([...used.secrets, ...(initial ?? [])]);
+    return { ...used, secrets, parameters: insertSecrets(run.attributes, secrets) };
+  }
+
   /** Forgets the secrets of a resource that has stopped. */
-  finished({ resource, operation }: AgentRun, { opStatus, rcCode }: Outcome): void {
-    if (operation === 'stop' && opStatus === OP_STATUS.done && rcCode === OCF.ok)
-      this.#active.delete(resource);
+  finished(run: AgentRun, outcome: Outcome): void {
+    if (!isSuccessfulStop(run, outcome)) return;
+    this.#active.delete(run.resource);
+    this.#initial.delete(run.resource);
   }
 
   #warn(resource: string, text: string): void {
     const message = `${resource}: ${text}`;
     this.#logger.log({ level: 'warn', event: 'secret-unavailable', message, fields: { resource } });
   }
+}
+
+function isSuccessfulStop({ operation }: AgentRun, { opStatus, rcCode }: Outcome): boolean {
+  return operation === 'stop' && opStatus === OP_STATUS.done && rcCode === OCF.ok;
 }
 
 /**

@@ -21,6 +21,7 @@ if [ "$1" = meta-data ]; then
 fi
 printf %s "$OCF_RESKEY_vault$OCF_RESKEY_environment" > ${directory}/got-$OCF_RESOURCE_INSTANCE
 echo "ocf-exit-reason:saw $OCF_RESKEY_vault$OCF_RESKEY_environment$OCF_RESKEY_say" >&2
+echo "$1 $OCF_RESKEY_vault" >> ${directory}/calls-$OCF_RESOURCE_INSTANCE
 echo "printed $OCF_RESKEY_vault"
 exit \${OCF_RESKEY_code:-0}
 `;
@@ -69,6 +70,16 @@ describe('a reference', () => {
     const result = await run('file', 'start', { vault: file('a', ' rose \n\n') });
     expect(got('file')).toBe(' rose \n');
     expect(JSON.stringify([result, host.log])).not.toContain('rose');
+  });
+
+  test('that has changed since the start is given to a stop with both values', async () => {
+    const attributes = { vault: file('c', 'aster') };
+    await run('changed', 'start', attributes);
+    file('c', 'peony');
+    for (const operation of ['monitor', 'stop', 'stop'])
+      expect((await run('changed', operation, attributes)).rcCode).toBe(OCF.ok);
+    const calls = readFileSync(at('calls-changed'), 'utf8').trim().split('\n');
+    expect(calls).toEqual(['start aster', 'monitor peony', 'stop peony', 'stop aster', 'stop peony']);
   });
 
   test('in environment is replaced by a credential, unless that would add variables', async () => {
@@ -142,8 +153,10 @@ describe('when the file is missing', () => {
     for (const operation of ['monitor', 'monitor', 'stop']) {
       const intervalMs = operation === 'monitor' ? 1000 : 0;
       expect(await run('active', operation, attributes, { intervalMs })).toMatchObject({ rcCode: OCF.ok });
-      expect(got('active')).toBe('second');
     }
+    expect(readFileSync(at('calls-active'), 'utf8')).toBe(
+      `start first\n${'monitor second\n'.repeat(3)}stop second\nstop first\n`,
+    );
     expect(host.log.filter(({ message }) => message.includes('its last value is used'))).toHaveLength(1);
     expect(await run('active', 'monitor', attributes, { intervalMs: 1000 })).toMatchObject({
       notExecuted: true,
