@@ -5,7 +5,13 @@ import { DatabaseCluster } from '../../cluster/databases/fixtures/database-clust
 import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replicated-database.ts';
 import { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { cibOf, corosyncConf } from '../../harness/products/pacemaker-machines.ts';
+import {
+  installPacemaker,
+  mountPacemaker,
+  START_COROSYNC,
+  START_PACEMAKER,
+} from '../../harness/products/pacemaker-host.ts';
+import { cibOf, corosyncConf, GENEROUS_COROSYNC } from '../../harness/products/pacemaker-machines.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 
@@ -24,30 +30,6 @@ for word do
 done
 exec /run/unchanged/crm_attribute "$@"
 `;
-/** Starts Corosync and Pacemaker. Arguments: the host's state directory and the fence agent directory. */
-const START = `
-set -e
-# Pacemaker ends a machine in need by the kernel's emergency keys, which are this host's.
-for file in /proc/sysrq-trigger /proc/sys/kernel/sysrq; do [ ! -e $file ] || mount --bind /dev/null $file; done
-mount --bind "$0/pacemaker" /var/lib/pacemaker
-mount --bind "$0/corosync" /var/lib/corosync
-mount --bind "$0/etc" /etc/corosync
-install -D /usr/sbin/crm_attribute /run/unchanged/crm_attribute
-mount -t overlay overlay -o "lowerdir=$0/programs:$1:/usr/sbin" /usr/sbin
-mount -t tmpfs -o mode=1777 tmpfs /dev/shm
-mount -t tmpfs -o mode=755 tmpfs /var/log
-mkdir /var/log/crmsh
-install -d -m 770 -o hacluster -g haclient /var/log/pacemaker
-setsid --fork corosync -f > "$0/corosync.log" 2>&1 < /dev/null
-until corosync-cfgtool -s > /dev/null 2>&1; do sleep 0.1; done
-setsid --fork pacemakerd -f > "$0/pacemakerd.log" 2>&1 < /dev/null`;
-/** Creates Pacemaker's state directories and installs the initial CIB. */
-const PREPARE = `
-set -e
-mkdir -p "$0/corosync" "$0/etc/uidgid.d"
-install -d -m 750 -o hacluster -g haclient "$0/pacemaker"
-for name in blackbox cib cores pengine; do install -d -m 750 -o hacluster -g haclient "$0/pacemaker/$name"; done
-install -m 600 -o hacluster -g haclient "$0/cib.xml" "$0/pacemaker/cib/cib.xml"`;
 
 /** A host that runs Corosync and Pacemaker instead of the Holdfast daemon. */
 class PacemakerMachine extends Machine {
@@ -61,14 +43,18 @@ class PacemakerMachine extends Machine {
     for (const name of COMMANDS) symlinkSync(join('/usr/sbin', name), join(this.#state, 'commands', name));
     mkdirSync(join(this.#state, 'programs'));
     writeFileSync(join(this.#state, 'programs/crm_attribute'), ATTRIBUTE_PROGRAM, { mode: 0o755 });
-    writeFileSync(join(this.#state, 'cib.xml'), cib);
-    await this.script(PREPARE, this.#state);
-    writeFileSync(join(this.#state, 'etc/corosync.conf'), corosync);
+    await installPacemaker(this, corosync, cib);
   }
 
   override startDaemon(): void {
-    // The script fails if the host loses power meanwhile.
-    this.script(START, this.#state, this.options.fenceAgents).catch(() => undefined);
+    // The commands fail if the host loses power meanwhile.
+    this.#start().catch(() => undefined);
+  }
+
+  async #start(): Promise<void> {
+    await this.exec('install', '-D', '/usr/sbin/crm_attribute', '/run/unchanged/crm_attribute');
+    await mountPacemaker(this, [join(this.#state, 'programs')]);
+    await this.script(`${START_COROSYNC}\n${START_PACEMAKER}`, this.#state);
   }
 
   override daemonRuns(): boolean {
@@ -98,9 +84,11 @@ class PacemakerCluster extends NamespaceCluster {
     const names = Array.from({ length: count }, (_, at) => `${addressOf('link0', at + 1)} m${at + 1}\n`);
     const hosts = join(this.directory, 'hosts');
     writeFileSync(hosts, `127.0.0.1 localhost\n${names.join('')}`);
-    const corosync = corosyncConf(count)
-      .replace(/token: \d+/, `token: ${this.#tokenMs}`)
-      .replace('to_syslog: yes', 'to_syslog: no\n  to_stderr: yes');
+    const corosync = corosyncConf(count, {
+      ...GENEROUS_COROSYNC,
+      totem: { ...GENEROUS_COROSYNC.totem, token: this.#tokenMs },
+      logging: { to_syslog: 'no', to_stderr: 'yes' },
+    });
     for (let index = 1; index <= count; index++) {
       const machine = new PacemakerMachine({
         name: `m${index}`,

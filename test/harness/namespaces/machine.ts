@@ -147,8 +147,8 @@ export class Machine {
     return `HOLDFAST_SOCKET=${this.socket} ${program} ${command}`;
   }
 
-  /** Starts the daemon that was built in `root`, which may be another version. */
-  startDaemon(root = this.installed): void {
+  /** Starts the daemon that was built in `root`, which may be another version. `wrapper` is a command prefix. */
+  startDaemon(root = this.installed, wrapper: readonly string[] = []): void {
     const { directory } = this.options;
     const config = join(directory, 'holdfast.json');
     writeFileSync(config, JSON.stringify(this.#configuration(), null, 2));
@@ -157,6 +157,7 @@ export class Machine {
       'nsenter',
       [
         ...this.#enter(),
+        ...wrapper,
         // Make the daemon a child of PID 1. nsenter would stop along with a stopped child and then not reap it.
         'setsid',
         '--fork',

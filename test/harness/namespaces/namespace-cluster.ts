@@ -1,12 +1,11 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { isUnheard, type StatusReport } from '../../../packages/client/src/index.ts';
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
-import { FENCE_AGENTS, ROOT } from '../paths.ts';
+import { ROOT } from '../paths.ts';
 import { Rack, VIRTUAL_IP } from '../rack/rack.ts';
-import { addressOf } from '../rack/switch.ts';
 import { type Settings, until, withTiming } from '../timing.ts';
-import { Machine } from './machine.ts';
+import { createMachines } from './create-machines.ts';
+import type { Machine } from './machine.ts';
 
 /** A cluster of real daemons on hosts that are sets of Linux namespaces. */
 export class NamespaceCluster extends Rack<Machine> {
@@ -18,25 +17,7 @@ export class NamespaceCluster extends Rack<Machine> {
    * default way of joining the daemons into a cluster.
    */
   async open(count: number, settings: Settings = {}, root = ROOT, form = () => this.#form()): Promise<void> {
-    const hosts = join(this.directory, 'hosts');
-    const names = Array.from(
-      { length: count },
-      (_, index) => `${addressOf('link0', index + 1)} m${index + 1}\n`,
-    );
-    writeFileSync(hosts, `127.0.0.1 localhost\n${names.join('')}`);
-    for (let index = 1; index <= count; index += 1) {
-      const machine = new Machine({
-        name: `m${index}`,
-        directory: join(this.directory, `m${index}`),
-        addresses: [addressOf('link0', index), addressOf('link1', index)],
-        root,
-        fenceAgents: FENCE_AGENTS,
-        hosts,
-        settings: withTiming(settings),
-      });
-      mkdirSync(machine.options.directory, { recursive: true });
-      this.machines.push(machine);
-    }
+    this.machines.push(...createMachines(this.directory, count, { root, settings: withTiming(settings) }));
     await this.powerUp();
     for (const machine of this.machines) await machine.awaitDaemon();
     await form();

@@ -1,5 +1,5 @@
 import type { SystemdContainer } from '../containers/systemd-cluster.ts';
-import { addressOf } from '../rack/switch.ts';
+import { addressOf, type Network } from '../rack/switch.ts';
 import { until } from '../timing.ts';
 
 /** `dc-deadtime` is shortened from Pacemaker's default of 20 s, because all nodes are already up. */
@@ -10,40 +10,55 @@ const OPTIONS = {
   'cluster-name': 'shop',
 };
 
-/**
- * Returns `corosync.conf` for nodes m1, m2 ... with two links. The token timeout is long because a busy host may stall
- * for seconds, and Pacemaker would then fence a node.
- */
-export function corosyncConf(count: number): string {
-  const nodes = Array.from({ length: count }, (_, at) => at + 1).map(
-    (index) =>
-      `  node {\n    name: m${index}\n    nodeid: ${index}\n    ring0_addr: ${addressOf('link0', index)}\n` +
-      `    ring1_addr: ${addressOf('link1', index)}\n  }\n`,
-  );
-  return `totem {
-  version: 2
-  cluster_name: shop
-  transport: knet
-  token: 6000
-  token_coefficient: 0
-}
-nodelist {
-${nodes.join('')}}
-quorum {
-  provider: corosync_votequorum
-}
-logging {
-  to_syslog: yes
-}
-system {
-  move_to_root_cgroup: no
-}
-`;
+type CorosyncSection = Readonly<Record<string, string | number>>;
+
+interface CorosyncSettings {
+  readonly links: readonly Network[];
+  readonly totem: CorosyncSection;
+  readonly quorum?: CorosyncSection;
+  readonly logging: CorosyncSection;
 }
 
+/** The token timeout is long because a busy host may stall for seconds, and Pacemaker would then fence a node. */
+export const GENEROUS_COROSYNC: CorosyncSettings = {
+  links: ['link0', 'link1'],
+  totem: { cluster_name: 'shop', transport: 'knet', token: 6000, token_coefficient: 0 },
+  logging: { to_syslog: 'yes' },
+};
+
+/** Returns `corosync.conf` for nodes m1, m2 ... */
+export function corosyncConf(count: number, { links, totem, quorum, logging } = GENEROUS_COROSYNC): string {
+  const section = (name: string, values: CorosyncSection, indent = '') => {
+    const lines = Object.entries(values).map(([key, value]) => `${indent}  ${key}: ${value}\n`);
+    return `${indent}${name} {\n${lines.join('')}${indent}}\n`;
+  };
+  const nodes = Array.from({ length: count }, (_, at) => {
+    const rings = links.map((link, ring) => [`ring${ring}_addr`, addressOf(link, at + 1)]);
+    return section('node', { name: `m${at + 1}`, nodeid: at + 1, ...Object.fromEntries(rings) }, '  ');
+  });
+  return [
+    section('totem', { version: 2, ...totem }),
+    `nodelist {\n${nodes.join('')}}\n`,
+    section('quorum', { provider: 'corosync_votequorum', ...quorum }),
+    section('logging', logging),
+    section('system', { move_to_root_cgroup: 'no' }),
+  ].join('');
+}
+
+const OP_DEFAULTS = `<op_defaults><meta_attributes id="op">
+<nvpair id="op-t" name="timeout" value="60s"/></meta_attributes></op_defaults>`;
+
 /** Returns a CIB with these resources and constraints, as Pacemaker stores it on disk. */
-export function cibOf(count: number, resources: string, constraints: string): string {
-  const options = Object.entries(OPTIONS).map(
+export function cibOf(
+  count: number,
+  resources: string,
+  constraints: string,
+  { properties, defaults }: { properties: Readonly<Record<string, string>>; defaults: string } = {
+    properties: OPTIONS,
+    defaults: OP_DEFAULTS,
+  },
+): string {
+  const options = Object.entries(properties).map(
     ([name, value]) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`,
   );
   const nodes = Array.from({ length: count }, (_, at) => `<node id="${at + 1}" uname="m${at + 1}"/>`);
@@ -57,7 +72,7 @@ ${resources}
 <constraints>
 ${constraints}
 </constraints>
-<op_defaults><meta_attributes id="op"><nvpair id="op-t" name="timeout" value="60s"/></meta_attributes></op_defaults>
+${defaults}
 </configuration><status/></cib>`;
 }
 

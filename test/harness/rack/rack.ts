@@ -44,14 +44,10 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     return machine;
   }
 
-  /**
-   * The network is disconnected first, because the kernel takes up to a second to tear down a namespace after its last
-   * process has died, and would reply for its addresses until then. A boot in progress is completed first.
-   */
+  /** A boot in progress is completed first. */
   async powerOff(machine: Host): Promise<void> {
     await this.#booting.get(machine)?.catch(() => undefined);
-    await this.network.disconnect(machine);
-    await machine.powerOff();
+    await this.switchOff(machine);
   }
 
   async boot(machine: Host): Promise<void> {
@@ -103,6 +99,15 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
 
   /** Powers a host on, calls `connect` to attach it to the switch, and starts its software. */
   protected abstract switchOn(machine: Host, connect: () => Promise<void>): Promise<void>;
+
+  /**
+   * The network is disconnected first, because the kernel takes up to a second to tear down a namespace after its last
+   * process has died, and would reply for its addresses until then.
+   */
+  protected async switchOff(machine: Host): Promise<void> {
+    await this.network.disconnect(machine);
+    await machine.powerOff();
+  }
 
   protected async removeFiles(): Promise<void> {
     rmSync(this.directory, { recursive: true, force: true });

@@ -1,0 +1,69 @@
+import { existsSync, watch } from 'node:fs';
+import type { Machine } from '../namespaces/machine.ts';
+import { VIRTUAL_IP } from '../rack/rack.ts';
+import { follow } from '../run-command.ts';
+import { until } from '../timing.ts';
+
+interface HostEvent {
+  /** Epoch milliseconds. */
+  readonly atMs: number;
+  readonly node: Machine;
+  readonly kind: 'address-added' | 'address-removed' | 'dummy-started';
+}
+
+/** Sees through netlink and inotify where the virtual IP and the Dummy resources are, without querying a cluster. */
+export class HostWatcher {
+  readonly events: HostEvent[] = [];
+  /** The hosts that have the virtual IP. */
+  readonly holders = new Set<Machine>();
+  readonly #watched = new Map<Machine, { readonly stateFiles: Set<string>; stop(): void }>();
+
+  /** The number of Dummy resources that run on all hosts together. */
+  get dummies(): number {
+    return [...this.#watched.values()].reduce((sum, { stateFiles }) => sum + stateFiles.size, 0);
+  }
+
+  watch(node: Machine): void {
+    const record = (kind: HostEvent['kind']) => this.events.push({ atMs: Date.now(), node, kind });
+    const monitor = follow(
+      'nsenter',
+      ['-t', String(node.pid), '-n', 'ip', '-o', 'monitor', 'address'],
+      (line) => {
+        if (!line.includes(` ${VIRTUAL_IP}/`) || !this.#watched.has(node)) return;
+        const isRemoved = line.startsWith('Deleted');
+        this.holders[isRemoved ? 'delete' : 'add'](node);
+        record(isRemoved ? 'address-removed' : 'address-added');
+      },
+    );
+    const directory = `/proc/${node.pid}/root/run`;
+    const stateFiles = new Set<string>();
+    const files = watch(directory, (_, name) => {
+      if (!name || !/^Dummy-.*\.state$/.test(name)) return;
+      if (!existsSync(`${directory}/${name}`)) stateFiles.delete(name);
+      else if (!stateFiles.has(name)) {
+        stateFiles.add(name);
+        record('dummy-started');
+      }
+    });
+    const stop = () => {
+      monitor.kill('SIGKILL');
+      files.close();
+    };
+    this.#watched.set(node, { stateFiles, stop });
+  }
+
+  forget(node: Machine): void {
+    this.#watched.get(node)?.stop();
+    this.#watched.delete(node);
+    this.holders.delete(node);
+  }
+
+  /** Waits until a host other than `former` has added the virtual IP after `sinceMs`. */
+  takeover(former: Machine, sinceMs: number): Promise<HostEvent> {
+    return until('the takeover of the virtual IP', 90_000, () =>
+      this.events.find(
+        ({ atMs, node, kind }) => atMs >= sinceMs && node !== former && kind === 'address-added',
+      ),
+    );
+  }
+}

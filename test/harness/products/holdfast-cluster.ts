@@ -1,0 +1,124 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { StatusReport } from '../../../packages/client/src/index.ts';
+import type { Machine } from '../namespaces/machine.ts';
+import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
+import { VIRTUAL_IP } from '../rack/rack.ts';
+import { until } from '../timing.ts';
+import { dummyIds, ResourceCluster, type Setup } from './product-cluster.ts';
+
+const ADDRESS = `params ip=${VIRTUAL_IP} cidr_netmask=24 op monitor interval=10s`;
+const VIRTUAL_IPS = {
+  IPaddr2: `primitive vip ocf:heartbeat:IPaddr2 ${ADDRESS} timeout=20s \
+op start timeout=20s interval=0 op stop timeout=20s interval=0`,
+  vip: `primitive vip ocf:holdfast:vip ${ADDRESS}`,
+  none: '',
+};
+
+/** A line of a daemon's log. `time` is in epoch milliseconds. */
+type LogRecord = { readonly time: number; readonly event?: string } & Readonly<Record<string, unknown>>;
+
+function dummies(ids: readonly string[], interval = '10s'): string[] {
+  return ids.map((id) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=${interval} timeout=20s`);
+}
+
+/** Holdfast with five heartbeats per detection timeout. */
+export class HoldfastCluster extends ResourceCluster {
+  #preferred: Machine | undefined;
+
+  constructor(setup: Setup) {
+    const agent = setup.holdfast?.fenceAgent;
+    super(setup, {
+      fenceAgents: agent ? dirname(agent) : FENCE_AGENTS,
+      settings: { detectionTimeoutMs: setup.detectionMs, heartbeatIntervalMs: setup.detectionMs / 5 },
+    });
+  }
+
+  status(): Promise<StatusReport> {
+    return this.firstRunning.client.status({ timeoutMs: 10_000 });
+  }
+
+  /** Returns the log records of one event from these nodes, the oldest first. */
+  records(event: string, sinceMs: number, nodes: Iterable<Machine> = this.machines): LogRecord[] {
+    return [...nodes]
+      .flatMap(({ logFile }) => readFileSync(logFile, 'utf8').split('\n'))
+      .filter((line) => line.includes(`"${event}"`) && line.endsWith('}'))
+      .map((line) => JSON.parse(line) as LogRecord)
+      .filter((record) => record.event === event && record.time >= sinceMs)
+      .sort((a, b) => a.time - b.time);
+  }
+
+  override async launch(node: Machine): Promise<void> {
+    node.startDaemon(node.installed, this.wrapper(node));
+  }
+
+  override async stop(node: Machine): Promise<void> {
+    await node.holdfast('cluster stop', 100_000);
+    await until(`the daemon of ${node.name} to exit`, 60_000, () => !node.daemonRuns());
+  }
+
+  override addDummies(ids: readonly string[], monitorInterval?: string): Promise<void> {
+    return this.#load(dummies(ids, monitorInterval));
+  }
+
+  override async removeDummies(ids: readonly string[]): Promise<void> {
+    const operations = ids.map((id) => ({ kind: 'delete', entityKind: 'resource', id }));
+    await this.firstRunning.client.change({ change: { operations } }, { timeoutMs: 60_000 });
+  }
+
+  override statusCommand(node: Machine): string {
+    return `HOLDFAST_SOCKET=${node.socket} ${HOLDFAST} status`;
+  }
+
+  protected override async form(): Promise<void> {
+    const { nodes, holdfast: { voters = nodes } = {} } = this.setup;
+    const { client } = this.firstRunning;
+    for (const [at, node] of this.machines.entries()) {
+      await node.awaitDaemon();
+      if (at === 0) await client.init({ clusterName: 'bench' });
+      else {
+        const request = { name: node.name, ...(voters < nodes && { voter: at < voters }) };
+        const { token } = await until('a token', 60_000, () => client.token(request));
+        await until(`${node.name} to join`, 120_000, () => node.client.join(token));
+      }
+    }
+    await this.settled();
+    await this.#load(this.#configuration());
+  }
+
+  protected override async idleLeader(): Promise<Machine | undefined> {
+    const { nodes, leader, transition } = await this.status();
+    const online = nodes.filter(({ state }) => state === 'online');
+    const voters = this.setup.holdfast?.voters ?? this.setup.nodes;
+    const isWhole =
+      online.length === this.setup.nodes && online.filter(({ voter }) => voter).length === voters;
+    const isBusy = transition?.state === 'computing' || transition?.state === 'running';
+    return leader && isWhole && !isBusy ? this.machine(leader) : undefined;
+  }
+
+  protected override async prefer(node: Machine): Promise<void> {
+    if (this.#preferred !== node) await this.#load([`location prefer-vip vip 100: ${node.name}`]);
+    this.#preferred = node;
+  }
+
+  #configuration(): string[] {
+    const { fencing, unthrottled, vip, holdfast } = this.setup;
+    const properties = {
+      'fencing-enabled': fencing,
+      ...(unthrottled && { 'node-action-limit': 100 }),
+      ...holdfast?.properties,
+    };
+    const device = `primitive fence stonith:${basename(holdfast?.fenceAgent ?? 'fence_rack')} \
+params socket="${this.powerSocket}" pcmk_host_list="${this.machines.map(({ name }) => name).join(' ')}" \
+pcmk_host_check=static-list op monitor interval=60s timeout=20s`;
+    const pairs = Object.entries(properties).map((pair) => pair.join('='));
+    const resources = [VIRTUAL_IPS[vip], ...dummies(dummyIds(this.setup.dummies)), fencing ? device : ''];
+    return [`property ${pairs.join(' ')}`, ...resources];
+  }
+
+  async #load(statements: readonly string[]): Promise<void> {
+    const file = join(this.directory, 'change.crm');
+    writeFileSync(file, `${statements.join('\n')}\n`);
+    await this.firstRunning.holdfast(`configure load ${file}`, 120_000);
+  }
+}
