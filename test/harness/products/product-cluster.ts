@@ -41,6 +41,7 @@ export abstract class ProductCluster extends Rack<Machine> {
   wrapper: (node: Machine) => readonly string[] = () => [];
   /** The time at which `open` or `bootTogether` last started the daemons. Epoch milliseconds. */
   launchedMs = 0;
+  readonly #unplugging = new Map<Machine, Promise<void>>();
   #defersLaunch = false;
 
   constructor(setup: Setup, options: Partial<MachineOptions> = {}) {
@@ -118,6 +119,8 @@ export abstract class ProductCluster extends Rack<Machine> {
   }
 
   protected override async switchOn(node: Machine, connect: () => Promise<void>): Promise<void> {
+    // The ports of the previous boot must be gone before new ones get their names.
+    await this.#unplugging.get(node);
     await node.powerOn();
     this.watcher.watch(node);
     await connect();
@@ -132,6 +135,11 @@ export abstract class ProductCluster extends Rack<Machine> {
    */
   protected override async switchOff(node: Machine): Promise<void> {
     if (!this.running.delete(node)) return;
+    this.#unplugging.set(node, this.#unplug(node));
+    await this.#unplugging.get(node);
+  }
+
+  async #unplug(node: Machine): Promise<void> {
     await Promise.all([node.powerOff(), this.network.cut(node, ['public'])]);
     await this.network.disconnect(node);
     // Until now the watcher has kept the network namespace, and so the ports, from vanishing.

@@ -1,0 +1,106 @@
+// Measures Holdfast, Pacemaker and keepalived on this host in one run, and prints the comparison.
+// ../README.md describes the scenarios and the options.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { enterPrivateNetwork } from '../../harness/private-network.ts';
+import { type Product, productSkipReason } from '../../harness/products/products.ts';
+import { batch, cold, idle, status, writes } from './cost.ts';
+import { crashes, move, subsecond } from './failover.ts';
+import { large } from './large.ts';
+import { busyHost, largeChange } from './overload.ts';
+import { closeClusters, type Run } from './scenario.ts';
+import { type Results, tables } from './tables.ts';
+import { twoNodes } from './two-nodes.ts';
+
+interface Scenario {
+  readonly peer?: Product;
+  measure(run: Run<Product>): Promise<void>;
+}
+
+const DEFAULT_SCENARIOS: Readonly<Record<string, Scenario>> = {
+  crash: { peer: 'pacemaker', measure: crashes },
+  subsecond: { peer: 'keepalived', measure: subsecond },
+  move: { peer: 'pacemaker', measure: move },
+  cold: { peer: 'pacemaker', measure: cold },
+  writes: { peer: 'pacemaker', measure: writes },
+  batch: { peer: 'pacemaker', measure: batch },
+  idle: { peer: 'pacemaker', measure: idle },
+  status: { peer: 'pacemaker', measure: status },
+  'large-change': { measure: largeChange },
+  'busy-host': { measure: busyHost },
+};
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  ...DEFAULT_SCENARIOS,
+  large: { peer: 'pacemaker', measure: large },
+  'two-nodes': { peer: 'pacemaker', measure: twoNodes },
+};
+
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    reps: { type: 'string', default: '5' },
+    minutes: { type: 'string', default: '10' },
+    nodes: { type: 'string', default: '32' },
+    settle: { type: 'string', default: '30' },
+    only: { type: 'string' },
+    out: { type: 'string', default: join(import.meta.dirname, 'dist') },
+  },
+});
+
+function refuse(problem: string): never {
+  console.error(problem);
+  process.exit(2);
+}
+
+function positive(name: 'reps' | 'minutes' | 'nodes' | 'settle'): number {
+  return Number(flags[name]) > 0 ? Number(flags[name]) : refuse(`--${name} must be a number above 0`);
+}
+
+const sizes = {
+  reps: positive('reps'),
+  minutes: positive('minutes'),
+  nodes: positive('nodes'),
+  settleMs: positive('settle') * 1000,
+};
+if (![undefined, 'holdfast', 'peer'].includes(flags.only)) refuse('--only must be holdfast or peer');
+const plan = (positionals.length > 0 ? positionals : Object.keys(DEFAULT_SCENARIOS)).flatMap((name) => {
+  const { peer, measure } =
+    SCENARIOS[name] ?? refuse(`"${name}" is none of ${Object.keys(SCENARIOS).join(', ')}`);
+  const products: Product[] = flags.only === 'peer' ? [] : ['holdfast'];
+  if (peer && flags.only !== 'holdfast') products.push(peer);
+  return products.map((product) => ({ name, product, measure }));
+});
+for (const product of new Set(plan.map((each) => each.product))) {
+  const reason = productSkipReason(product);
+  if (reason) refuse(`cannot run ${product}: ${reason}`);
+}
+
+enterPrivateNetwork();
+let isInterrupted = false;
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.once(signal, () => {
+    isInterrupted = true;
+    void closeClusters().finally(() => process.exit(1));
+  });
+mkdirSync(flags.out, { recursive: true });
+const results: Results = { holdfast: {}, pacemaker: {}, keepalived: {} };
+for (const { name, product, measure } of plan) {
+  if (isInterrupted) break;
+  const beganMs = Date.now();
+  const record: Run['record'] = (figures, prefix) => {
+    for (const [figure, value] of Object.entries(figures)) {
+      const key = [name, prefix, figure].filter(Boolean).join('.');
+      results[product][key] = [...(results[product][key] ?? []), value];
+    }
+  };
+  await measure({ product, ...sizes, record }).catch((error) => {
+    console.error(`${name} on ${product} failed:`, error);
+    process.exitCode = 1;
+  });
+  await closeClusters();
+  console.log(`${name} on ${product} took ${Math.round((Date.now() - beganMs) / 1000)} s`);
+  writeFileSync(join(flags.out, 'results.json'), JSON.stringify(results, null, 1));
+  writeFileSync(join(flags.out, 'TABLE.md'), tables(results));
+}
+console.log(tables(results));

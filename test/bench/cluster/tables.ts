@@ -1,0 +1,77 @@
+// Formats the results as Markdown.
+import type { Product } from '../../harness/products/products.ts';
+
+/** The values of each figure, by product. */
+export type Results = Record<Product, Record<string, number[]>>;
+
+/** The label and unit of the published figures. Any other figure is listed under its name. */
+const ROWS: Readonly<Record<string, readonly [label: string, unit: string]>> = {
+  'crash.follower.outage': ['A follower is lost', 'ms'],
+  'crash.again.outage': ['The same node is lost again after it rejoined', 'ms'],
+  'crash.leader.outage': ['The leader is lost', 'ms'],
+  'subsecond.follower.outage': ['300 ms detection: a follower is lost', 'ms'],
+  'subsecond.leader.outage': ['300 ms detection: the leader is lost', 'ms'],
+  'subsecond.overlap': ['300 ms detection: two holders in a 2 s partition', 'ms'],
+  'busy-host.detections': ['300 ms detection: false detections on a busy host', ''],
+  'large-change.detections': ['300 ms detection: false detections while 2,000 resources are loaded', ''],
+  'move.outage': ['Outage of a planned move', 'ms'],
+  'cold.first resource': ['Cold start to the first resource', 'ms'],
+  'writes.1.rate': ['Writes per second, 1 client', ''],
+  'writes.4.rate': ['Writes per second, 4 clients', ''],
+  'batch.all started': ['Start of 100 resources', 'ms'],
+  'idle.0.memory': ['Memory of a node, no resources', 'MiB'],
+  'idle.100.memory': ['Memory of a node, 100 resources', 'MiB'],
+  'idle.0.cpu': ['CPU time per minute, no resources', 'ms'],
+  'idle.100.cpu': ['CPU time per minute, 100 resources', 'ms'],
+  'status.cpu': ['CPU time of `holdfast status` and `crm_mon -1`', 'ms'],
+};
+const FAILOVERS = {
+  'crash.follower': 'A follower',
+  'crash.again': 'The same node again',
+  'crash.leader': 'The leader',
+  'subsecond.follower': '300 ms: a follower',
+  'subsecond.leader': '300 ms: the leader',
+};
+const PHASES = ['detection', 'decision', 'fencing', 'start', 'reply', 'after detection'];
+
+function median(values: readonly number[] = []): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2;
+}
+
+function medianAndWorst(figures: Results[Product], name: string): string {
+  const values = figures[name];
+  if (!values) return '';
+  const format = (value: number) => Math.round(value).toLocaleString('en-US');
+  const worst = name.endsWith('.rate') ? Math.min(...values) : Math.max(...values);
+  return [format(median(values)), values.length > 1 && `(${format(worst)})`, ROWS[name]?.[1]]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function markdown(header: readonly string[], rows: readonly string[][]): string {
+  const rule = header.map((_, at) => (at === 0 ? '---' : '---:'));
+  return rows.length === 0
+    ? ''
+    : [header, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+}
+
+export function tables({ holdfast, pacemaker, keepalived }: Results): string {
+  const sides = [holdfast, pacemaker, keepalived];
+  const names = new Set([ROWS, ...sides].flatMap(Object.keys));
+  const comparison = [...names]
+    .filter(
+      (name) => sides.some((side) => name in side) && !PHASES.some((phase) => name.endsWith(`.${phase}`)),
+    )
+    .map((name) => {
+      const ratio = median(holdfast[name]) / median(pacemaker[name] ?? keepalived[name]);
+      const cells = sides.map((side) => medianAndWorst(side, name));
+      return [ROWS[name]?.[0] ?? name, ...cells, Number.isFinite(ratio) ? ratio.toFixed(2) : ''];
+    });
+  const phases = Object.entries(FAILOVERS)
+    .filter(([name]) => `${name}.detection` in holdfast)
+    .map(([name, label]) => [label, ...PHASES.map((phase) => medianAndWorst(holdfast, `${name}.${phase}`))]);
+  const header = ['measure', 'Holdfast', 'Pacemaker', 'keepalived', 'ratio'];
+  return `${markdown(header, comparison)}\n${markdown(['lost node', ...PHASES], phases)}`;
+}
