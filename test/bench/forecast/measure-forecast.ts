@@ -1,16 +1,12 @@
 // Measures how long the node loss forecast of a large cluster takes, with one request per node to the daemon's policy
 // thread, and how long each request blocks the event loop. Needs neither root nor Pacemaker. Usage:
-//   HOLDFAST_SHARED=../shared node --conditions=source test/bench/forecast/measure-forecast.ts
+//   node --conditions=source test/bench/forecast/measure-forecast.ts
 //        [--members N] [--resources N] [--questions N]
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseCib } from '@holdfast/formats';
 import type { ClusterInformation, NodeState } from '@holdfast/model';
 import { PolicyThread } from '../../../packages/daemon/src/policy/policy-thread.ts';
-import { GENERATOR, missing } from '../scheduler/clusters.ts';
+import { generateCib } from '../scheduler/generator/generate-cib.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -22,18 +18,8 @@ const { values: flags } = parseArgs({
 
 /** Generates an idle cluster. It consists of plain objects, as the reports of real nodes do. */
 function steadyCluster(): ClusterInformation {
-  const directory = mkdtempSync(join(tmpdir(), 'holdfast-forecast-'));
-  try {
-    const file = join(directory, 'cluster.xml');
-    const size = ['--nodes', flags.members, '--primitives', flags.resources];
-    const made = spawnSync('python3', [GENERATOR, ...size, '--state', 'steady', '-o', file], {
-      encoding: 'utf8',
-    });
-    if (made.status !== 0) throw new Error(`the generator failed: ${made.stderr}`);
-    return JSON.parse(JSON.stringify(parseCib(readFileSync(file))));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const cib = generateCib(Number(flags.members), Number(flags.resources), 'steady');
+  return JSON.parse(JSON.stringify(parseCib(Buffer.from(cib))));
 }
 
 /** Returns the state that the leader simulates for a node that is lost and fenced. */
@@ -49,11 +35,6 @@ const asFenced = ({ id, name }: NodeState): NodeState => ({
   hasHistory: false,
 });
 
-const reason = missing();
-if (reason !== undefined) {
-  console.log(`skipped: ${reason}`);
-  process.exit();
-}
 let answered: () => void = () => undefined;
 const thread = new PolicyThread({
   entry: new URL('../../../packages/daemon/src/policy/policy-worker.ts', import.meta.url),

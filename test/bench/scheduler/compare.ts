@@ -1,6 +1,8 @@
 /**
  * Compares versions of the policy engine on one CIB, on a host that may be busy:
- *   node --conditions=source test/bench/scheduler/compare.ts CIB BLOCKS FOLDER FOLDER ... Each directory is a checkout with its `node_modules`. One process per checkout parses and computes for a second of CPU time in turn, so that other load affects all alike. The first third of the blocks is JIT warm-up.
+ *   node --conditions=source test/bench/scheduler/compare.ts CIB BLOCKS FOLDER FOLDER ...
+ * Each directory is a checkout with its `node_modules`. One process per checkout parses and computes for a second of
+ * CPU time in turn, so that other load affects all alike. The first third of the blocks is JIT warm-up.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
