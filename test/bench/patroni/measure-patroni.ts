@@ -14,9 +14,6 @@ import type { ManagedCluster } from './managed-cluster.ts';
 import { EVENTS, type Event, type Measurements, measureCluster } from './measure-cluster.ts';
 import { PatroniCluster } from './patroni-cluster.ts';
 
-/** The highest acceptable ratio of Holdfast's median to Patroni's. */
-const TARGETS: Record<Event, number> = { 'killed server': 0.5, 'lost node': 0.5, switchover: 1 };
-
 const { values } = parseArgs({
   options: {
     repetitions: { type: 'string', default: '3' },
@@ -85,7 +82,7 @@ const [holdfast, patroni] = results.values();
 if (holdfast && patroni) {
   const ratios = EVENTS.map((event) => {
     const ratio = median(holdfast.outagesMs[event]) / median(patroni.outagesMs[event]);
-    return `${ratio.toFixed(2)} (target ${TARGETS[event]}: ${ratio <= TARGETS[event] ? 'met' : 'missed'})`;
+    return ratio.toFixed(2);
   });
   console.log(`| ratio | ${ratios.join(' | ')} | | |`);
 }
