@@ -61,8 +61,9 @@ class PacemakerMachine extends Machine {
     return this.poweredOn;
   }
 
-  /** Translates `node standby` and `node online`, the two commands that the database fixtures use. */
+  /** Translates the commands that the database fixtures use. */
   override holdfast(command: string): Promise<string> {
+    if (/^(configure show|resource clear )/.test(command)) return this.exec('crm', ...command.split(' '));
     const [, state, name = ''] = command.match(/^node (standby|online) (\S+)$/) ?? [];
     if (state === undefined) throw new Error(`Pacemaker is not told "${command}"`);
     return this.exec('crm_standby', '--node', name, '--update', state === 'standby' ? 'on' : 'off');
