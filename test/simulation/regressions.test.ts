@@ -273,6 +273,8 @@ describe('regression seeds of the operator mode', () => {
       701242,
       'a lost node became one of two voters and kept feeding its watchdog, whose timeout still counted',
     ],
+    [7100083, 'a reset that an operator had ordered before a clean exit was taken for a fault'],
+    [7201026, 'a node was lost before the removal of its vote was committed, and could not be confirmed off'],
   ])('%i: %s', (seed) => {
     expect(operatorSeed(seed).findings).toEqual([]);
   });

@@ -192,10 +192,12 @@ export class TieBreak {
   /** Returns true if `node` is the other of two voters and is unreachable, so that this node has no quorum. */
   isUnreachablePeer(node: string): boolean {
     const { replica, options, membership } = this.#context;
-    const { voters } = replica.consensus.members.members;
+    const { members, committedMembers } = replica.consensus;
     const state = membership.stateOf(node);
-    const isOther = node !== options.name && voters.some(({ name }) => name === node);
-    return isOther && voters.length <= 2 && state !== 'alive' && state !== 'suspected';
+    // A node still counts as a voter while the entry that takes its vote is not committed.
+    const isVoter = [members, committedMembers].some((list) => findVoter(list.members, node));
+    const isOther = node !== options.name && isVoter && members.members.voters.length <= 2;
+    return isOther && state !== 'alive' && state !== 'suspected';
   }
 
   /**
