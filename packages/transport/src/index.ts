@@ -2,12 +2,10 @@
 
 export * from './identity.ts';
 export { Libp2pTransport } from './libp2p-transport.ts';
-export { type OutOfBandRequest, requestOutOfBand } from './out-of-band-request.ts';
-export { RequestFailed, type TransportRequest } from './request-client.ts';
+export { requestOutOfBand } from './out-of-band-request.ts';
 export {
   TRANSPORT_LIMITS,
   TRANSPORT_TIMING,
-  type TransportLimits,
   type TransportOptions,
   type TransportTiming,
 } from './transport-options.ts';

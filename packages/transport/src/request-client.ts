@@ -7,7 +7,7 @@ import type { TransportLimits } from './transport-options.ts';
 export type TransportRequest = Parameters<Transport['request']>[0];
 
 /** A request got no response. Except for `not-connected`, the peer may still have executed it. */
-export class RequestFailed extends Error {
+class RequestFailed extends Error {
   override readonly name = 'RequestFailed';
   readonly reason: 'not-connected' | 'timeout' | 'aborted' | 'closed' | 'too-large';
 

@@ -3,14 +3,13 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseStatements } from '@holdfast/formats';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { editConfiguration } from '../../../packages/admin/src/configuration/edit-configuration.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { ROOT, TEST_AGENTS } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
 
 const skipped = isMissing(
@@ -22,7 +21,6 @@ const skipped = isMissing(
   'changes of running resources',
 );
 
-const OWN_AGENTS = fileURLToPath(new URL('../../harness/resource-agents', import.meta.url));
 const TIMED =
   'op start interval=0 timeout=60s op stop interval=0 timeout=60s op monitor interval=5s timeout=30s';
 
@@ -65,7 +63,7 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
 
   beforeAll(async () => {
     await room.open(3, {
-      agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), OWN_AGENTS],
+      agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), TEST_AGENTS],
       // A killed daemon restarts before its node is declared lost.
       heartbeatIntervalMs: 500,
       detectionTimeoutMs: 15_000,

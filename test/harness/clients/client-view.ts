@@ -1,7 +1,7 @@
 import type { AddressObserver, ArpReply } from './address-observer.ts';
 
 /** The shortest outage: longer than a reply takes on a busy host, shorter than any recovery. Milliseconds. */
-export const MIN_OUTAGE_MS = 1000;
+const MIN_OUTAGE_MS = 1000;
 
 /** The effect of an event as seen by a client. */
 export interface ClientView {

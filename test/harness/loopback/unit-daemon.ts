@@ -126,7 +126,7 @@ export class UnitDaemon {
   }
 }
 
-export function groupId(name: string): number | undefined {
+function groupId(name: string): number | undefined {
   const line = spawnSync('getent', ['group', name], { encoding: 'utf8' }).stdout ?? '';
   return line === '' ? undefined : Number(line.split(':')[2]);
 }
