@@ -1,4 +1,5 @@
 import type { Core } from './core.ts';
+import { previousVoters } from './joint-quorum.ts';
 import { hasCommittedOwnTerm, quorumContactMs } from './leadership.ts';
 import { isReachable } from './membership-change.ts';
 import type { Role } from './outputs.ts';
@@ -67,6 +68,11 @@ export class ConsensusView {
   /** The latest committed member list and the index of its entry. */
   get committedMembers(): { readonly index: number; readonly members: Members } {
     return this.core.log.membersAt(this.core.commitIndex);
+  }
+
+  /** The voters whose majority is needed too, while a change of the member list is not known to be committed. */
+  get previousVoters(): Members['voters'] | undefined {
+    return previousVoters(this.core);
   }
 
   /**

@@ -10,7 +10,7 @@ import { findVoter, type Voter } from './quorum/voters.ts';
  * Returns undefined if only the active list counts, as after the two changes that bypass the old majority (rules 9 and
  * 10).
  */
-function previousVoters(core: Core): readonly Voter[] | undefined {
+export function previousVoters(core: Core): readonly Voter[] | undefined {
   const { index, reason } = core.log.members;
   if (index <= core.commitIndex || reason === 'sole-voter' || reason === 'forced') return undefined;
   const { members } = core.log.membersAt(index - 1);

@@ -11,6 +11,7 @@ export interface StatusView
     readonly consensus: Pick<
       Context['replica']['consensus'],
       | 'members'
+      | 'previousVoters'
       | 'leader'
       | 'term'
       | 'isActiveFollower'

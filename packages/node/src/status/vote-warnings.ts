@@ -40,13 +40,11 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   const { consensus, state } = replica;
   const isHere = (name: string) => isVotePresent(context, name);
   // Until a change of the voters is committed, an election also needs a majority of the previous ones (rule 13).
-  const previous = consensus.committedMembers.members.voters;
-  const isHeldBack =
-    consensus.leader === undefined &&
-    consensus.members.index > consensus.commitIndex &&
-    !['sole-voter', 'forced'].includes(consensus.members.reason) &&
-    weightOf(previous, isHere) < majorityWeight(previous);
-  const voters = isHeldBack && previous.length > 0 ? previous : consensus.members.members.voters;
+  const previous = consensus.leader === undefined ? consensus.previousVoters : undefined;
+  const voters =
+    previous && weightOf(previous, isHere) < majorityWeight(previous)
+      ? previous
+      : consensus.members.members.voters;
   const missing = voters.filter(({ name }) => !isHere(name)).map(({ name }) => name);
   const [present, needed] = [weightOf(voters, isHere), majorityWeight(voters)];
   const votes = `${present} of ${totalWeight(voters)} votes`;
