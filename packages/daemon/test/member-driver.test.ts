@@ -70,6 +70,7 @@ beforeEach(() => {
         disarm: async () => undefined,
       },
       objects: { ask: async () => ({}) },
+      probe: { watch: () => undefined, isSilent: async () => false },
       policy: {
         compute: (token) => void done.push(`compute ${token}`),
         prepare: () => undefined,

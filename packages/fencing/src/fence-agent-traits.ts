@@ -19,11 +19,15 @@ export interface FenceAgentTraits {
   readonly parameters?: readonly ListedParameter[];
   /** Whether the agent supports `list`; absent until its metadata has been read. */
   readonly lists?: boolean;
+  /** Whether the agent supports `off` and `status`; absent until its metadata has been read. */
+  readonly switchesOff?: boolean;
+  readonly reportsStatus?: boolean;
 }
 
 /** A parameter as listed in the agent's metadata, with its earlier or later name. */
 export interface ListedParameter {
   readonly name: string;
+  readonly default?: string;
   readonly obsoletes?: string;
   readonly replacedWith?: string;
 }
@@ -80,15 +84,16 @@ export function traitsByMetadata(
   actions: readonly ListedAction[],
   parameters?: readonly ListedParameter[],
 ): FenceAgentTraits {
-  const lists = actions.some(({ name }) => name === 'list');
-  const known = { ...traitsByName(agent), ...(parameters && { parameters, lists }) };
+  const has = (action: string) => actions.some(({ name }) => name === action);
+  const declared = { lists: has('list'), switchesOff: has('off'), reportsStatus: has('status') };
+  const known = { ...traitsByName(agent), ...(parameters && { parameters, ...declared }) };
   if (actions.length === 0) return known;
   const on = actions.find(({ name }) => name === 'on');
   const unfences = on?.automatic ?? false;
   return {
     ...known,
     effect: unfences && known.effect === 'power' ? 'fabric' : known.effect,
-    reboots: actions.some(({ name }) => name === 'reboot'),
+    reboots: has('reboot'),
     switchesOn: on !== undefined && !unfences,
     unfences,
     onTarget: on?.onTarget ?? false,

@@ -40,6 +40,8 @@ export interface FenceDevice {
   /** Maximum number of concurrent actions; -1 for no limit (`pcmk_action_limit`, default 1). */
   readonly actionLimit: number;
   readonly actions: Readonly<Record<FenceAction, DeviceAction>>;
+  /** Whether a reboot is carried out as `off` and then `on`, although the agent has a `reboot` action. */
+  readonly splitsReboot: boolean;
   /** The `monitor` action, which checks that the device responds and affects no node. */
   readonly monitor: DeviceAction;
   /** The agent's action names for `list` and `status` (`pcmk_list_action`, `pcmk_status_action`). */
@@ -57,16 +59,25 @@ export interface DeviceContext {
   readonly timeoutMs?: number;
   /** The names of the members, which need not have an entry in the configuration. */
   readonly members?: readonly string[];
+  /** False if the cluster cannot record that a host must be switched on again. Default: true. */
+  readonly maySplitReboot?: boolean;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
+/** Agents whose `on` cannot undo `off`: it only clears a slot of SBD, and a transient guest is gone once it is off. */
+const NEEDS_REBOOT = /^fence_(sbd|virt|xvm)$/;
 /** Agent actions that succeed without stopping the target. */
 const HARMLESS_ACTION = /^(on|status|monitor|list(-status)?|meta-?data|manpage|validate(-all)?)$/i;
 
 /** Returns all enabled fence devices, in configuration order. */
 export function fenceDevices(
   configuration: Configuration,
-  { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS, members = [] }: DeviceContext = {},
+  {
+    traitsOf = traitsByName,
+    timeoutMs = DEFAULT_TIMEOUT_MS,
+    members = [],
+    maySplitReboot = true,
+  }: DeviceContext = {},
 ): FenceDevice[] {
   const devices: FenceDevice[] = [];
   const resolved = ResolvedResources.of(configuration);
@@ -75,7 +86,11 @@ export function fenceDevices(
     if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
     if (/^stopped$/i.test(resolved.meta(primitive.id).get('target-role') ?? '')) continue;
     const parameters = resolved.params(primitive.id);
-    devices.push(makeDevice(primitive.id, { agent: type, traits: traitsOf(type), parameters, timeoutMs }));
+    const parts = { agent: type, traits: traitsOf(type), parameters, timeoutMs };
+    devices.push({
+      ...makeDevice(primitive.id, parts),
+      splitsReboot: maySplitReboot && canSplitReboot(parts),
+    });
   }
   const names = [...members, ...configuration.nodes.map(({ name }) => name)];
   const nodes = new Set(names.map((name) => name.toLowerCase()));
@@ -120,7 +135,24 @@ export function targetName(device: FenceDevice, target: string): string {
   return device.hostMap.get(target.toLowerCase()) ?? target;
 }
 
-function makeDevice(id: string, { agent, traits, parameters, timeoutMs }: DeviceParts): FenceDevice {
+/** Returns true if `off` and `on` do what the device's `reboot` does, and no setting asks for that action itself. */
+function canSplitReboot({ agent, traits, parameters }: DeviceParts): boolean {
+  const method =
+    parameters.get('method') ?? traits.parameters?.find(({ name }) => name === 'method')?.default;
+  return (
+    traits.effect === 'power' &&
+    traits.switchesOff === true &&
+    traits.switchesOn &&
+    !NEEDS_REBOOT.test(agent) &&
+    method?.toLowerCase() !== 'cycle' &&
+    !['reboot', 'off', 'on'].some((action) => parameters.has(`pcmk_${action}_action`))
+  );
+}
+
+function makeDevice(
+  id: string,
+  { agent, traits, parameters, timeoutMs }: DeviceParts,
+): Omit<FenceDevice, 'splitsReboot'> {
   const hostList = readHostList(parameters.get('pcmk_host_list')).map((name) => name.toLowerCase());
   const hostMap = readHostMap(parameters.get('pcmk_host_map'));
   const own = [...parameters].filter(([name]) => !name.startsWith('pcmk_'));
@@ -129,6 +161,7 @@ function makeDevice(id: string, { agent, traits, parameters, timeoutMs }: Device
   const isHarmless = ['off', 'reboot'].some((action) =>
     HARMLESS_ACTION.test(parameters.get(`pcmk_${action}_action`) ?? ''),
   );
+  const reboot = readAction('reboot', parameters, timeoutMs);
   return {
     id,
     agent,
@@ -142,8 +175,9 @@ function makeDevice(id: string, { agent, traits, parameters, timeoutMs }: Device
     actionLimit: readInteger(parameters.get('pcmk_action_limit'), 1),
     actions: {
       off: readAction('off', parameters, timeoutMs),
-      reboot: readAction('reboot', parameters, timeoutMs),
-      on: readAction('on', parameters, timeoutMs),
+      reboot,
+      // Switching a host on is the second half of a reboot.
+      on: readAction('on', parameters, traits.switchesOn ? reboot.timeoutMs : timeoutMs),
     },
     monitor: readAction('monitor', parameters, timeoutMs),
     questions: {

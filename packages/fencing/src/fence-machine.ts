@@ -6,7 +6,6 @@ import { createMachine, initialTransition, transition } from 'xstate';
  *   failed before, or starts on its first level.
  * - `run`, `next`: an agent is started; the request moves on to another host, step or level.
  * - `confirmed`: the last agent of a level has reported success.
- * - `skipPowerOn`: every device of a level has confirmed `off`, and an `on` after that has failed.
  * - `exhausted`: no level is left.
  * - `propose`: the proof is proposed to the log.
  * - `targetRestarted`, `targetReachable`: the request is withdrawn, because the target has a newer incarnation, or
@@ -19,7 +18,6 @@ type FenceEvent =
   | 'run'
   | 'next'
   | 'confirmed'
-  | 'skipPowerOn'
   | 'exhausted'
   | 'propose'
   | 'targetRestarted'
@@ -27,7 +25,7 @@ type FenceEvent =
 
 const restartable = { targetRestarted: 'withdrawn' } as const;
 const withdrawable = { ...restartable, targetReachable: 'withdrawn' } as const;
-const stepResults = { next: 'waiting', skipPowerOn: 'proven', exhausted: 'failed', ...restartable } as const;
+const stepResults = { next: 'waiting', exhausted: 'failed', ...restartable } as const;
 
 /**
  * The statechart of a fencing request (rule 8). Once a request has reached a device, it can be proposed only from

@@ -1,4 +1,4 @@
-import { type FenceStep, levelSteps } from './device-actions.ts';
+import { devicesToSwitchOn, type FenceStep, levelSteps, settingsOf } from './device-actions.ts';
 import type { FenceAction } from './fence-device.ts';
 import type { FenceLifecycle } from './fence-machine.ts';
 import type { ProofMethod } from './fence-proof.ts';
@@ -79,16 +79,20 @@ export class FenceRequest {
     return this.#steps.some(({ action }) => action === 'reboot') ? 'reset' : 'off';
   }
 
+  /** The devices that are left off by the current level, although the order is a reboot. */
+  get powerOn(): readonly string[] {
+    return this.order.action === 'reboot' ? devicesToSwitchOn(this.#steps) : [];
+  }
+
   /** Whether success of the current step would confirm the fencing. */
   get completes(): boolean {
-    const step = this.#steps[this.#at];
-    return step?.proves === true && !this.#steps[this.#at + 1]?.proves;
+    return this.#at === this.#steps.length - 1;
   }
 
   /** Returns the node that should run the current step, or undefined if no candidate remains. */
   nextHost(): string | undefined {
     const { step } = this;
-    return step && this.#rounds.next(this.#hostsOf(step), step.device.actions[step.action].attempts);
+    return step && this.#rounds.next(this.#hostsOf(step), settingsOf(step).attempts);
   }
 
   markStarted(host: string, nowMs: number): void {
@@ -110,20 +114,14 @@ export class FenceRequest {
       return;
     }
     this.problem = problem;
-    if (this.#steps[this.#at]?.proves && this.nextHost() !== undefined) this.lifecycle.send('next');
-    else this.#giveUpStep();
+    if (this.nextHost() !== undefined) this.lifecycle.send('next');
+    else this.#nextLevel();
   }
 
   /** Abandons the current step because no node can run it. */
   unrunnable(): void {
     if (this.problem === '') this.problem = 'no node can run the fence agent';
-    this.#giveUpStep();
-  }
-
-  /** Falls back to the next level, unless only a final `on` failed: the target is already fenced by then. */
-  #giveUpStep(): void {
-    if (this.#steps[this.#at]?.proves) this.#nextLevel();
-    else this.lifecycle.send('skipPowerOn');
+    this.#nextLevel();
   }
 
   #stepDone(): void {

@@ -1,7 +1,7 @@
 import type { FencingLevel } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import { BackOff, type TriedOrder } from './back-off.ts';
-import type { FenceStep } from './device-actions.ts';
+import { type FenceStep, settingsOf } from './device-actions.ts';
 import { type FenceDevice, targetCheck, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
 import type { ProofMethod } from './fence-proof.ts';
@@ -25,6 +25,8 @@ export interface FenceAttempt {
   readonly timeoutMs: number;
   /** The fencing method that is confirmed if this run succeeds; absent if further steps are needed. */
   readonly proves?: ProofMethod;
+  /** With `proves`: the devices that must then be switched on. Absent if there are none. */
+  readonly powerOn?: readonly string[];
 }
 
 /** The result of a fence request. Only `ok` confirms that the target is fenced. */
@@ -36,6 +38,8 @@ export interface FenceOutcome {
   readonly reason: string;
   /** Time from the first agent run of the final level to the result; absent if unknown. Milliseconds. */
   readonly tookMs?: number;
+  /** The devices that the caller must switch on to complete a reboot. Absent if there are none. */
+  readonly powerOn?: readonly string[];
 }
 
 /** Options of a `FenceScheduler`. */
@@ -100,6 +104,11 @@ export class FenceScheduler {
     return this.#devices.length > 0;
   }
 
+  /** Whether an agent is running for any request. */
+  get isRunning(): boolean {
+    return this.#running.size > 0;
+  }
+
   pending(): readonly FenceOrder[] {
     return [...this.#requests.values()].map(({ order }) => order);
   }
@@ -130,7 +139,7 @@ export class FenceScheduler {
     const request = new FenceRequest(order, lifecycle, {
       levels,
       hostsOf: (step) => this.#options.hostsOf(step, target),
-      notBeforeMs: nowMs + order.delayMs + this.#deviceDelayMs(order, levels),
+      notBeforeMs: nowMs + order.delayMs + this.#deviceDelayMs(order, levels[0]?.[0]),
     });
     this.backOff.recordAttempt(tried, levels);
     this.#requests.set(target, request);
@@ -158,22 +167,22 @@ export class FenceScheduler {
       for (let { step } = request; request.lifecycle.can('run') && step; step = request.step) {
         if (request.notBeforeMs > nowMs || !this.#isBelowActionLimit(step.device)) break;
         const host = request.nextHost();
-        if (host === undefined) request.unrunnable();
-        else attempts.push(this.#startAttempt(request, step, host, nowMs));
+        if (host === undefined) {
+          request.unrunnable();
+          this.#delayNewStep(request, step, nowMs);
+        } else attempts.push(this.#startAttempt(request, step, host, nowMs));
       }
       this.#finishIfDone(request, nowMs);
     }
     return attempts;
   }
 
-  #startAttempt(
-    request: FenceRequest,
-    { device, action }: FenceStep,
-    host: string,
-    nowMs: number,
-  ): FenceAttempt {
+  #startAttempt(request: FenceRequest, step: FenceStep, host: string, nowMs: number): FenceAttempt {
     const { target, targetIncarnation } = request.order;
-    const { agentAction, timeoutMs } = device.actions[action];
+    const { device, action } = step;
+    // A node that fences itself may be the only one that could switch it on again.
+    const { agentAction, timeoutMs } =
+      step.replacesReboot && host === target ? device.actions.reboot : settingsOf(step);
     const attemptId = this.#nextAttempt++;
     const timeoutAtMs = nowMs + timeoutMs;
     const deadlineMs = timeoutAtMs + this.#options.answerGraceMs;
@@ -191,7 +200,7 @@ export class FenceScheduler {
       targetName: targetName(device, target),
       ...(check === undefined ? {} : { targetCheck: check }),
       timeoutMs,
-      ...(proves ? { proves: request.method } : {}),
+      ...(proves ? { proves: request.method, ...powerOnOf(request) } : {}),
     };
   }
 
@@ -203,7 +212,9 @@ export class FenceScheduler {
     const { request, host, timeoutAtMs } = running;
     // A node that was to fence itself but still responds has not been fenced.
     const alive = ok && host === request.order.target && request.order.action !== 'on';
+    const { step } = request;
     request.recordResult(ok && !alive, alive ? `${host} is still responding` : problem, nowMs >= timeoutAtMs);
+    this.#delayNewStep(request, step, nowMs);
     this.#finishIfDone(request, nowMs);
   }
 
@@ -249,11 +260,16 @@ export class FenceScheduler {
     return count < Math.max(1, device.actionLimit);
   }
 
-  #deviceDelayMs(order: FenceOrder, levels: readonly (readonly FenceDevice[])[]): number {
-    const first = levels[0]?.[0];
-    if (!first || order.action === 'on' || !this.#options.deviceDelays) return 0;
-    const baseMs = readDelayByTarget(first.delayBase, order.target);
-    return baseMs + Math.max(0, first.delayMaxMs - baseMs) * this.#options.random();
+  /** Applies the delay of the next device, if the request has moved on from a step. */
+  #delayNewStep(request: FenceRequest, previous: FenceStep | undefined, nowMs: number): void {
+    const { step, order } = request;
+    if (step && step !== previous) request.notBeforeMs = nowMs + this.#deviceDelayMs(order, step.device);
+  }
+
+  #deviceDelayMs(order: FenceOrder, device: FenceDevice | undefined): number {
+    if (!device || order.action === 'on' || !this.#options.deviceDelays) return 0;
+    const baseMs = readDelayByTarget(device.delayBase, order.target);
+    return baseMs + Math.max(0, device.delayMaxMs - baseMs) * this.#options.random();
   }
 
   #finishIfDone(request: FenceRequest, nowMs: number): void {
@@ -265,6 +281,11 @@ export class FenceScheduler {
     else this.backOff.failed(order.target, nowMs);
     const reason = ok ? 'confirmed by the fence device' : request.problem;
     const tookMs = Math.round(nowMs - request.startedAtMs);
-    this.#outcomes.push({ order, ok, method: request.method, device: request.devices, reason, tookMs });
+    const { method, devices: device } = request;
+    this.#outcomes.push({ order, ok, method, device, reason, tookMs, ...(ok && powerOnOf(request)) });
   }
+}
+
+function powerOnOf({ powerOn }: FenceRequest): Pick<FenceOutcome, 'powerOn'> {
+  return powerOn.length > 0 ? { powerOn } : {};
 }

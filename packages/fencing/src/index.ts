@@ -9,4 +9,5 @@ export * from './fence-proof.ts';
 export * from './fence-request.ts';
 export * from './fence-scheduler.ts';
 export * from './fence-topology.ts';
+export { HostRotation } from './host-rotation.ts';
 export * from './pcmk-parameters.ts';

@@ -11,6 +11,7 @@ import { type Configuration, optionValue, unconditionalBlocks } from '@holdfast/
 import type { FenceRun } from '@holdfast/ports';
 import type { FenceCommand } from '@holdfast/protocol';
 import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
+import { POWER_ON_LEVEL } from './replicated/member-record.ts';
 import type { Replica } from './replicated/replica.ts';
 
 /**
@@ -22,7 +23,12 @@ export class FenceSetup {
   readonly #agents: Pick<FenceMetadataCache, 'version' | 'traitsOf'>;
   #devices: readonly FenceDevice[] = [];
   #readFrom:
-    | { readonly configuration: Configuration; readonly agents: number; readonly memberVersion: number }
+    | {
+        readonly configuration: Configuration;
+        readonly agents: number;
+        readonly memberVersion: number;
+        readonly featureLevel: number;
+      }
     | undefined;
 
   constructor(
@@ -37,18 +43,24 @@ export class FenceSetup {
   get devices(): readonly FenceDevice[] {
     const { configuration } = this.#replica.state.configuration;
     const { version, traitsOf } = this.#agents;
-    const { members, memberVersion } = this.#replica.state;
+    const { members, memberVersion, featureLevel } = this.#replica.state;
     const before = this.#readFrom;
     if (
       before?.agents === version &&
       before.memberVersion === memberVersion &&
+      before.featureLevel === featureLevel &&
       hasSameDevices(before.configuration, configuration)
     )
       return this.#devices;
-    this.#readFrom = { configuration, agents: version, memberVersion };
+    this.#readFrom = { configuration, agents: version, memberVersion, featureLevel };
     const timeoutMs =
       this.#replica.facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
-    this.#devices = fenceDevices(configuration, { traitsOf, timeoutMs, members: [...members.keys()] });
+    this.#devices = fenceDevices(configuration, {
+      traitsOf,
+      timeoutMs,
+      members: [...members.keys()],
+      maySplitReboot: featureLevel >= POWER_ON_LEVEL,
+    });
     return this.#devices;
   }
 
@@ -109,7 +121,7 @@ function hasSameDevices(one: Configuration, other: Configuration): boolean {
 
 /** Builds the command that makes a node execute one fencing attempt. */
 export function fenceCommand(
-  { device, proves, targetCheck, ...attempt }: FenceAttempt,
+  { device, proves, powerOn, targetCheck, ...attempt }: FenceAttempt,
   term: number,
 ): FenceCommand {
   return {
@@ -127,6 +139,7 @@ export function fenceCommand(
     device: device.id,
     targetIncarnation: attempt.targetIncarnation,
     proves: proves ?? null,
+    ...(powerOn && { powerOn }),
     ...(targetCheck === undefined ? {} : { checkAction: device.questions[targetCheck] }),
   };
 }

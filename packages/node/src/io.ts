@@ -91,6 +91,13 @@ export type NodeInput =
       readonly object: WitnessObject;
       readonly answer: WitnessResponse;
     }
+  /** The result of a `probePeer` output. `isSilent` is false if the host responds, and also if that is unknown. */
+  | {
+      readonly kind: 'peerProbed';
+      readonly nowMs: number;
+      readonly token: number;
+      readonly isSilent: boolean;
+    }
   /** SIGTERM: leave cleanly within the time given. */
   | { readonly kind: 'shutdown'; readonly nowMs: number; readonly timeoutMs: number };
 
@@ -121,6 +128,10 @@ export type NodeOutput =
     }
   | { readonly kind: 'watchdog'; readonly action: 'arm' | 'pet' | 'disarm'; readonly timeoutMs?: number }
   | { readonly kind: 'witnessObject'; readonly question: WitnessRequest }
+  /** Names the other of two voters, whose host may have to be probed. Null: there is none. */
+  | { readonly kind: 'watchPeer'; readonly watch: PeerWatch | null }
+  /** Asks whether the watched host is silent on every network, including that of the fence devices (rule 14). */
+  | { readonly kind: 'probePeer'; readonly token: number }
   | { readonly kind: 'answer'; readonly requestId: number; readonly response: ApiResponse }
   /** The admission list changed. */
   | { readonly kind: 'peers'; readonly peers: readonly TransportPeer[] }
@@ -131,6 +142,12 @@ export type NodeOutput =
   | { readonly kind: 'keepInput'; readonly token: number; readonly transition: string }
   /** Exit the daemon: the node has left or must not continue. `again`: nothing is wrong, it may restart at once. */
   | { readonly kind: 'exit'; readonly clean: boolean; readonly reason: string; readonly again?: true };
+
+/** The other of two voters, and the addresses or host names of the devices that fence either of them. */
+export interface PeerWatch {
+  readonly peer: string;
+  readonly devices: readonly string[];
+}
 
 /** A request about a witness object (rule 19). It always gets a response within seconds. */
 export interface WitnessRequest {

@@ -142,6 +142,7 @@ export class RunningNode {
       claim: undefined,
       listensSinceMs: undefined,
       fencesAtMs: undefined,
+      holdsBack: false,
       resourceAction: undefined,
     };
     const oneWayPeers = new OneWayPeers(self);
@@ -291,6 +292,9 @@ export class RunningNode {
         break;
       case 'witnessObject':
         this.#context.witnessObjects.recordResponse(input.action, input.object, input.answer, nowMs);
+        break;
+      case 'peerProbed':
+        this.#tieBreak.peerProbed(input.token, input.isSilent);
         break;
       case 'shutdown':
         this.#shutdown.begin(input.timeoutMs);

@@ -156,6 +156,8 @@ export interface MachineFacts {
   readonly dashboard?: string;
   /** The node's failure detector timing; absent up to feature level 2. */
   readonly timing?: MemberTiming;
+  /** The host's IPv4 addresses, and whether a cluster link uses each; absent before version 0.11.0. */
+  readonly addresses?: readonly { readonly cidr: string; readonly isLink: boolean }[];
   /** The state of the secrets that the configuration refers to; absent unless requested, and before version 0.10.0. */
   readonly secrets?: SecretsReport;
 }

@@ -12,6 +12,7 @@ export const WARNING_LEVELS = {
   QUORUM_AT_RISK: 'warning',
   FENCING_UNCONFIRMED: 'warning',
   FENCING_UNTESTED: 'warning',
+  POWER_ON_FAILED: 'warning',
   NO_FENCING: 'warning',
   UNSAFE_RECOVERY: 'warning',
   WITNESS_OBJECT_UNUSABLE: 'warning',

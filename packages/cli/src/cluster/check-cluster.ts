@@ -1,5 +1,5 @@
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
-import { FENCE_SBD, isFenceAgent, mayMissPoisonPill } from '@holdfast/model';
+import { FENCE_SBD, ipv4Network, isFenceAgent, mayMissPoisonPill } from '@holdfast/model';
 import { checkSecrets } from './check-secrets.ts';
 
 /** The result of one check. */
@@ -21,12 +21,16 @@ export interface CheckInput {
 
 /** Maximum clock skew. Above it, logs cannot be correlated and time-based rules apply at different times. */
 const MAX_CLOCK_SKEW_MS = 1000;
+const ADD_LINK =
+  'on one node at a time, list two "links" in /etc/holdfast/holdfast.json and restart the daemon; ' +
+  'then run for each node: holdfast node address NODE IP IP';
 
 /** Checks the cluster's infrastructure, as opposed to its resources. Has no side effects. */
 export function checkCluster(input: CheckInput): Finding[] {
   return [
     checkMembers,
     checkLinks,
+    checkSharedNetworks,
     checkVersions,
     checkClocks,
     checkTiming,
@@ -103,10 +107,30 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
   if (least > 1 && status.nodes.some(({ state }) => state !== 'online')) return [];
   if (least > 1) return [{ level: 'good', subject, text: `${least} links to every node, all up` }];
   const text = 'only one link: a failed switch or cable partitions the cluster';
-  const action =
-    'add a second link: on one node at a time, list two "links" in /etc/holdfast/holdfast.json and restart ' +
-    'the daemon; then run for each node: holdfast node address NODE IP IP';
-  return [{ level: 'advice', subject, text, action }];
+  return [{ level: 'advice', subject, text, action: `add a second link: ${ADD_LINK}` }];
+}
+
+/** Points out a network that two nodes share without a link on it. As a link, it prevents a tie after a cut cable. */
+function checkSharedNetworks({ status, machines }: CheckInput): Finding[] {
+  const voters = status.nodes.filter(({ voter }) => voter).map(({ name }) => name);
+  const [one = [], other = []] = machines.machines
+    .filter(({ node }) => voters.includes(node))
+    .map(({ addresses }) => addresses);
+  const linked = [...one, ...other].filter(({ isLink }) => isLink).map(({ cidr }) => ipv4Network(cidr));
+  // The network of a link that is given by a host name is unknown.
+  if (voters.length !== 2 || linked.length === 0) return [];
+  // Bridges for containers have the same address on each host.
+  const ownNetworks = (addresses: typeof one, others: typeof one) =>
+    addresses.filter(({ cidr }) => !others.some((each) => each.cidr === cidr)).map(({ cidr }) => ipv4Network(cidr));
+  const shared = ownNetworks(one, other).filter((each) => ownNetworks(other, one).includes(each));
+  return [...new Set(shared)]
+    .filter((network) => !linked.includes(network))
+    .map((network) => ({
+      level: 'advice',
+      subject: 'links',
+      text: `both nodes are on ${network}, which is not a link: a cut cable gets a node fenced needlessly`,
+      action: `add it: ${ADD_LINK}`,
+    }));
 }
 
 function firewallAdvice(machines: readonly MachineReport[]): string {

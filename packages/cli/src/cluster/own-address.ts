@@ -30,6 +30,17 @@ export function firstOwnAddress(all: readonly LocalAddress[], route: DefaultRout
   return choose(candidates, undefined);
 }
 
+/** Returns one IPv4 address of each further network of this host that could carry a link. */
+export function addressesBeside(all: readonly LocalAddress[], chosen: string): LocalAddress[] {
+  return all.filter(
+    (each) =>
+      isIP(each.address) === 4 &&
+      isOrdinary(each) &&
+      !VIRTUAL_INTERFACE.test(each.interface) &&
+      !all.some((own) => own.address === chosen && own.interface === each.interface),
+  );
+}
+
 /**
  * Returns the address for a link to an existing node. The kernel's source address identifies only the network, because
  * for IPv6 the kernel prefers the newest address. @throws HoldfastError USAGE if it could be a virtual IP

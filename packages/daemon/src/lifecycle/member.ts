@@ -45,6 +45,7 @@ import type { NodeCore } from '../member/node-core.ts';
 import { PolicyThread } from '../policy/policy-thread.ts';
 import { PrivateParameters } from '../secrets/private-parameters.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
+import { PeerProbe } from '../machines/peer-probe.ts';
 import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
 import { createClusterView } from './cluster-view.ts';
@@ -171,6 +172,7 @@ export class Member implements MeasuredMember {
         fences: this.#runners.fences,
         watchdog: adapters.createWatchdog(configuration, logger),
         objects: new ObjectStore(first.name),
+        probe: new PeerProbe((peer) => this.#peerRequests.addressesOf(peer), logger),
         policy: this.#policy,
         peers: {
           ...peers,

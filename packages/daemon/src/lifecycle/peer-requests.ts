@@ -116,6 +116,10 @@ export class PeerRequests {
     return this.#machines.ofCluster(agents, withSecrets);
   }
 
+  addressesOf(member: string): Promise<string[]> {
+    return this.#machines.addressesOf(member);
+  }
+
   checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
     return this.#stores.ofVoters(request);
   }

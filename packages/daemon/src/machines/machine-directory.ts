@@ -50,6 +50,12 @@ export class MachineDirectory {
     return { machines, unheard: unheard.sort() };
   }
 
+  /** Returns the IPv4 addresses of another node in CIDR notation. Rejects if it does not respond. */
+  async addressesOf(member: string): Promise<string[]> {
+    const { addresses = [] } = await this.#query(member, { agents: [] });
+    return addresses.map(({ cidr }) => cidr);
+  }
+
   async #ofThisHost(agents: readonly string[], withSecrets: boolean): Promise<MachineFacts> {
     const secrets = withSecrets ? await this.#options.secrets() : undefined;
     return { ...(await this.#options.facts(agents)), ...(secrets && { secrets }) };
@@ -82,8 +88,15 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.
     ...(isHostAndPort(dashboard) ? { dashboard } : {}),
     ...timingIn(timing),
+    ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(secrets && { secrets }),
   };
+}
+
+function addressIn(value: unknown): NonNullable<MachineFacts['addresses']> {
+  const { cidr, isLink } = (value ?? {}) as Record<string, unknown>;
+  const isCidr = typeof cidr === 'string' && /^(\d{1,3}\.){3}\d{1,3}\/\d{1,2}$/.test(cidr);
+  return isCidr ? [{ cidr, isLink: isLink === true }] : [];
 }
 
 /** Reads a node's failure detector timing, which is absent up to feature level 2. */

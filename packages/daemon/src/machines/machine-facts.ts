@@ -1,11 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { hostOfAddress } from '@holdfast/model';
 import type { MachineFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
+import { hostAddresses } from './arp.ts';
 
 /** Returns current information about this host. */
 export function machineFacts({
   name,
+  links,
   watchdog,
   dashboard,
   heartbeatIntervalMs,
@@ -18,6 +21,10 @@ export function machineFacts({
     watchdog: watchdog === null ? null : { device: watchdog, present: existsSync(watchdog) },
     firewall: firewallHere(),
     timing: { heartbeatIntervalMs, detectionTimeoutMs },
+    addresses: hostAddresses().map(({ address, cidr }) => ({
+      cidr,
+      isLink: links.some((link) => hostOfAddress(link) === address),
+    })),
     ...(dashboard ? { dashboard: dashboard.address } : {}),
   };
 }

@@ -1,5 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
-import type { CommittedChange, NodeInput, NodeOutput, WitnessRequest, WitnessResponse } from '@holdfast/node';
+import type { CommittedChange, NodeInput, NodeOutput, PeerWatch, WitnessRequest, WitnessResponse } from '@holdfast/node';
 import {
   type AgentRunner,
   assert,
@@ -55,6 +55,8 @@ export interface DriverPorts {
   readonly watchdog: Watchdog;
   /** The object store for witness objects. Its requests never reject. */
   readonly objects: { ask(question: WitnessRequest): Promise<WitnessResponse> };
+  /** Probes the host of the other of two voters. Never rejects. */
+  readonly probe: { watch(watch: PeerWatch | null): void; isSilent(): Promise<boolean> };
   readonly policy: {
     compute(token: number, input: ClusterInformation): void;
     prepare(input: ClusterInformation): void;
@@ -155,6 +157,7 @@ export class MemberDriver {
   /** Stops accepting inputs and ticks, and waits for pending writes to reach the disk. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#ports.probe.watch(null);
     clearTimeout(this.#timer);
     clearImmediate(this.#scheduledDrain);
     await this.#persist.idle();
@@ -282,6 +285,12 @@ export class MemberDriver {
       case 'witnessObject':
         void this.#queryObjectStore(output.question);
         break;
+      case 'watchPeer':
+        ports.probe.watch(output.watch);
+        break;
+      case 'probePeer':
+        void this.#probePeer(output.token);
+        break;
       case 'answer':
         this.#respond(output.requestId, output.response);
         break;
@@ -318,6 +327,11 @@ export class MemberDriver {
     const { action, object } = question;
     const wallMs = this.#ports.clock.wallMs();
     this.feed({ kind: 'witnessObject', nowMs: this.#now(), wallMs, action, object, answer });
+  }
+
+  async #probePeer(token: number): Promise<void> {
+    const isSilent = await this.#ports.probe.isSilent();
+    this.feed({ kind: 'peerProbed', nowMs: this.#now(), token, isSilent });
   }
 
   #respond(requestId: number, response: ApiResponse): void {

@@ -28,3 +28,13 @@ export function withoutPort(address: string): string {
 export function hostOfAddress(address: string): string {
   return withoutPort(address).replace(/^\[(.*)\]$/, '$1');
 }
+
+/** Returns the network of an IPv4 address in CIDR notation, such as `192.0.2.0/24` for `192.0.2.7/24`. */
+export function ipv4Network(cidr: string): string {
+  const [address = '', length = '32'] = cidr.split('/');
+  const octets = address.split('.').map((octet, at) => {
+    const bits = Math.min(8, Math.max(0, Number(length) - 8 * at));
+    return Number(octet) & (0xff00 >> bits);
+  });
+  return `${octets.join('.')}/${length}`;
+}

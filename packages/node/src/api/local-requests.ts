@@ -34,6 +34,7 @@ export class LocalRequests {
   }
 
   accept(requestId: number, request: ApiRequest): void {
+    if (request.kind === 'fence' && this.#parts.tieBreak.fenceOnRequest(requestId, request)) return;
     const response = this.#handleLocally(request);
     if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
     else if (request.kind === 'dlmView') this.#parts.dlmViews.accept(requestId, request.after);

@@ -1,15 +1,19 @@
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
+import type { ApiResponse } from '@holdfast/protocol';
+import { refusal } from '../api/refusal.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { ownFenceBans } from '../status/own-resources.ts';
+import { PeerWatcher } from './peer-watcher.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
-import { tieDelayMs } from './tie-precedence.ts';
+import { type TiePeer, tieDelayMs } from './tie-precedence.ts';
+import { type FenceRequest, TieRequests } from './tie-requests.ts';
 
 /** The state at the last time that this node and the other of two voters had authority together (rule 9 i). */
 interface JointAuthority {
@@ -31,7 +35,11 @@ export class TieBreak {
   readonly #fencing: TieFencing;
   readonly #member: LocalMember;
   readonly #claim: TieClaim;
+  readonly #requests: TieRequests;
+  readonly #watcher: PeerWatcher;
   readonly #startedAtMs: number;
+  /** On the leader: the newest commit index, since when it is known, and the newest one that the peer has learned. */
+  #commit = { index: 0, sinceMs: 0, settledIndex: 0 };
   #jointAuthority: JointAuthority | undefined;
   #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
   /** Whether fencing of the peer may be in progress. */
@@ -48,6 +56,8 @@ export class TieBreak {
       return this.#bans;
     });
     this.#claim = new TieClaim(context);
+    this.#requests = new TieRequests(context);
+    this.#watcher = new PeerWatcher(context, (target) => this.#fencing.levelsOf(target));
     this.#startedAtMs = context.nowMs;
   }
 
@@ -57,13 +67,17 @@ export class TieBreak {
     if (this.#yields !== autonomy.yieldsInTie) {
       // A shutdown that begins during the tie changes this node's turn, so its delay must be computed again.
       this.#yields = autonomy.yieldsInTie;
-      this.#fencing.withdrawWaiting();
+      this.#fencing.restartWait();
       this.#claim.abandon();
     }
+    this.#followCommits();
+    this.#gatherEvidence();
     if (this.#member.startsRefused(nowMs) === null) {
       this.#windDownFencing();
+      if (!this.#isFencing) this.#requests.tieEnded();
       this.#claim.abandon();
       this.#recordJointAuthority();
+      this.#watcher.update(this.#jointAuthority);
       this.#bans = undefined;
       const none = {
         sinceMs: undefined,
@@ -71,7 +85,7 @@ export class TieBreak {
         fencesAtMs: undefined,
         listensSinceMs: undefined,
       };
-      Object.assign(tie, { ...none, mayGoOn: false });
+      Object.assign(tie, { ...none, mayGoOn: false, holdsBack: false });
       return;
     }
     this.#seekProof();
@@ -82,7 +96,50 @@ export class TieBreak {
       this.#ownsObjects();
     tie.problem = this.#fencing.problem;
     const { waitsUntilMs } = this.#fencing;
-    tie.fencesAtMs = waitsUntilMs === undefined ? undefined : wallMs + waitsUntilMs - nowMs;
+    tie.holdsBack = waitsUntilMs === NEVER;
+    tie.fencesAtMs = waitsUntilMs === undefined || tie.holdsBack ? undefined : wallMs + waitsUntilMs - nowMs;
+  }
+
+  /** Notes which commits the peer knows of: each heartbeat of the leader carries its commit index. */
+  #followCommits(): void {
+    const { replica, nowMs } = this.#context;
+    if (!this.#jointAuthority || !replica.isLeader) return;
+    const { index, sinceMs } = this.#commit;
+    const progress = replica.consensus.progress().find(({ name }) => name === this.#jointAuthority?.peer);
+    if ((progress?.ackedSentAtMs ?? sinceMs) > sinceMs) this.#commit.settledIndex = index;
+    if (index !== replica.consensus.commitIndex)
+      this.#commit = { ...this.#commit, index: replica.consensus.commitIndex, sinceMs: nowMs };
+  }
+
+  #tiePeer(peer: string): TiePeer {
+    return {
+      peer,
+      wasLeader: this.#jointAuthority?.wasLeader ?? false,
+      settledIndex: this.#commit.settledIndex,
+    };
+  }
+
+  /** Begins as soon as the peer is suspected, so that the evidence is there by the time that the peer is lost. */
+  #gatherEvidence(): void {
+    const { membership, nowMs, timing } = this.#context;
+    const joint = this.#jointAuthority;
+    const isSilent = (peer: string) =>
+      membership.stateOf(peer) !== 'alive' &&
+      nowMs - (membership.peer(peer)?.lastHeardMs ?? nowMs) >= timing.detectionMs / 2;
+    const isWanted =
+      joint !== undefined &&
+      isSilent(joint.peer) &&
+      !this.#fencing.isBusy &&
+      !this.#context.fenceRuns.isBusy(joint.peer) &&
+      this.#context.replica.consensus.soleVoterNeeds?.proof === true &&
+      this.#mayFence(joint) &&
+      this.#fenceOrderFor(joint).delayMs > 0;
+    if (isWanted) this.#fencing.gatherEvidence(joint.peer);
+    else this.#fencing.evidence.reset();
+  }
+
+  peerProbed(token: number, isSilent: boolean): void {
+    this.#fencing.evidence.probed(token, isSilent);
   }
 
   /** Advances the claim of the witness objects (rule 19). Returns true if fencing must not be attempted now. */
@@ -93,9 +150,8 @@ export class TieBreak {
       this.#claim.abandon();
       return true;
     }
-    const wasLeader = this.#jointAuthority?.wasLeader ?? false;
     const attributes = this.#member.operations.attributes.toRecord();
-    if (!this.#claim.advance(needs, { peer: needs.other, wasLeader }, attributes)) return true;
+    if (!this.#claim.advance(needs, this.#tiePeer(needs.other), attributes)) return true;
     if (needs.proof) return false;
     this.#winByWitnessObject(needs);
     return true;
@@ -103,13 +159,21 @@ export class TieBreak {
 
   /** Returns true if the peer is lost or was never seen by this incarnation: a node that boots alone may claim too. */
   #mayClaim({ other, objects }: SoleVoterNeeds): boolean {
-    const { replica, membership, timing, nowMs, autonomy } = this.#context;
+    const { replica, timing, nowMs, autonomy } = this.#context;
     if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
-    if (membership.ownHealth !== 'good') return false;
+    if (!this.#isAttentive()) return false;
     // Without markers, a node that has restarted cannot tell an unclaimed object from one that was won and deleted.
     if (!this.#jointAuthority && objects.some(({ voters }) => voters === undefined)) return false;
     if (this.#isGone(other)) return true;
     return !this.#wasSeen(other) && nowMs >= this.#startedAtMs + timing.startGraceMs;
+  }
+
+  /**
+   * Returns false after a pause or while heartbeats are being lost, when this node cannot judge its peer. Having lost
+   * the non-voters too is no such reason, as they may have failed together with the peer.
+   */
+  #isAttentive(): boolean {
+    return ['good', 'isolated'].includes(this.#context.membership.ownHealth);
   }
 
   /** Returns true if the peer is lost, or has exited without logging that it left, so its services may still run. */
@@ -160,21 +224,30 @@ export class TieBreak {
     const targetIncarnation = this.#newestIncarnation(joint);
     const known = fenceRuns.proofOf(target, targetIncarnation);
     if (!known?.method || !breaksTie(known.method)) return fenceRuns.isBusy(target);
-    const { method, device, tookMs } = known;
-    this.#proven(joint, { target, targetIncarnation, method, device }, tookMs);
+    const { method, device } = known;
+    this.#proven(joint, { target, targetIncarnation, method, device }, known);
     return true;
   }
 
   #fenceOrderFor(joint: JointAuthority): FenceOrder {
     const { fenceSetup, options } = this.#context;
-    const timeoutMs = this.#fencing.longestTimeoutMs(options.name);
+    const { peer: target } = joint;
+    const order = { id: `tie-${target}`, target, targetIncarnation: this.#newestIncarnation(joint) };
+    const request = this.#requests.first;
+    if (request) {
+      const { action, origin: requestedBy } = request;
+      return { ...order, action, delayMs: 0, requestedBy, reason: 'requested by an operator' };
+    }
     const attributes = this.#member.operations.attributes.toRecord();
     return {
-      id: `tie-${joint.peer}`,
-      target: joint.peer,
-      targetIncarnation: this.#newestIncarnation(joint),
+      ...order,
       action: fenceSetup.action,
-      delayMs: tieDelayMs(this.#context, joint, timeoutMs, attributes),
+      delayMs: tieDelayMs(
+        this.#context,
+        this.#tiePeer(target),
+        this.#fencing.levelsOf(options.name),
+        attributes,
+      ),
       requestedBy: options.name,
       reason: 'the other voter of a two-node cluster is lost',
     };
@@ -201,15 +274,40 @@ export class TieBreak {
   }
 
   /**
+   * Fences the peer at an operator's request, without waiting for this node's turn and even in maintenance. Returns
+   * false if there is no tie that fencing decides.
+   */
+  fenceOnRequest(requestId: number, request: FenceRequest): boolean {
+    const { replica, options, outbox, fenceSetup, autonomy } = this.#context;
+    const { node } = request;
+    const { leader, soleVoterNeeds: needs } = replica.consensus;
+    if (leader !== undefined || needs?.other !== node || needs.objects.length > 0 || !this.#isGone(node))
+      return false;
+    const joint = this.#jointAuthority;
+    const refuse = (response: ApiResponse) => outbox.emit({ kind: 'answer', requestId, response });
+    if (joint?.peer !== node || !this.#isVoterListCurrent(joint) || !autonomy.mayBreakTie)
+      refuse(refusal('GO_ON_REFUSED', { node, self: options.name, problem: this.#newerDataText(node) }));
+    else if (!fenceSetup.enabled || !this.#fencing.hasPowerDevice(node))
+      refuse(refusal('FENCING_FAILED', { node, problem: 'no enabled fence device can switch it off' }));
+    else {
+      this.#requests.add(requestId, request);
+      this.#fencing.restartWait({ forgetsFailures: true });
+    }
+    return true;
+  }
+
+  #newerDataText(node: string): string {
+    return `${node} may have continued alone after ${this.#context.options.name} stopped, and may have newer data`;
+  }
+
+  /**
    * Applies rule 9 with an operator's confirmation that the peer is off. Returns the reason if that is not allowed.
    * Otherwise this node becomes the sole voter, and records the confirmation once it is the leader.
    */
   confirmByOperator(node: string, operator: string): string | undefined {
     const joint = this.#jointAuthority;
-    const { options, outbox } = this.#context;
-    if (joint?.peer !== node || !this.#isVoterListCurrent(joint)) {
-      return `${node} may have continued alone after ${options.name} stopped, and may have newer data`;
-    }
+    const { outbox } = this.#context;
+    if (joint?.peer !== node || !this.#isVoterListCurrent(joint)) return this.#newerDataText(node);
     if (!this.#ownsObjects()) {
       return `${node} may have won the S3 tiebreaker and continued alone, and may have newer data`;
     }
@@ -246,7 +344,8 @@ export class TieBreak {
 
   nextDeadlineMs(): number {
     const claimMs = this.#claim.nextDeadlineMs();
-    return claimMs > this.#context.nowMs ? Math.min(claimMs, this.#fencingDueMs()) : this.#fencingDueMs();
+    const dueMs = Math.min(this.#fencingDueMs(), this.#fencing.evidence.nextDeadlineMs());
+    return claimMs > this.#context.nowMs ? Math.min(claimMs, dueMs) : dueMs;
   }
 
   #fencingDueMs(): number {
@@ -304,31 +403,46 @@ export class TieBreak {
 
   /** Returns true if this node has exactly half the votes and the peer is silent on all links and can be fenced. */
   #isTied(joint: JointAuthority): boolean {
-    const { replica, membership, fenceSetup, autonomy } = this.#context;
-    if (replica.consensus.leader !== undefined || !this.#isVoterListCurrent(joint)) return false;
-    if (!fenceSetup.enabled || !autonomy.mayFenceInTie || membership.ownHealth !== 'good') return false;
-    return this.#isGone(joint.peer) && this.#fencing.hasPowerDevice(joint.peer);
+    const { leader } = this.#context.replica.consensus;
+    return leader === undefined && this.#isAttentive() && this.#isGone(joint.peer) && this.#mayFence(joint);
+  }
+
+  #mayFence(joint: JointAuthority): boolean {
+    const { fenceSetup, autonomy } = this.#context;
+    const isAllowed = this.#requests.first ? autonomy.mayBreakTie : autonomy.mayFenceInTie;
+    return (
+      isAllowed &&
+      fenceSetup.enabled &&
+      this.#isVoterListCurrent(joint) &&
+      this.#fencing.hasPowerDevice(joint.peer)
+    );
   }
 
   #windDownFencing(): void {
     if (this.#isFencing) this.#isFencing = this.#fencing.windDown();
   }
 
-  #handleOutcome(joint: JointAuthority, { ok, method, device, order, reason, tookMs }: FenceOutcome): void {
+  #handleOutcome(joint: JointAuthority, outcome: FenceOutcome): void {
+    const { ok, method, device, order, reason } = outcome;
     const { target, targetIncarnation } = order;
     // The order dates from an earlier tie, so its result proves nothing about the peer's newer incarnation.
     if (targetIncarnation < this.#newestIncarnation(joint)) return;
     if (ok && breaksTie(method)) {
-      this.#proven(joint, { target, targetIncarnation, method, device }, tookMs);
+      this.#proven(joint, { target, targetIncarnation, method, device }, outcome);
       return;
     }
+    this.#requests.failed(ok ? 'the node was only cut off from a fabric, which breaks no tie' : reason);
     this.#context.outbox.log('error', 'tie-unbroken', `fencing of ${target} is not confirmed: ${reason}`, {
       target,
       method,
     });
   }
 
-  #proven(joint: JointAuthority, proof: Proof, tookMs?: number): void {
+  #proven(
+    joint: JointAuthority,
+    proof: Proof,
+    { tookMs, powerOn }: Pick<FenceOutcome, 'tookMs' | 'powerOn'>,
+  ): void {
     const { outbox, wallMs } = this.#context;
     const { target, device } = proof;
     const problem = this.#becomeSoleVoter(joint, proof);
@@ -336,13 +450,21 @@ export class TieBreak {
       outbox.log('error', 'tie-unbroken', `this node cannot continue as the only voter: ${problem}`, {
         target,
       });
+      this.#requests.failed(problem);
       return;
     }
+    this.#requests.proven();
     outbox.log('warn', 'sole-voter', `${target} was fenced: continuing as the only voter`, {
       target,
       device,
     });
-    this.#proof = { kind: 'proof', ...proof, atMs: wallMs, ...(tookMs === undefined ? {} : { tookMs }) };
+    this.#proof = {
+      kind: 'proof',
+      ...proof,
+      atMs: wallMs,
+      ...(tookMs === undefined ? {} : { tookMs }),
+      ...(powerOn && { powerOn }),
+    };
   }
 
   /** Makes this node the sole voter. Returns the reason if the consensus layer refuses. */

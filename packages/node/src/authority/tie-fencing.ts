@@ -1,4 +1,5 @@
 import {
+  type DeviceLevel,
   type FenceAttempt,
   type FenceDevice,
   type FenceOrder,
@@ -11,7 +12,8 @@ import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { logFenceRun } from '../member/fence-run-log.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import { fencingDurationMs } from './tie-precedence.ts';
+import { TieEvidence } from './tie-evidence.ts';
+import { detectionSkewMs } from './tie-precedence.ts';
 import type { TieProblem } from './tie-state.ts';
 
 /** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
@@ -19,6 +21,9 @@ const CHECK_INTERVAL_MS = 1000;
 const CHECK_TIMEOUT_MS = 20_000;
 /** How long a fence device may still carry out an abandoned order, in milliseconds. */
 const LATE_EXECUTION_MS = 20_000;
+
+/** Usual duration of a fencing that has never been measured, capped by the device timeout. Milliseconds. */
+const ASSUMED_FENCING_MS = 20_000;
 
 /** State after a failed attempt: the device check in flight, or when the next check or fencing attempt is due. */
 interface DeviceCheck {
@@ -33,6 +38,7 @@ interface DeviceCheck {
  * node and the device comes back.
  */
 export class TieFencing {
+  readonly evidence: TieEvidence;
   readonly #context: NodeContext;
   readonly #runIds: RunIds;
   readonly #queue: FenceScheduler;
@@ -43,7 +49,7 @@ export class TieFencing {
   #target = '';
   /** While an order is in flight: the time by which a device that received it will have carried it out. */
   #orderedUntilMs: number | undefined;
-  /** While an order waits for this node's turn (rule 14): the time at which the turn starts. */
+  /** While an order waits for this node's turn (rule 14): the time at which the turn starts, or Infinity. */
   waitsUntilMs: number | undefined;
   /** The most recent failure, if an attempt in this tie has failed. */
   problem: TieProblem | undefined;
@@ -53,6 +59,7 @@ export class TieFencing {
     this.#context = context;
     this.#runIds = runIds;
     this.#bans = bans;
+    this.evidence = new TieEvidence(context, runIds);
     const { name } = context.options;
     this.#queue = new FenceScheduler({
       random: context.random,
@@ -68,26 +75,40 @@ export class TieFencing {
     return this.#powerDevices(target).length > 0;
   }
 
-  /** Returns the longest reboot timeout among the target's power fence devices, in milliseconds. */
-  longestTimeoutMs(target: string): number {
-    return Math.max(0, ...this.#powerDevices(target).map(({ actions }) => actions.reboot.timeoutMs));
+  levelsOf(target: string): DeviceLevel[] {
+    const { fenceSetup } = this.#context;
+    return fenceSetup.levelsOf(this.#queue, target, fenceSetup.action);
   }
 
   #powerDevices(target: string): FenceDevice[] {
-    const { fenceSetup } = this.#context;
-    const levels = fenceSetup.levelsOf(this.#queue, target, fenceSetup.action);
-    return levels.flat().filter(({ traits }) => traits.effect === 'power');
+    return this.levelsOf(target).flat().filter(isPowerDevice);
+  }
+
+  /** Whether the devices are in use for an order, or for the check after a failed one. */
+  get isBusy(): boolean {
+    return this.#queue.isPending(this.#target) || this.#deviceCheck !== undefined;
+  }
+
+  /** Looks for evidence that the target is down, with the levels that this node can run. */
+  gatherEvidence(target: string): void {
+    const isUsable = (device: FenceDevice) => this.#mayRun(device, this.#context.options.name);
+    this.evidence.advance(target, () =>
+      this.levelsOf(target)
+        .filter((level) => level.every(isUsable))
+        .map((level) => level.filter(isPowerDevice)),
+    );
   }
 
   #mayRun(device: FenceDevice, node: string): boolean {
     return !this.#bans()[device.id]?.includes(node);
   }
 
-  /** Withdraws an order that is still waiting for its turn, so that the delay is computed again. */
-  withdrawWaiting(): void {
-    if (this.waitsUntilMs === undefined) return;
-    this.#queue.cancel(this.#target);
+  /** Ends every wait of an order that has not been sent yet, so that its delay is computed again. */
+  restartWait({ forgetsFailures = false } = {}): void {
     this.waitsUntilMs = undefined;
+    if (!forgetsFailures) return;
+    this.#deviceCheck = undefined;
+    this.#queue.clearFailures(this.#target);
   }
 
   /** Whether an order has been sent to a device and its outcome is still unknown. */
@@ -97,7 +118,7 @@ export class TieFencing {
 
   /** Starts or continues fencing the target. Returns the outcomes since the last call. */
   advance(target: string, makeOrder: () => FenceOrder): readonly FenceOutcome[] {
-    const { nowMs, outbox, fenceSetup } = this.#context;
+    const { nowMs, fenceSetup } = this.#context;
     this.#target = target;
     this.#queue.tick(nowMs);
     const ended = this.#takeOutcomes();
@@ -105,17 +126,42 @@ export class TieFencing {
     if (ended.length > 0) return ended;
     if (!this.#queue.isPending(target) && this.#isDue(target)) {
       const order = makeOrder();
-      if (fenceSetup.request(this.#queue, order, nowMs)) {
-        const { delayMs } = order;
-        this.waitsUntilMs = nowMs + delayMs;
-        const problem = this.#context.oneWayPeers.problem(target, nowMs);
-        const why = problem === undefined ? '' : `: ${problem}`;
-        outbox.log('warn', 'tie', `fencing ${target} to break the tie${why}`, { target, delayMs });
+      if (this.#hasTurn(order)) {
+        this.evidence.reset();
+        fenceSetup.request(this.#queue, { ...order, delayMs: 0 }, nowMs);
       }
     }
     this.#queue.tick(nowMs);
     this.#runAgents();
     return this.#takeOutcomes();
+  }
+
+  /** Starts the wait for this node's turn, and returns true once it is over. */
+  #hasTurn({ target, delayMs }: FenceOrder): boolean {
+    const { nowMs, outbox, oneWayPeers } = this.#context;
+    if (this.evidence.takeReturn() || this.waitsUntilMs === undefined) {
+      this.waitsUntilMs = nowMs + delayMs;
+      const problem = oneWayPeers.problem(target, nowMs);
+      const why = problem === undefined ? '' : `: ${problem}`;
+      if (delayMs === NEVER)
+        outbox.log(
+          'warn',
+          'tie',
+          `${target} is fenced only if it is down, as this node could not take over`,
+          { target },
+        );
+      else outbox.log('warn', 'tie', `fencing ${target} to break the tie${why}`, { target, delayMs });
+    }
+    if (this.evidence.isPeerDown) return true;
+    return nowMs >= this.waitsUntilMs && !this.evidence.isUnknownSince(this.waitsUntilMs);
+  }
+
+  /** Estimates how long the device normally takes, from the target's last fencing or else from the timeout. */
+  #usualDurationMs(target: string, timeoutMs: number): number {
+    const tookMs = this.#context.replica.state.proofs.get(target)?.tookMs ?? 0;
+    return (
+      Math.ceil(1.25 * (tookMs || Math.min(ASSUMED_FENCING_MS, timeoutMs))) + detectionSkewMs(this.#context)
+    );
   }
 
   #runAgents(): void {
@@ -124,12 +170,10 @@ export class TieFencing {
       const runId = this.#runIds.next();
       this.#running.set(runId, attempt);
       this.waitsUntilMs = undefined;
-      const { target, targetIncarnation, device, agentAction, timeoutMs } = attempt;
-      this.#orderedUntilMs ??= nowMs + fencingDurationMs(this.#context, target, timeoutMs);
-      if (agentAction !== 'on') {
-        const note = { target, targetIncarnation, method: attempt.proves ?? null, device: device.id };
-        fenceRuns.started(runId, { ...note, untilMs: nowMs + timeoutMs });
-      }
+      const { target, targetIncarnation, device, timeoutMs, powerOn } = attempt;
+      this.#orderedUntilMs ??= nowMs + this.#usualDurationMs(target, timeoutMs);
+      const note = { target, targetIncarnation, method: attempt.proves ?? null, device: device.id };
+      fenceRuns.started(runId, { ...note, ...(powerOn && { powerOn }), untilMs: nowMs + timeoutMs });
       outbox.emit({ kind: 'runFence', run: fenceRun(fenceCommand(attempt, replica.consensus.term), runId) });
     }
   }
@@ -186,6 +230,7 @@ export class TieFencing {
 
   /** Handles a fence agent's result. Returns false if the run was not started by the tiebreaker. */
   result(result: FenceResult): boolean {
+    if (this.evidence.result(result)) return true;
     const ok = result.rcCode === 0 && !result.timedOut;
     const { nowMs } = this.#context;
     if (this.#deviceCheck?.runId === result.runId) {
@@ -202,16 +247,16 @@ export class TieFencing {
     if (!ok) this.#orderedUntilMs = undefined;
     const { attemptId, target, device, agentAction: action } = attempt;
     logFenceRun(this.#context, { target, device: device.id, action }, result);
-    const lastLine = result.output.trim().split('\n').at(-1)?.slice(0, 200);
-    this.#queue.handleResult(attemptId, ok, lastLine || (result.reason ?? 'the fence agent failed'), nowMs);
+    this.#queue.handleResult(attemptId, ok, result.reason ?? 'the fence agent failed', nowMs);
     return true;
   }
 
   nextDeadlineMs(): number {
     const { nowMs } = this.#context;
-    const untilMs = this.#orderedUntilMs ?? NEVER;
-    const endMs = untilMs > nowMs ? untilMs : NEVER;
-    return Math.min(this.#queue.nextDeadlineMs(), this.#deviceCheck?.dueMs ?? NEVER, endMs);
+    const ends = [this.#orderedUntilMs, this.waitsUntilMs, this.#deviceCheck?.dueMs].map(
+      (endMs = NEVER) => endMs,
+    );
+    return Math.min(this.#queue.nextDeadlineMs(), ...ends.filter((endMs) => endMs > nowMs));
   }
 
   #failed(reason: string): void {
@@ -256,4 +301,8 @@ export class TieFencing {
     };
     this.#context.outbox.emit({ kind: 'runFence', run });
   }
+}
+
+function isPowerDevice({ traits }: FenceDevice): boolean {
+  return traits.effect === 'power';
 }

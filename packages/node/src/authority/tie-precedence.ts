@@ -1,71 +1,105 @@
-import { type FenceDevice, isMeantFor, readDelayByTarget } from '@holdfast/fencing';
-import { holdingSubject, ResolvedResources, scoreOr } from '@holdfast/model';
+import {
+  type DeviceLevel,
+  type FenceDevice,
+  isMeantFor,
+  levelSteps,
+  readDelayByTarget,
+  settingsOf,
+} from '@holdfast/fencing';
+import { FENCE_SBD, holdingSubject, isTrue, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import { ALL_OWNERS_LEVEL, isLimited } from '../replicated/possibly-active.ts';
 import { detectionTimeouts } from '../timing.ts';
 
-/** Assumed duration of fencing that has never been measured, capped by the device timeout. Milliseconds. */
-const ASSUMED_FENCING_MS = 20_000;
-/** Two partitioned nodes notice the partition up to this many detection timeouts apart. */
-const DETECTION_SKEW = 1;
+/** A device may carry out an accepted order after its agent has timed out, and a failed run is repeated. */
+const TIMEOUT_MARGIN = 1.5;
 
-/** The peer in a tie, and whether this node was the leader while both were in contact. */
+/** The peer in a tie, and what this node knew while both were in contact. */
 export interface TiePeer {
   readonly peer: string;
   readonly wasLeader: boolean;
+  /** For the leader: the highest log index of which the peer is known to have learned that it is committed. */
+  readonly settledIndex: number;
 }
 
+type Attributes = Readonly<Record<string, string>>;
+
 /**
- * Returns how long this node waits before it fences the other of two voters (rule 14). The wait is a number of turns,
- * each longer than fencing takes, so the first node has won before the second starts. Precedence goes to the node with
- * the higher total resource `priority`, then to one that runs any resource, then to the operator's preference, then to
- * the one with more resources, then to the last leader. A node that is shutting down, or knows that its clients cannot
- * reach it, goes after a node for which neither is true.
+ * Returns how long this node waits before it fences the other of two voters, unless there is evidence that the peer is
+ * down (rule 14). The wait is a number of turns, each longer than fencing takes, so the first node has won before the
+ * second starts. A node that could not take over never fences one that runs resources.
  *
- * The nodes must choose different turns even if one log is slightly shorter. The leader learns of every commit first,
- * so a follower whose last entry is not known to be committed waits longer than any turn that the leader may choose.
- *
- * @param timeoutMs longest timeout of the devices that can fence this node; 0 if there is none, so the peer cannot go
- * first
+ * @param ownLevels the levels that fence this node; empty if there is none, so the peer cannot go first
  */
 export function tieDelayMs(
   context: NodeContext,
   peer: TiePeer,
-  timeoutMs: number,
-  ownAttributes: Readonly<Record<string, string>>,
+  ownLevels: readonly DeviceLevel[],
+  ownAttributes: Attributes,
 ): number {
-  const turn = tieTurn(context, peer, ownAttributes);
-  return turn === 0 ? 0 : turn * turnLengthMs(context, timeoutMs);
+  if (context.replica.state.holdings.mayHold(peer.peer) && !canTakeOver(context, ownAttributes)) return NEVER;
+  const operatorsMs = Math.max(
+    context.replica.facts.value('priority-fencing-delay'),
+    headStartMs(context.fenceSetup.devices, peer.peer),
+  );
+  const turnMs = Math.max(operatorsMs, longestFencingMs(context, ownLevels));
+  return tieTurn(context, peer, ownAttributes) * turnMs;
 }
 
-/** Returns the number of turns that this node waits before it acts in a tie, from 0 (first) to 5. */
+/**
+ * Returns the number of turns that this node waits before it acts in a tie, from 0 (first) to 5.
+ *
+ * The nodes must choose different turns even if one log is slightly shorter. The leader learns of every commit first,
+ * so its view decides: a follower that may lack one takes turn 1, and the leader goes either before or after that.
+ */
 export function tieTurn(
   context: NodeContext,
-  { peer, wasLeader }: TiePeer,
-  ownAttributes: Readonly<Record<string, string>>,
+  { peer, wasLeader, settledIndex }: TiePeer,
+  ownAttributes: Attributes,
 ): number {
-  const { consensus } = context.replica;
+  const { replica, autonomy, membership } = context;
+  const { lastIndex, commitIndex } = replica.consensus;
   const isFirst = comparePrecedence(context, peer, wasLeader) > 0;
-  const hasUncommittedTail = !wasLeader && consensus.lastIndex > consensus.commitIndex;
+  // An older leader takes turn 1 whenever it is not first.
+  const mayBeOlder = replica.state.featureLevel < ALL_OWNERS_LEVEL;
+  let turn = isFirst ? 0 : 1;
+  if (!wasLeader && lastIndex > commitIndex) turn = mayBeOlder ? 2 : 1;
+  if (wasLeader && !isFirst && lastIndex > settledIndex && !mayBeOlder) turn = 2;
   // The peer may not know that this node yields, so the penalty must exceed every turn that the peer can choose.
-  const yields = context.autonomy.yieldsInTie || isCutOffFromClients(context, ownAttributes);
-  return (hasUncommittedTail ? 2 : isFirst ? 0 : 1) + (yields ? 3 : 0);
+  const yields =
+    autonomy.yieldsInTie ||
+    membership.ownHealth === 'isolated' ||
+    isCutOffFromClients(context, ownAttributes);
+  return turn + (yields ? 3 : 0);
 }
 
-/** Returns the length of a turn: the time needed to fence this node, or `priority-fencing-delay` if longer. */
-function turnLengthMs(context: NodeContext, timeoutMs: number): number {
-  const wantedMs = context.replica.facts.value('priority-fencing-delay');
-  return Math.max(wantedMs, fencingDurationMs(context, context.options.name, timeoutMs));
+/** Returns the difference between the times at which two partitioned nodes notice the partition, at most. */
+export function detectionSkewMs({ replica, timing }: NodeContext): number {
+  return Math.max(...detectionTimeouts(replica.state, timing));
 }
 
-/** Estimates the ms needed to fence the target, with a margin, from its last fencing or else from `timeoutMs`. */
-export function fencingDurationMs(
-  { replica, timing }: NodeContext,
-  target: string,
-  timeoutMs: number,
-): number {
-  const tookMs = replica.state.proofs.get(target)?.tookMs ?? Math.min(ASSUMED_FENCING_MS, timeoutMs);
-  return Math.ceil(tookMs * 1.25) + DETECTION_SKEW * Math.max(...detectionTimeouts(replica.state, timing));
+/**
+ * Returns how long the peer may need to fence this node. An earlier measurement says little, because a device is faster
+ * for a host that is off, and a level may fail. Only SBD always takes the same time, its `msgwait`.
+ */
+function longestFencingMs(context: NodeContext, levels: readonly DeviceLevel[]): number {
+  const { replica, options, fenceSetup } = context;
+  const [only, ...more] = levels.flat();
+  const proof = replica.state.proofs.get(options.name);
+  const isFixed = more.length === 0 && only?.agent === FENCE_SBD && proof?.device === only.id;
+  const steps = levels.flatMap((level) => levelSteps(level, fenceSetup.action));
+  const timeoutsMs = steps.reduce((sumMs, step) => sumMs + settingsOf(step).timeoutMs, 0);
+  const longestMs = isFixed ? (proof.tookMs ?? timeoutsMs) : timeoutsMs;
+  return Math.ceil(longestMs * TIMEOUT_MARGIN) + 2 * detectionSkewMs(context);
+}
+
+/** Returns false if this node would start nothing, because it is in standby, drained or in maintenance. */
+function canTakeOver({ replica, options, maintenanceScope }: NodeContext, transient: Attributes): boolean {
+  const { drain, configuration } = replica.state;
+  const node = configuration.configuration.nodes.find(({ name }) => name === options.name);
+  const isStandby = isTrue(transient.standby) || isTrue(plainValue(node?.attributes ?? [], 'standby'));
+  return !isStandby && drain.standbyNode !== options.name && !maintenanceScope.coversNode(options.name);
 }
 
 /** Returns a positive number if this node goes first. Given the same log, the peer gets the opposite sign. */
@@ -75,7 +109,7 @@ function comparePrecedence(
   wasLeader: boolean,
 ): number {
   const { state, facts } = replica;
-  const { holders, members } = state;
+  const { holders, holdings, members } = state;
   // Both nodes must reach the same result. An older peer counts every record, and reads no template, default or rule.
   const mayBeOlder = state.featureLevel < ALL_OWNERS_LEVEL;
   const resolved = mayBeOlder
@@ -99,8 +133,10 @@ function comparePrecedence(
   const other = weights.get(peer)!;
   const { devices } = fenceSetup;
   const leaves = (name: string) => Number(members.get(name)?.leaving === true);
+  const serves = (name: string) => Number(!mayBeOlder && holdings.mayHold(name));
   return (
     leaves(peer) - leaves(options.name) ||
+    serves(options.name) - serves(peer) ||
     own.importance - other.importance ||
     Math.min(1, own.count) - Math.min(1, other.count) ||
     headStartMs(devices, options.name) - headStartMs(devices, peer) ||
@@ -120,10 +156,7 @@ function headStartMs(devices: readonly FenceDevice[], target: string): number {
 }
 
 /** Returns true if a `ping` resource on this node reports that none of its targets responds. */
-function isCutOffFromClients(
-  { replica }: NodeContext,
-  attributes: Readonly<Record<string, string>>,
-): boolean {
+function isCutOffFromClients({ replica }: NodeContext, attributes: Attributes): boolean {
   for (const { primitive } of replica.facts.primitives.values()) {
     if (primitive.type !== 'ping') continue;
     const name = replica.facts.resolved.params(primitive.id).get('name') ?? 'pingd';

@@ -25,6 +25,8 @@ export interface TieState {
   listensSinceMs: number | undefined;
   /** When this node will fence its peer unless contact is restored first, in epoch milliseconds. */
   fencesAtMs: number | undefined;
+  /** Whether this node does not fence its peer, because it could not take over the peer's resources. */
+  holdsBack: boolean;
   /** What this node does with its resources. Set by `QuorumLoss`; undefined while the lease holds. */
   resourceAction: 'keep' | 'stop' | 'demote' | undefined;
 }

@@ -57,10 +57,19 @@ export class FenceExecutor {
     }
     const runId = this.#runIds.next();
     this.#running.set(runId, { leader, command });
-    const { agent, action, target, timeoutMs, targetIncarnation, proves = null, device = agent } = command;
+    const {
+      agent,
+      action,
+      target,
+      timeoutMs,
+      targetIncarnation,
+      proves = null,
+      device = agent,
+      powerOn,
+    } = command;
     if (targetIncarnation !== undefined && action !== 'on') {
-      const untilMs = nowMs + timeoutMs;
-      fenceRuns.started(runId, { target, targetIncarnation, method: proves, device, untilMs });
+      const note = { target, targetIncarnation, method: proves, device, ...(powerOn && { powerOn }) };
+      fenceRuns.started(runId, { ...note, untilMs: nowMs + timeoutMs });
     }
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }

@@ -8,6 +8,8 @@ interface Run {
   /** The fencing method that a successful run confirms; null if this run alone is not sufficient. */
   readonly method: ProofMethod | null;
   readonly device: string;
+  /** The devices that must be switched on after a successful run. */
+  readonly powerOn?: readonly string[];
   readonly untilMs: number;
   done: boolean;
   /** Duration of the run in milliseconds; 0 until it has finished. */

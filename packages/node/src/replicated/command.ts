@@ -252,7 +252,11 @@ export type ReplicatedCommand =
       readonly wasReset?: true;
       /** Instances that the target keeps, as they do not need the fabric (rule 18). Absent: none. From level 2. */
       readonly keeps?: readonly string[];
+      /** The devices that must be switched on to complete a reboot. From level 8. */
+      readonly powerOn?: readonly string[];
     }
+  /** Records that the `powerOn` of a fencing confirmation was carried out, or has failed. From level 8. */
+  | { readonly kind: 'poweredOn'; readonly target: string; readonly atMs: number; readonly error?: string }
   /** Records an operator's decision, with name and reason (S11). */
   | {
       readonly kind: 'audit';

@@ -166,6 +166,18 @@ export function applyProof(
   return DONE;
 }
 
+/** Ends the power-on of the fencing confirmation of that time. A later confirmation keeps its own. */
+export function applyPoweredOn(
+  state: ReplicatedState,
+  { target, atMs, error }: Extract<ReplicatedCommand, { kind: 'poweredOn' }>,
+): CommandOutcome {
+  const known = state.proofs.get(target);
+  if (known?.atMs !== atMs) return VOID;
+  const { powerOn: _, ...proof } = known;
+  state.proofs.set(target, error === undefined ? proof : { ...proof, powerOnError: error });
+  return DONE;
+}
+
 /**
  * Applies a forced recovery (rule 10): all other nodes are barred and count as lost. They keep their ownership records
  * until they are fenced, because even a forced recovery takes over nothing without a fencing confirmation (S10).

@@ -120,7 +120,14 @@ export interface ProofRecord {
   readonly tookMs?: number;
   /** For a watchdog: set if the host must have been reset. Otherwise it may merely have stopped its resources. */
   readonly wasReset?: true;
+  /** The devices that must still be switched on to complete a reboot. */
+  readonly powerOn?: readonly string[];
+  /** Why switching them on has failed. */
+  readonly powerOnError?: string;
 }
+
+/** Lowest feature level at which the log records that a fenced node must be switched on. */
+export const POWER_ON_LEVEL = 8;
 
 /** Returns true if a confirmation shows that its target runs no resources, but not that the host was switched. */
 export function isMerelyExpired(proof: ProofRecord | undefined): boolean {

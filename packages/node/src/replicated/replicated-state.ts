@@ -17,6 +17,7 @@ import { DrainLock } from './drain-lock.ts';
 import {
   applyDlmBatch,
   applyIncarnationEntry,
+  applyPoweredOn,
   applyProof,
   markOutdated,
   recover,
@@ -211,6 +212,8 @@ export class ReplicatedState {
         return DONE;
       case 'proof':
         return applyProof(this, index, command);
+      case 'poweredOn':
+        return applyPoweredOn(this, command);
       case 'audit':
         this.audits.add(auditOf(command));
         return DONE;

@@ -164,7 +164,7 @@ export class LossForecaster {
   #isFenceable(member: string, by: ReadonlySet<string>): boolean {
     const { fencing, hosts } = this.#sources;
     return fencing.levelsAgainst(member).some((level) => {
-      const steps = levelSteps(level, 'reboot').filter(({ proves }) => proves);
+      const steps = levelSteps(level, 'reboot');
       return (
         steps.length > 0 && steps.every((step) => hosts.reaching(step, member).some((name) => by.has(name)))
       );

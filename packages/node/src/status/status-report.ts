@@ -265,6 +265,13 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
           'Name only that node in its pcmk_host_list.',
         { resources: [id] },
       );
+  for (const { target, targetIncarnation, powerOnError } of state.proofs.values())
+    if (powerOnError !== undefined && (state.members.get(target)?.incarnation ?? 0) <= targetIncarnation)
+      warn(
+        'POWER_ON_FAILED',
+        `${target} was fenced, but could not be switched on again (${powerOnError}). Check the host, and switch it on.`,
+        { nodes: [target] },
+      );
   if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
   for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
   return found;

@@ -154,12 +154,12 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
         ];
   }
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
-  // Until a node has been fenced once, a tie of two voters assumes the longest fencing time for it (rule 14).
+  // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
   const untimed = voters.filter(({ name }) => state.proofs.get(name)?.tookMs === undefined);
   return untimed.map(({ name }) =>
     statusWarning(
       'FENCING_UNTESTED',
-      `Fencing of ${name} has never been tested, so its duration is unknown and a failover may wait up to a minute. ` +
+      `Fencing of ${name} has never been tested, and the cluster loses quorum if it does not work. ` +
         `Test it while the node runs no resources: holdfast node fence ${name}`,
       { nodes: [name] },
     ),
@@ -226,8 +226,10 @@ function sinceText({ tie }: StatusView): string {
   return tie.sinceMs === undefined ? '' : ` since ${new Date(tie.sinceMs).toISOString()}`;
 }
 
-/** Announces when the peer will be fenced, because the wait may last a minute in which nothing seems to happen. */
-function turnText({ tie: { fencesAtMs }, options, wallMs }: StatusView, name: string): string {
+/** Announces when the peer will be fenced, because the wait may last minutes in which nothing seems to happen. */
+function turnText({ tie: { fencesAtMs, holdsBack }, options, wallMs }: StatusView, name: string): string {
+  if (holdsBack)
+    return ` ${options.name} could not take over, so it fences ${name} only if that node is down.`;
   if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
   const at = new Date(fencesAtMs).toISOString();
   return ` Unless ${name} responds first, ${options.name} will fence it at ${at}.`;
@@ -247,7 +249,9 @@ function resourceActionText({ replica, tie: { resourceAction } }: StatusView): s
 function proofAdvice({ tie, autonomy }: StatusView, name: string): string {
   const { problem } = tie;
   const tried = problem ? `Fencing of ${name} failed: ${problem.reason}. ` : '';
-  const suspended = autonomy.isFencingSuspended ? `${name} is not fenced in maintenance mode. ` : '';
+  const suspended = autonomy.isFencingSuspended
+    ? `${name} is not fenced in maintenance mode, unless you run holdfast node fence. `
+    : '';
   return (
     `${suspended}${tried}If you have verified that ${name} is powered off: ` +
     `holdfast node confirm ${name} --powered-off --reason TEXT`

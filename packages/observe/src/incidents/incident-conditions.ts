@@ -89,6 +89,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   QUORUM_AT_RISK: 'never',
   FENCING_UNCONFIRMED: 'never',
   FENCING_UNTESTED: 'never',
+  POWER_ON_FAILED: 'never',
   NO_FENCING: 'never',
   UNSAFE_RECOVERY: 'never',
   CLUSTER_MAINTENANCE: 'never',

@@ -162,6 +162,8 @@ export interface FencingNote {
   /** The fencing method that success confirms; null if this run is only one of several steps. */
   readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator' | null;
   readonly device: string;
+  /** The devices that must be switched on after the run has succeeded. Older versions omit it. */
+  readonly powerOn?: readonly string[];
   /** Whether the run has finished. If not, it takes at most `remainingMs` more. */
   readonly done: boolean;
   readonly remainingMs: number;
@@ -195,6 +197,8 @@ export interface FenceCommand {
   readonly targetIncarnation?: number;
   /** The fencing method that success confirms; null if this run is only one of several steps. */
   readonly proves?: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator' | null;
+  /** With `proves`: the devices that must then be switched on. */
+  readonly powerOn?: readonly string[];
   /** The agent's action name for `targetCheck`, if it is not the default. */
   readonly checkAction?: string;
   /**

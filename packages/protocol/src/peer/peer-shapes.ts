@@ -70,6 +70,7 @@ const fencingNote = lenient({
   targetIncarnation: count,
   method: proofMethod,
   device: text,
+  powerOn: optional(list(name)),
   done: flag,
   remainingMs: count,
 });
@@ -136,6 +137,7 @@ const message = byField('kind', {
     device: optional(name),
     targetIncarnation: optional(count),
     proves: optional(proofMethod),
+    powerOn: optional(list(name)),
     checkAction: optional(text),
     asksOnly: optional(flag),
   }),

@@ -9,6 +9,7 @@ import type { World } from './world.ts';
 
 /** Mean duration of a policy engine run, in milliseconds. */
 export const MEAN_COMPUTATION_MS = 3;
+const PROBE_MS = 250;
 
 /** Executes the outputs of node cores as a daemon would, and feeds the results back as inputs. */
 export class NodeEffects {
@@ -56,6 +57,9 @@ export class NodeEffects {
         return;
       case 'runFence':
         this.#runFence(host, output.run);
+        return;
+      case 'probePeer':
+        this.#probePeer(host, output.token);
         return;
       case 'compute':
         this.#compute(host, output.token, output.input);
@@ -142,6 +146,19 @@ export class NodeEffects {
     this.#feedBack(host, (deliver) =>
       this.#world.fencing.run(host.name, run, (result) =>
         deliver((nowMs) => ({ kind: 'fenceResult', nowMs, wallMs: host.wallMs(), result })),
+      ),
+    );
+  }
+
+  /** The other voter is silent if it is off, or cut off from the network of the fence device. */
+  #probePeer(host: SimulatedHost, token: number): void {
+    const world = this.#world;
+    const peer = host.node?.inspect().voters.find((name) => name !== host.name) ?? '';
+    const isAway = () => peer !== '' && (!world.host(peer).powered || world.fencing.faults.outOfReach.has(peer));
+    const wasAway = isAway();
+    this.#feedBack(host, (deliver) =>
+      world.queue.after(PROBE_MS, () =>
+        deliver((nowMs) => ({ kind: 'peerProbed', nowMs, token, isSilent: wasAway && isAway() })),
       ),
     );
   }

@@ -4,7 +4,7 @@ import { outlastElection } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';
 import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
-import { firstOwnAddress } from '../../cluster/own-address.ts';
+import { addressesBeside, firstOwnAddress } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { readTiming } from '../../cluster/read-timing.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -62,7 +62,7 @@ export class ClusterInit extends HoldfastCommand {
     const daemon = await prepareMachine({
       client,
       given,
-      findAddresses: async () => [firstOwnAddress(localAddresses(), defaultRoute())],
+      findAddresses: async () => [this.#chooseAddress()],
       timing,
       log: (...lines) => {
         changed = true;
@@ -98,6 +98,18 @@ export class ClusterInit extends HoldfastCommand {
     if (flags.machines > 0 && !this.jsonEnabled())
       await this.#printJoinCommand(client, flags.machines, flags['valid-for']);
     return { ...report, changed: true };
+  }
+
+  #chooseAddress(): string {
+    const all = localAddresses();
+    const chosen = firstOwnAddress(all, defaultRoute());
+    const others = addressesBeside(all, chosen).map((each) => `${each.address} on ${each.interface}`);
+    if (others.length > 0)
+      this.logToStderr(
+        `note: this host also has ${others.join(' and ')}. Each network that all nodes share should be a link; ` +
+          '"holdfast cluster check" says how to add one.',
+      );
+    return chosen;
   }
 
   async #printJoinCommand(client: ControlClient, machines: number, minutes: number): Promise<void> {

@@ -15,6 +15,7 @@ import { mayCheckDevices } from './device-check-request.ts';
 import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';
 import type { FenceHosts } from './fence-hosts.ts';
+import { PowerOn } from './power-on.ts';
 import { PreRetryChecks } from './pre-retry-checks.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
@@ -46,6 +47,7 @@ export class FenceCoordinator {
   readonly #reportedRuns: ReportedFenceRuns;
   readonly #returning: ReturningMembers;
   readonly #preRetryChecks: PreRetryChecks;
+  readonly #powerOn: PowerOn;
   readonly #work = new Map<string, Work>();
   /** Recent fencing results, newest first. */
   readonly history: FenceReport[];
@@ -65,6 +67,7 @@ export class FenceCoordinator {
       this.#addToHistory(this.#report(order, 'done', 'watchdog')),
     );
     this.#commands = new FenceCommands(context);
+    this.#powerOn = new PowerOn(context, hosts, this.#commands);
     this.#reportedRuns = new ReportedFenceRuns(context);
     this.#returning = new ReturningMembers(context);
     this.#preRetryChecks = new PreRetryChecks(context);
@@ -179,10 +182,13 @@ export class FenceCoordinator {
   }
 
   /** Builds an order under which to report a fencing confirmation that this leader did not request. */
-  #orderFor(proof: Pick<Proof, 'target' | 'targetIncarnation' | 'method'>, reason: string): FenceOrder {
-    const { target, targetIncarnation, method } = proof;
+  #orderFor(
+    proof: Pick<Proof, 'target' | 'targetIncarnation' | 'method' | 'powerOn'>,
+    reason: string,
+  ): FenceOrder {
+    const { target, targetIncarnation, method, powerOn } = proof;
     const requestedBy = this.#context.replica.consensus.self;
-    const action = method === 'reset' ? 'reboot' : 'off';
+    const action = method === 'reset' || powerOn ? 'reboot' : 'off';
     const id = this.#idOf(target, targetIncarnation);
     return { id, target, targetIncarnation, action, delayMs: 0, requestedBy, reason };
   }
@@ -225,14 +231,15 @@ export class FenceCoordinator {
     const { nowMs } = this.#context;
     this.#followTargets();
     if (this.queue.nextDeadlineMs() <= nowMs) this.queue.tick(nowMs);
-    for (const { attempt, problem } of this.#commands.advance())
-      this.queue.handleResult(attempt, false, problem, nowMs);
+    for (const { attempt, problem } of this.#commands.advance()) this.handleResult(attempt, false, problem);
     for (const attempt of this.queue.takeAttempts(nowMs)) this.#commands.send(attempt);
     for (const outcome of this.queue.takeOutcomes()) this.#handleOutcome(outcome);
+    this.#powerOn.advance(this.queue.isRunning);
   }
 
   handleResult(attempt: number, ok: boolean, problem: string): void {
-    if (this.#preRetryChecks.handleResult(attempt, ok)) return;
+    if (this.#preRetryChecks.handleResult(attempt, ok) || this.#powerOn.handleResult(attempt, ok, problem))
+      return;
     this.#commands.answered(attempt);
     this.queue.handleResult(attempt, ok, problem, this.#context.nowMs);
   }
@@ -260,6 +267,7 @@ export class FenceCoordinator {
       this.queue.nextDeadlineMs(),
       this.#commands.nextDeadlineMs(),
       this.#preRetryChecks.nextDeadlineMs(),
+      this.#powerOn.nextDeadlineMs(),
     );
     for (const [target, { lifecycle }] of this.#work) {
       if (lifecycle.state === 'awaitingAgent')
@@ -286,13 +294,14 @@ export class FenceCoordinator {
         if (!this.#reportedRuns.proofOf(target, order.targetIncarnation)) this.#start(work);
       }
     }
-    for (const { target, targetIncarnation, method, device } of this.#reportedRuns.proofs()) {
+    for (const { target, targetIncarnation, method, device, powerOn } of this.#reportedRuns.proofs()) {
       const work = this.#work.get(target);
       // A request adopts an earlier leader's fencing confirmation only if it has not reached the devices yet.
       if (method === null || (work && !work.lifecycle.can('begin'))) continue;
       const reason = 'confirmed by a fence agent under the previous leader';
-      const order = work?.order ?? this.#orderFor({ target, targetIncarnation, method }, reason);
-      this.#handleOutcome({ order, ok: true, method, device, reason });
+      const rest = powerOn && work?.order.action !== 'off' ? { powerOn } : {};
+      const order = work?.order ?? this.#orderFor({ target, targetIncarnation, method, ...rest }, reason);
+      this.#handleOutcome({ order, ok: true, method, device, reason, ...rest });
     }
   }
 
@@ -310,7 +319,7 @@ export class FenceCoordinator {
     const { target } = work.order;
     const { detectionMs, linksReturnMs } = this.#context.timing;
     const devices = [...new Set(this.levelsAgainst(target).flat())].flatMap((device) => {
-      const hosts = this.hosts.of({ device, action: 'reboot', proves: true }, target);
+      const hosts = this.hosts.of({ device, action: 'reboot' }, target);
       const member = hosts.find((name) => name !== target);
       return member === undefined ? [] : [{ device, member }];
     });
@@ -324,7 +333,7 @@ export class FenceCoordinator {
   }
 
   #handleOutcome(outcome: FenceOutcome): void {
-    const { order, ok, device, method, tookMs } = outcome;
+    const { order, ok, device, method, tookMs, powerOn } = outcome;
     const obstacle = ok || order.action === 'on' ? undefined : this.watchdogs.obstacle(order.target);
     const reason = obstacle ? `${outcome.reason}, and ${obstacle}` : outcome.reason;
     const { outbox, wallMs, nowMs, membership } = this.#context;
@@ -364,6 +373,7 @@ export class FenceCoordinator {
       device,
       atMs: wallMs,
       ...took,
+      ...(powerOn && { powerOn }),
     } as const;
     this.#commitProof(order, keeps.length === 0 ? proof : { ...proof, keeps });
   }
@@ -382,7 +392,7 @@ export class FenceCoordinator {
     // A confirmation that the current request did not obtain, e.g. that of a withdrawn request, gets its own lifecycle.
     const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
-    this.#context.replica.propose([proof], (outcomes) => {
+    this.#context.replica.propose([this.#powerOn.admit(proof)], (outcomes) => {
       if (outcomes !== null) this.#finish(target, true, 'the fencing confirmation was committed');
       // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestForwarder`).
       else this.#work.delete(target);

@@ -1,0 +1,161 @@
+import { type DeviceLevel, type FenceDevice, targetName } from '@holdfast/fencing';
+import { type FenceResult, NEVER } from '@holdfast/ports';
+import type { RunIds } from '../member/run-ids.ts';
+import type { NodeContext } from '../node-context.ts';
+
+/** Exit codes of a fence agent's `status` action. */
+const STATUS = { on: 0, off: 2 };
+const QUERY_TIMEOUT_MS = 20_000;
+/** A query that takes longer may have outlasted an interruption of the network. Milliseconds. */
+const SLOW_QUERY_MS = 3000;
+/** The pause between two rounds doubles, because a shared device may allow only one session. Milliseconds. */
+const PAUSE_MS = { first: 1000, longest: 10_000 };
+
+/** One query of every power fence device, followed by one probe of the peer's host. */
+interface Round {
+  readonly startedMs: number;
+  readonly levels: readonly DeviceLevel[];
+  readonly queries: Map<number, FenceDevice>;
+  readonly off: Set<FenceDevice>;
+  /** When to probe; undefined until a device has responded. */
+  probeAtMs?: number;
+  /** The token of the probe in flight. */
+  probe?: number | undefined;
+}
+
+/**
+ * Looks for evidence that the other of two voters cannot be fencing this node, so that this node need not wait for its
+ * turn (rule 14). Either the peer's power is off, or a device responds while the peer is silent on that device's
+ * network. Evidence decides only when to fence; it confirms nothing.
+ */
+export class TieEvidence {
+  readonly #context: NodeContext;
+  readonly #runIds: RunIds;
+  #round: Round | undefined;
+  #nextRoundMs = 0;
+  #pauseMs = PAUSE_MS.first;
+  #downUntilMs = Number.NEGATIVE_INFINITY;
+  /** The start of the last round, if no device responded to it. */
+  #unansweredMs: number | undefined;
+  #hasDeviceReturned = false;
+
+  constructor(context: NodeContext, runIds: RunIds) {
+    this.#context = context;
+    this.#runIds = runIds;
+  }
+
+  get isPeerDown(): boolean {
+    return this.#context.nowMs < this.#downUntilMs;
+  }
+
+  /** Returns true if the devices were out of reach, and have not been queried again since the given time. */
+  isUnknownSince(sinceMs: number): boolean {
+    return this.#unansweredMs !== undefined && this.#unansweredMs < sinceMs;
+  }
+
+  /** Returns true once after a device has come back into reach. The peer may have regained its own at that moment. */
+  takeReturn(): boolean {
+    const hasReturned = this.#hasDeviceReturned;
+    this.#hasDeviceReturned = false;
+    return hasReturned;
+  }
+
+  /** @param levelsOf returns the fencing levels of the peer, reduced to their power fence devices */
+  advance(peer: string, levelsOf: () => readonly DeviceLevel[]): void {
+    const { nowMs, outbox } = this.#context;
+    if (!this.#round && nowMs >= this.#nextRoundMs) this.#startRound(peer, levelsOf());
+    const round = this.#round;
+    if (!round || nowMs < (round.probeAtMs ?? NEVER)) return;
+    round.probeAtMs = NEVER;
+    round.probe = this.#runIds.next();
+    outbox.emit({ kind: 'probePeer', token: round.probe });
+  }
+
+  /** Handles a fence agent's result. Returns false if the run is not one of these queries. */
+  result({ runId, rcCode }: FenceResult): boolean {
+    const round = this.#round;
+    const device = round?.queries.get(runId);
+    if (!round || !device) return false;
+    const { nowMs, timing } = this.#context;
+    round.queries.delete(runId);
+    if (rcCode === STATUS.off) round.off.add(device);
+    if (round.levels.some((level) => level.every((each) => round.off.has(each)))) this.#foundDown();
+    if ((rcCode === STATUS.on || rcCode === STATUS.off) && round.probeAtMs === undefined) {
+      // The probe follows the response, which shows that this node is connected. After an outage of the network, the
+      // peer's port may be the last to come back.
+      const wasCutOff = this.#unansweredMs !== undefined || nowMs - round.startedMs > SLOW_QUERY_MS;
+      round.probeAtMs = nowMs + (wasCutOff ? timing.linksReturnMs : 0);
+      this.#hasDeviceReturned ||= this.#unansweredMs !== undefined;
+      this.#unansweredMs = undefined;
+    }
+    this.#finishIfDone(round);
+    return true;
+  }
+
+  probed(token: number, isSilent: boolean): void {
+    const round = this.#round;
+    if (round?.probe !== token) return;
+    round.probe = undefined;
+    if (isSilent) this.#foundDown();
+    this.#finishIfDone(round);
+  }
+
+  /** Forgets everything and cancels the queries, because the peer is back or the devices are needed for fencing. */
+  reset(): void {
+    for (const runId of this.#round?.queries.keys() ?? [])
+      this.#context.outbox.emit({ kind: 'cancelFence', runId });
+    this.#round = undefined;
+    this.#nextRoundMs = 0;
+    this.#pauseMs = PAUSE_MS.first;
+    this.#downUntilMs = Number.NEGATIVE_INFINITY;
+    this.#unansweredMs = undefined;
+    this.#hasDeviceReturned = false;
+  }
+
+  nextDeadlineMs(): number {
+    const dueMs = this.#round ? (this.#round.probeAtMs ?? NEVER) : this.#nextRoundMs;
+    return dueMs > this.#context.nowMs ? dueMs : NEVER;
+  }
+
+  #startRound(peer: string, all: readonly DeviceLevel[]): void {
+    const { nowMs, outbox } = this.#context;
+    const levels = all.filter((level) => level.length > 0);
+    const devices = [...new Set(levels.flat())].filter(({ traits }) => traits.reportsStatus !== false);
+    this.#nextRoundMs = NEVER;
+    if (devices.length === 0) return;
+    const queries = new Map(devices.map((device) => [this.#runIds.next(), device]));
+    this.#round = { startedMs: nowMs, levels, queries, off: new Set() };
+    for (const [runId, device] of queries) {
+      const { id, agent, parameters, questions, targetArgument } = device;
+      const target = {
+        target: targetName(device, peer),
+        nodeName: peer,
+        ...(targetArgument && { targetArgument }),
+      };
+      const run = {
+        runId,
+        agent,
+        device: id,
+        action: questions.status,
+        parameters,
+        timeoutMs: QUERY_TIMEOUT_MS,
+      };
+      outbox.emit({ kind: 'runFence', run: { ...run, ...target } });
+    }
+  }
+
+  /** The first round begins when the peer is only suspected, so its finding must last until the peer is lost. */
+  #foundDown(): void {
+    const { nowMs, timing } = this.#context;
+    this.#downUntilMs = nowMs + 2 * timing.detectionMs;
+  }
+
+  #finishIfDone(round: Round): void {
+    const isProbing = round.probe !== undefined || (round.probeAtMs ?? NEVER) < NEVER;
+    if (round.queries.size > 0 || isProbing) return;
+    if (round.probeAtMs === undefined) this.#unansweredMs = round.startedMs;
+    this.#round = undefined;
+    this.#nextRoundMs = this.#context.nowMs + this.#pauseMs;
+    this.#pauseMs = Math.min(PAUSE_MS.longest, 2 * this.#pauseMs);
+  }
+}

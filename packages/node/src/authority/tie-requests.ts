@@ -1,0 +1,55 @@
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import { refusal } from '../api/refusal.ts';
+import { recordRequest } from '../api/request-author.ts';
+import type { NodeContext } from '../node-context.ts';
+
+export type FenceRequest = Extract<ApiRequest, { kind: 'fence' }>;
+
+/** The operators' requests to fence the other of two voters in a tie. They wait for the outcome. */
+export class TieRequests {
+  readonly #context: NodeContext;
+  readonly #waiting = new Map<number, FenceRequest>();
+  /** Whether the fencing is confirmed, so that this node is about to be the leader. */
+  #isProven = false;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  /** The request that determines the order; undefined if there is none. */
+  get first(): FenceRequest | undefined {
+    return this.#waiting.values().next().value;
+  }
+
+  add(requestId: number, request: FenceRequest): void {
+    this.#waiting.set(requestId, request);
+  }
+
+  proven(): void {
+    this.#isProven = this.#waiting.size > 0;
+  }
+
+  failed(problem: string): void {
+    this.#respond(({ node }) => refusal('FENCING_FAILED', { node, problem }));
+  }
+
+  /** Responds once the tie is over. Only a leader can add a request to the audit record. */
+  tieEnded(): void {
+    if (!this.#isProven) {
+      this.failed('the node is reachable again');
+      return;
+    }
+    this.#respond((request) => {
+      const { node, action } = request;
+      recordRequest(this.#context, `fence ${node} (${action})`, request);
+      return { ok: true, value: { node, action } };
+    });
+  }
+
+  #respond(responseTo: (request: FenceRequest) => ApiResponse): void {
+    for (const [requestId, request] of this.#waiting)
+      this.#context.outbox.emit({ kind: 'answer', requestId, response: responseTo(request) });
+    this.#waiting.clear();
+    this.#isProven = false;
+  }
+}
