@@ -17,6 +17,8 @@ export interface ModelRules {
   readonly leaverYields: boolean;
   /** Rule 13: the single-voter list takes effect only once both nodes have it. */
   readonly bothHaveTheList: boolean;
+  /** Rule 14: the silence of the peer lets a node fence it early, but is no confirmation. */
+  readonly silenceProvesNothing: boolean;
 }
 
 export const ALL_RULES: ModelRules = {
@@ -24,6 +26,7 @@ export const ALL_RULES: ModelRules = {
   targetLife: true,
   leaverYields: true,
   bothHaveTheList: true,
+  silenceProvesNothing: true,
 };
 
 /** The result of the search. `violation` is the first violated invariant, `steps` the shortest path to it. */
@@ -191,11 +194,16 @@ function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): voi
   const isTied = joined && (list === 'both' || list.endsWith('?')) && !yields;
   const asked = state.proofs.some(({ by, byLife }) => by === at && byLife === life);
   if (!isTied || asked || state.proofs.length === MAX_PROOFS) return;
+  // The order may come at any time, so this covers every turn and all evidence that shortens one, right or wrong.
   if (!state.linked)
     emit(`${at} has the other one fenced`, ({ proofs }) => {
       proofs.push({ by: at, byLife: life, proven: false, targetLife: 0 });
     });
   const other = state.members[1 - at] as Member;
+  if (!state.linked && !rules.silenceProvesNothing)
+    emit(`${at} takes the silence of ${1 - at} for a confirmation`, ({ proofs }) => {
+      proofs.push({ by: at, byLife: life, proven: true, targetLife: member.otherLife });
+    });
   if (!other.up)
     emit(`a person sees that ${1 - at} is off and tells ${at}`, ({ proofs }) => {
       proofs.push({ by: at, byLife: life, proven: true, targetLife: other.life });

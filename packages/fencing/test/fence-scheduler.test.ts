@@ -136,7 +136,7 @@ describe('fencing', () => {
     ]);
   });
 
-  test('a reboot with two devices in one level turns both off before turning either on', () => {
+  test('a reboot with two devices in one level is confirmed once both are off, and names them for the power-on', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
     const made = scheduler([device('p1'), device('p2')], levels);
     made.request(order(), none, 0);
@@ -145,19 +145,23 @@ describe('fencing', () => {
       seen.push(...shown(made, id));
       made.handleResult(id, true, '', id);
     }
-    expect(seen).toEqual(['1 p1 off n2', '2 p2 off n2', '3 p1 on n2', '4 p2 on n2']);
-    expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off', device: 'p1,p2' }]);
+    expect(seen).toEqual(['1 p1 off n2', '2 p2 off n2']);
+    expect(made.takeOutcomes()).toMatchObject([
+      { ok: true, method: 'off', device: 'p1,p2', powerOn: ['p1', 'p2'] },
+    ]);
   });
 
-  test('a failed power-on after all devices have confirmed off is still proof', () => {
-    const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
-    const made = scheduler([device('p1'), device('p2')], levels);
+  test('the delay of a device on a later level counts from the failure of the level before', () => {
+    const levels = ['a', 'b'].map((devices, at) => ({ index: String(at + 1), devices, target: 'n2' }));
+    const made = scheduler(
+      [device('a', { pcmk_reboot_retries: '1' }), device('b', { pcmk_delay_base: '5s' })],
+      levels,
+    );
     made.request(order(), none, 0);
-    for (const [at, ok] of [true, true, false].entries()) {
-      expect(made.takeAttempts(0)).toMatchObject([{ agentAction: ok ? 'off' : 'on' }]);
-      made.handleResult(at + 1, ok, '', 0);
-    }
-    expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off' }]);
+    expect(shown(made, 0)).toEqual(['1 a reboot n2']);
+    made.handleResult(1, false, 'stuck', 1000);
+    expect(shown(made, 5999)).toEqual([]);
+    expect(shown(made, 6000)).toEqual(['2 b reboot n2']);
   });
 
   test('a level in which only some devices succeed yields no confirmation', () => {

@@ -10,15 +10,15 @@ import { InMemoryWorld } from './in-memory-world.ts';
 export const NODES = ['n1', 'n2', 'n3'];
 export const FENCING = 'primitive power stonith:fence_test params ipport=1';
 
-/** An in-memory cluster of three nodes that is configured in crm syntax. */
+/** An in-memory cluster, by default of three nodes, that is configured in crm syntax. */
 export class CrmCluster extends InMemoryWorld {
   readonly draft = new ConfigurationDraft();
 
-  constructor(text: string) {
+  constructor(text: string, nodes: readonly string[] = NODES) {
     super();
     this.policy = (input) => policyAnswer(computeTransition(input));
-    bootCluster(this, NODES);
-    this.load(`${NODES.map((name) => `node ${name}`).join('\n')}\n${text}`);
+    bootCluster(this, nodes);
+    this.load(`${nodes.map((name) => `node ${name}`).join('\n')}\n${text}`);
     this.run(2000);
   }
 

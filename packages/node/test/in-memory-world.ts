@@ -69,6 +69,8 @@ export class InMemoryWorld {
   readonly late = new Set<string>();
   readonly #cancelled = new Set<number>();
   fenceWorks = true;
+  /** Whether fence agent runs are left to `onOutput`. */
+  hasOwnDevice = false;
   /** The error message of a fence agent that fails. */
   fenceProblem: string | undefined;
   /** Hosts that can reach the fence device; undefined means all. */
@@ -322,6 +324,7 @@ export class InMemoryWorld {
         this.#cancelled.add(output.runId);
         return;
       case 'runFence': {
+        if (this.hasOwnDevice) return this.onOutput(host, output);
         const { run } = output;
         const { target, runId, action } = run;
         this.onFence(host.name, run);

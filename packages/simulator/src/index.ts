@@ -14,5 +14,6 @@ export { Scenario } from './scenario.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';
 export type { ClusterShape } from './workload/cluster-shape.ts';
 export { SimulatedDisk } from './world/disk.ts';
+export { SWITCHING_AGENT } from './world/fence-device.ts';
 export { SeededRandom } from './world/random.ts';
 export { WriteQueue } from './world/write-queue.ts';

@@ -121,7 +121,9 @@ function checkSharedNetworks({ status, machines }: CheckInput): Finding[] {
   if (voters.length !== 2 || linked.length === 0) return [];
   // Bridges for containers have the same address on each host.
   const ownNetworks = (addresses: typeof one, others: typeof one) =>
-    addresses.filter(({ cidr }) => !others.some((each) => each.cidr === cidr)).map(({ cidr }) => ipv4Network(cidr));
+    addresses
+      .filter(({ cidr }) => !others.some((each) => each.cidr === cidr))
+      .map(({ cidr }) => ipv4Network(cidr));
   const shared = ownNetworks(one, other).filter((each) => ownNetworks(other, one).includes(each));
   return [...new Set(shared)]
     .filter((network) => !linked.includes(network))

@@ -37,6 +37,7 @@ import type { LocalConfiguration } from '../configuration/local-configuration.ts
 import type { StatePaths } from '../configuration/state-directory.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
+import { PeerProbe } from '../machines/peer-probe.ts';
 import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
 import { MemberDriver, type MemberExit, PENDING_REQUEST_LIMIT } from '../member/member-driver.ts';
@@ -45,7 +46,6 @@ import type { NodeCore } from '../member/node-core.ts';
 import { PolicyThread } from '../policy/policy-thread.ts';
 import { PrivateParameters } from '../secrets/private-parameters.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
-import { PeerProbe } from '../machines/peer-probe.ts';
 import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
 import { createClusterView } from './cluster-view.ts';

@@ -38,7 +38,9 @@ let calls: Calls | undefined;
 export function hostAddresses(): HostAddress[] {
   return Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
     addresses.flatMap(({ family, internal, address, cidr, mac }) =>
-      family === 'IPv4' && !internal && cidr ? [{ address, cidr, mac, device: label.replace(/:.*/, '') }] : [],
+      family === 'IPv4' && !internal && cidr
+        ? [{ address, cidr, mac, device: label.replace(/:.*/, '') }]
+        : [],
     ),
   );
 }
@@ -49,7 +51,10 @@ export function hostAddresses(): HostAddress[] {
  * used, because it waits in whole seconds, and its slow start on a busy host would look like silence.
  * @throws Error without the privilege to open a packet socket
  */
-export async function askByArp(targets: readonly ArpTarget[], durationMs: number): Promise<Map<string, boolean>> {
+export async function askByArp(
+  targets: readonly ArpTarget[],
+  durationMs: number,
+): Promise<Map<string, boolean>> {
   calls ??= loadCalls();
   const { socket, sendto, recv, close, indexOf } = calls;
   const descriptor = socket(AF_PACKET, SOCKET_TYPE, PROTOCOL);
@@ -79,7 +84,13 @@ export async function askByArp(targets: readonly ArpTarget[], durationMs: number
 function requestFor(address: string, from: HostAddress): Buffer {
   const octets = (text: string) => text.split('.').map(Number);
   const mac = Buffer.from(from.mac.replaceAll(':', ''), 'hex');
-  return Buffer.from([...REQUEST_HEAD, ...mac, ...octets(from.address), ...Buffer.alloc(6), ...octets(address)]);
+  return Buffer.from([
+    ...REQUEST_HEAD,
+    ...mac,
+    ...octets(from.address),
+    ...Buffer.alloc(6),
+    ...octets(address),
+  ]);
 }
 
 /** Returns the `struct sockaddr_ll` of the broadcast address on an interface. */
@@ -93,7 +104,9 @@ function broadcastOn(index: number): Buffer {
 }
 
 function loadCalls(): Calls {
-  const koffi = createRequire(import.meta.url)('koffi') as { load(path: null): { func(text: string): CFunction } };
+  const koffi = createRequire(import.meta.url)('koffi') as {
+    load(path: null): { func(text: string): CFunction };
+  };
   const library = koffi.load(null);
   return {
     socket: library.func('int socket(int, int, int)'),

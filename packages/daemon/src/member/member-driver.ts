@@ -1,5 +1,12 @@
 import type { ClusterInformation } from '@holdfast/model';
-import type { CommittedChange, NodeInput, NodeOutput, PeerWatch, WitnessRequest, WitnessResponse } from '@holdfast/node';
+import type {
+  CommittedChange,
+  NodeInput,
+  NodeOutput,
+  PeerWatch,
+  WitnessRequest,
+  WitnessResponse,
+} from '@holdfast/node';
 import {
   type AgentRunner,
   assert,

@@ -281,7 +281,12 @@ export class TieBreak {
     const { replica, options, outbox, fenceSetup, autonomy } = this.#context;
     const { node } = request;
     const { leader, soleVoterNeeds: needs } = replica.consensus;
-    if (leader !== undefined || needs?.other !== node || needs.objects.length > 0 || !this.#isGone(node))
+    if (
+      leader !== undefined ||
+      needs?.other !== node ||
+      needs.objects.length > 0 ||
+      (this.#wasSeen(node) && !this.#isGone(node))
+    )
       return false;
     const joint = this.#jointAuthority;
     const refuse = (response: ApiResponse) => outbox.emit({ kind: 'answer', requestId, response });

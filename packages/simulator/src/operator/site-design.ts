@@ -3,6 +3,7 @@ import { type Configuration, timingFor } from '@holdfast/model';
 import { type ClusterDesign, type ClusterTiming, DEFAULT_TIMING } from '../workload/cluster-design.ts';
 import { drawRoles } from '../workload/cluster-shape.ts';
 import { DATABASE, PROMOTED_DATABASE, withDlm } from '../workload/extras.ts';
+import { SWITCHING_AGENT } from '../world/fence-device.ts';
 import type { SeededRandom } from '../world/random.ts';
 import { spellConfiguration } from './spelling.ts';
 
@@ -148,7 +149,7 @@ function fencingStatements(features: ReadonlySet<Feature>, hosts: readonly strin
   const device = (id: string, more = '') => `primitive ${id} stonith:fence_sim params ${hostList} ${more}`;
   if (features.has('watchdog only')) return [];
   if (features.has('no fence device')) return ['property fencing-enabled=false'];
-  if (features.has('fence device')) return [device('power')];
+  if (features.has('fence device')) return [device('power').replace('fence_sim', SWITCHING_AGENT)];
   const targets = features.has('topology by name') ? hosts.map((host) => `${host}:`) : ['attr:rack=1'];
   return [
     device('pdu-a', 'supply=a'),

@@ -4,6 +4,12 @@ import type { SeededRandom } from './random.ts';
 
 const SUPPLIES_PER_HOST = 2;
 
+/** The agent that has metadata, so that the cluster carries out its reboots as `off` and `on`. */
+export const SWITCHING_AGENT = 'fence_sim_switch';
+const ACTIONS = ['on', 'off', 'reboot', 'status', 'list'].map((name) => `<action name="${name}"/>`).join('');
+const PORT = '<parameter name="port"><content type="string"/></parameter>';
+const METADATA = `<resource-agent name="${SWITCHING_AGENT}"><parameters>${PORT}</parameters><actions>${ACTIONS}</actions></resource-agent>`;
+
 /** The outlets of hosts with redundant power supplies. A host loses power only while all of its outlets are off. */
 class PowerSupplies {
   readonly #off = new Map<string, Set<string>>();
@@ -36,6 +42,8 @@ export interface FenceFaults {
   /** The target loses power a second time some seconds later. */
   twice: number;
   meanDelayMs: number;
+  /** Returns how long the device takes for an order, which it carries out even after a timeout. Default: the mean. */
+  orderMs?: () => number;
   /** Hosts that cannot reach the device. */
   outOfReach: ReadonlySet<string>;
 }
@@ -101,11 +109,21 @@ export class FenceDevice {
       return;
     }
     if (run.action !== 'off' && run.action !== 'reboot') {
-      this.#queue.after(delayMs, () => finish(this.#queryExitCode(run)));
+      const isSwitch = run.agent === SWITCHING_AGENT;
+      this.#queue.after(delayMs, () => {
+        if (isSwitch && run.action === 'on') this.#power.scheduleBoot(run.target ?? '', 'reboot');
+        finish(this.#queryExitCode(run), isSwitch && run.action === 'metadata' ? METADATA : '');
+      });
       return;
     }
     const target = run.target ?? '';
-    if (this.#random.chance(this.faults.failure)) {
+    const orderMs = this.faults.orderMs?.();
+    if (orderMs !== undefined) {
+      this.#queue.after(orderMs, () => this.cut(target, run.action));
+      this.#queue.after(Math.min(orderMs, run.timeoutMs), () =>
+        finish(orderMs < run.timeoutMs ? 0 : undefined),
+      );
+    } else if (this.#random.chance(this.faults.failure)) {
       this.#queue.after(delayMs, () => finish(1));
     } else if (this.#random.chance(this.faults.hang)) {
       this.#queue.after(run.timeoutMs, () => finish(undefined));

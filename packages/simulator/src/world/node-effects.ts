@@ -154,7 +154,8 @@ export class NodeEffects {
   #probePeer(host: SimulatedHost, token: number): void {
     const world = this.#world;
     const peer = host.node?.inspect().voters.find((name) => name !== host.name) ?? '';
-    const isAway = () => peer !== '' && (!world.host(peer).powered || world.fencing.faults.outOfReach.has(peer));
+    const isAway = () =>
+      peer !== '' && (!world.host(peer).powered || world.fencing.faults.outOfReach.has(peer));
     const wasAway = isAway();
     this.#feedBack(host, (deliver) =>
       world.queue.after(PROBE_MS, () =>

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { NODES, service } from './crm-cluster.ts';
+import { PowerCluster, powerDevice } from './power-cluster.ts';
+
+const WEB = `${service('web')}\nlocation home web 50: n2`;
+const warningsOf = (cluster: PowerCluster) => cluster.status().warningDetails?.map(({ code }) => code);
+const actionsOf = (cluster: PowerCluster) => cluster.orders.map((order) => order.slice(3));
+
+test.each([2, 3])(
+  'a host with a dead mainboard fails over at once, and causes a warning (%i nodes)',
+  (count) => {
+    const cluster = new PowerCluster(`${powerDevice()}\n${WEB}`, NODES.slice(0, count));
+    cluster.dead.add('n2');
+    cluster.losePower('n2');
+    expect(cluster.run(2000, () => cluster.where('web').length === 1)).toBe(true);
+    cluster.run(200_000);
+    expect(warningsOf(cluster)).toContain('POWER_ON_FAILED');
+    // A later leader does not start a host that somebody may be repairing.
+    const orders = [...cluster.orders];
+    cluster.restartFromSnapshot([cluster.leader()?.name ?? '']);
+    cluster.run(60_000);
+    expect(cluster.orders).toEqual(orders);
+    expect(warningsOf(cluster)).toContain('POWER_ON_FAILED');
+    cluster.off.clear();
+    cluster.boot('n2');
+    cluster.run(10_000);
+    expect(warningsOf(cluster)).not.toContain('POWER_ON_FAILED');
+  },
+);
+
+test.each([
+  ['one device', 2, powerDevice()],
+  ['one device', 3, powerDevice()],
+  ['two power supplies', 3, `${powerDevice('', 'a')}\n${powerDevice('', 'b')}\nfencing_topology n1: a,b`],
+])('a leader that is reset through %s is switched on by its successor (%i nodes)', (_, count, devices) => {
+  const cluster = new PowerCluster(`${devices}\n${WEB}`, NODES.slice(0, count));
+  expect(cluster.leader()?.name).toBe('n1');
+  const request = cluster.request('n2', { kind: 'fence', node: 'n1', action: 'reboot', origin: 'ann' });
+  cluster.run(40_000);
+  expect(cluster.answers.get(request)).toMatchObject({ ok: true });
+  expect(cluster.host('n1').boots).toBe(2);
+  expect(cluster.host('n1').node?.inspect().authority).toBe(true);
+});
+
+test('the power-on is completed if the leader fails after the confirmation', () => {
+  const cluster = new PowerCluster(`${powerDevice()}\n${WEB}`, NODES);
+  cluster.hang('n2');
+  cluster.run(10_000, () => cluster.off.has('n2'));
+  cluster.refused.add('n2');
+  cluster.run(500);
+  cluster.kill('n1', false);
+  cluster.refused.clear();
+  cluster.boot('n1');
+  expect(cluster.run(40_000, () => cluster.host('n2').node?.inspect().authority === true)).toBe(true);
+});
+
+test.each([
+  ['', ['off n2', 'on n2']],
+  ['pcmk_reboot_action=reboot', ['reboot n2']],
+  ['method=cycle', ['reboot n2']],
+  ['pcmk_reboot_action=off', ['off n2']],
+])('a device with "%s" gets the orders %j', (settings, expected) => {
+  const cluster = new PowerCluster(`${powerDevice(settings)}\n${WEB}`, NODES);
+  cluster.hang('n2');
+  cluster.run(30_000);
+  expect(actionsOf(cluster)).toEqual(expected);
+});
+
+test('a level of two devices does not switch on the one with pcmk_reboot_action=off', () => {
+  const devices = `${powerDevice('pcmk_reboot_action=off', 'a')}\n${powerDevice('', 'b')}`;
+  const cluster = new PowerCluster(`${devices}\nfencing_topology n2: a,b\n${WEB}`, NODES);
+  cluster.hang('n2');
+  cluster.run(30_000);
+  expect(actionsOf(cluster)).toEqual(['off n2', 'off n2', 'on n2']);
+});
