@@ -82,8 +82,8 @@ describe('fence agent capabilities', () => {
     const plain = fenceDevices({ ...EMPTY_CONFIGURATION, resources }, { traitsOf: () => traits });
     const power = schedulerOf(plain, ['n1']);
     power.desk.request(order('n2'), none, 0);
-    expect(power.go(0)).toMatchObject([{ ok: true, method: 'off' }]);
-    expect(power.runs).toEqual(['n1 p off', 'n1 p on']);
+    expect(power.go(0)).toMatchObject([{ ok: true, method: 'off', powerOn: ['p'] }]);
+    expect(power.runs).toEqual(['n1 p off']);
     const fabric = schedulerOf(devicesOf(device('s', 'fence_scsi')), ['n1']);
     fabric.desk.request(order('n2'), none, 0);
     expect(fabric.go(0)).toMatchObject([{ ok: true, method: 'fabric' }]);

@@ -19,6 +19,8 @@ export class InMemoryHost {
   exit: { clean: boolean; reason: string } | undefined;
   /** Incremented on each loss of power. */
   boots = 1;
+  /** Whether the host has lost power and has not booted since. */
+  isOff = false;
   watchdogMs = 0;
   watchdogRound = 0;
   /** The `generation` of the daemon that armed the watchdog; 0 while it is disarmed. */

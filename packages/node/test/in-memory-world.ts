@@ -140,6 +140,7 @@ export class InMemoryWorld {
     const host = this.host(name);
     host.generation++;
     host.exit = undefined;
+    host.isOff = false;
     host.node = new ClusterNode({
       name,
       clusterUuid: CLUSTER,
@@ -171,6 +172,7 @@ export class InMemoryWorld {
     host.held.length = 0;
     if (power) {
       host.boots++;
+      host.isOff = true;
       // A reboot disarms the watchdog.
       host.watchdogRound++;
       for (const service of host.active) this.trail.push(`${this.nowMs} ${name} lost ${service}`);
@@ -295,6 +297,10 @@ export class InMemoryWorld {
   }
 
   #execute(host: InMemoryHost, output: NodeOutput): void {
+    if (this.hasOwnDevice && output.kind === 'runFence') {
+      this.onOutput(host, output);
+      return;
+    }
     switch (output.kind) {
       case 'persist':
         host.write(output.batch);
@@ -324,26 +330,22 @@ export class InMemoryWorld {
         this.#cancelled.add(output.runId);
         return;
       case 'runFence': {
-        if (this.hasOwnDevice) return this.onOutput(host, output);
         const { run } = output;
         const { target, runId, action } = run;
         this.onFence(host.name, run);
         const reached = this.fenceReach?.has(host.name) ?? true;
-        const rcCode = this.fenceWorks && reached ? 0 : 1;
-        if (target) this.fenceRuns.push(`${this.nowMs} ${host.name} ${action} ${target}`);
+        const okCode = action === 'status' && this.hosts.get(target ?? '')?.isOff ? 2 : 0;
+        const rcCode = this.fenceWorks && reached ? okCode : 1;
+        if (target && action !== 'status')
+          this.fenceRuns.push(`${this.nowMs} ${host.name} ${action} ${target}`);
         const { power, answer } =
-          target && rcCode === 0 ? this.fenceMs : { power: this.deviceCheckMs, answer: 0 };
+          target && action !== 'status' && rcCode === 0
+            ? this.fenceMs
+            : { power: this.deviceCheckMs, answer: 0 };
         if (rcCode === 0 && action === 'reboot' && target) this.after(power, () => this.#reset(target));
         const reason = rcCode === 0 ? undefined : this.fenceProblem;
-        const reasonField = reason === undefined ? {} : { reason };
-        const result = {
-          runId,
-          rcCode,
-          timedOut: false,
-          execTimeMs: power + answer,
-          output: '',
-          ...reasonField,
-        };
+        const timing = { timedOut: false, execTimeMs: power + answer };
+        const result = { runId, rcCode, ...timing, output: '', ...(reason !== undefined && { reason }) };
         this.#later(host, power + answer, () => ({ kind: 'fenceResult', result }));
         return;
       }

@@ -69,7 +69,7 @@ describe('rule 14: a cut link gets only one of two nodes fenced', () => {
     },
   );
 
-  test("the survivor's fencing delay is based on how long the device took last time", () => {
+  test('the survivor does not wait for a peer that is off', () => {
     const world = running();
     const [runner = ''] = world.where('web');
     world.kill(runner, true);
@@ -93,12 +93,12 @@ describe('rule 14: a cut link gets only one of two nodes fenced', () => {
   });
 
   test('the node with less to lose waits for the configured priority-fencing-delay', () => {
-    const world = running({ options: { 'priority-fencing-delay': '40s' } });
+    const world = running({ options: { 'priority-fencing-delay': '400s' } });
     const [runner = ''] = world.where('web');
-    world.kill(runner, true);
-    world.run(39_000);
-    expect(world.where('web')).toEqual([]);
-    expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
+    world.kill(runner, false);
+    world.run(399_000);
+    expect(world.where('web')).toEqual([runner]);
+    expect(world.run(5000, () => world.where('web')[0] === other(runner))).toBe(true);
   });
 
   test('the node that reaches its clients wins, even if the other one runs the service', () => {
@@ -139,7 +139,6 @@ test('a fencing test against one of two voters reports success and resets the no
     expect(boots(world)).toEqual({ [runner]: 1, [idle]: 2 });
     expect(world.where('web')).toEqual([runner]);
     expect(world.host(idle).node?.inspect().authority).toBe(true);
-    // The test has measured the device, so the next takeover does not wait for the full fencing timeout.
     world.run(5000);
     world.kill(runner, true);
     expect(world.run(6000, () => world.where('web')[0] === idle)).toBe(true);

@@ -23,7 +23,7 @@ export function machineFacts({
     timing: { heartbeatIntervalMs, detectionTimeoutMs },
     addresses: hostAddresses().map(({ address, cidr }) => ({
       cidr,
-      isLink: links.some((link) => hostOfAddress(link) === address),
+      isLink: links.some(({ listen, advertise }) => [listen, advertise].map(hostOfAddress).includes(address)),
     })),
     ...(dashboard ? { dashboard: dashboard.address } : {}),
   };

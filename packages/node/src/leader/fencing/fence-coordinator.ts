@@ -234,7 +234,8 @@ export class FenceCoordinator {
     for (const { attempt, problem } of this.#commands.advance()) this.handleResult(attempt, false, problem);
     for (const attempt of this.queue.takeAttempts(nowMs)) this.#commands.send(attempt);
     for (const outcome of this.queue.takeOutcomes()) this.#handleOutcome(outcome);
-    this.#powerOn.advance(this.queue.isRunning);
+    const isCommitting = [...this.#work.values()].some(({ lifecycle }) => lifecycle.state === 'proposed');
+    this.#powerOn.advance(this.queue.isRunning || isCommitting);
   }
 
   handleResult(attempt: number, ok: boolean, problem: string): void {
