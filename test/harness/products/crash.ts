@@ -15,11 +15,15 @@ export interface Failover {
 /** The watcher may learn of a new address later than the client does. */
 const WATCHER_DELAY_MS = 50;
 
-/** Cuts the power of the node that has the virtual IP, and waits until another node replies for it. */
-export function crash(cluster: ProductCluster, victim: Machine): Promise<Failover> {
+/** Cuts the power of the node that has the virtual IP, or hangs it, and waits until another node replies for it. */
+export function crash(
+  cluster: ProductCluster,
+  victim: Machine,
+  fault: 'powerOff' | 'hang' = 'powerOff',
+): Promise<Failover> {
   return whilePinging(cluster.network, async (pinger) => {
     const crashedMs = Date.now();
-    await cluster.powerOff(victim);
+    await cluster[fault](victim);
     const { node: successor, atMs: addedMs } = await cluster.watcher.takeover(victim, crashedMs);
     const repliedMs = await pinger.firstReply(Math.max(crashedMs + 1, addedMs - WATCHER_DELAY_MS));
     return { successor, crashedMs, addedMs, repliedMs };

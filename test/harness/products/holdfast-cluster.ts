@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
 import type { Machine } from '../namespaces/machine.ts';
 import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
+import { bmcParameters, FENCE_IPMILAN } from '../rack/bmc.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
 import { until } from '../timing.ts';
 import { dummyIds, ResourceCluster, type Setup } from './product-cluster.ts';
@@ -22,12 +23,18 @@ function dummies(ids: readonly string[], interval = '10s'): string[] {
   return ids.map((id) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=${interval} timeout=20s`);
 }
 
+function assignments(values: object): string {
+  return Object.entries(values)
+    .map((pair) => pair.join('='))
+    .join(' ');
+}
+
 /** Holdfast with five heartbeats per detection timeout. */
 export class HoldfastCluster extends ResourceCluster {
   #preferred: Machine | undefined;
 
   constructor(setup: Setup) {
-    const agent = setup.holdfast?.fenceAgent;
+    const agent = setup.fencing === 'ipmi' ? FENCE_IPMILAN : setup.holdfast?.fenceAgent;
     super(setup, {
       fenceAgents: agent ? dirname(agent) : FENCE_AGENTS,
       settings: { detectionTimeoutMs: setup.detectionMs, heartbeatIntervalMs: setup.detectionMs / 5 },
@@ -104,16 +111,25 @@ export class HoldfastCluster extends ResourceCluster {
   #configuration(): string[] {
     const { fencing, unthrottled, vip, holdfast } = this.setup;
     const properties = {
-      'fencing-enabled': fencing,
+      'fencing-enabled': Boolean(fencing),
       ...(unthrottled && { 'node-action-limit': 100 }),
       ...holdfast?.properties,
     };
+    const resources = [VIRTUAL_IPS[vip], ...dummies(dummyIds(this.setup.dummies))];
+    return [`property ${assignments(properties)}`, ...resources, ...(fencing ? this.#fenceDevices() : [])];
+  }
+
+  #fenceDevices(): string[] {
+    const { fencing, holdfast } = this.setup;
+    if (fencing === 'ipmi')
+      return this.machines.map(({ name }, at) => {
+        const parameters = assignments({ pcmk_host_list: name, ...bmcParameters(at + 1) });
+        return `primitive fence-${name} stonith:fence_ipmilan params ${parameters} op monitor interval=60s timeout=20s`;
+      });
     const device = `primitive fence stonith:${basename(holdfast?.fenceAgent ?? 'fence_rack')} \
 params socket="${this.powerSocket}" pcmk_host_list="${this.machines.map(({ name }) => name).join(' ')}" \
 pcmk_host_check=static-list op monitor interval=60s timeout=20s`;
-    const pairs = Object.entries(properties).map((pair) => pair.join('='));
-    const resources = [VIRTUAL_IPS[vip], ...dummies(dummyIds(this.setup.dummies)), fencing ? device : ''];
-    return [`property ${pairs.join(' ')}`, ...resources];
+    return [device];
   }
 
   async #load(statements: readonly string[]): Promise<void> {

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../namespaces/machine.ts';
+import { bmcParameters } from '../rack/bmc.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
 import { pause } from '../timing.ts';
 import { installPacemaker, mountPacemaker, START_COROSYNC, START_PACEMAKER } from './pacemaker-host.ts';
@@ -78,7 +79,7 @@ export class PacemakerCluster extends ResourceCluster {
       },
     });
     const properties = {
-      'stonith-enabled': String(fencing),
+      'stonith-enabled': String(Boolean(fencing)),
       'no-quorum-policy': 'stop',
       ...(unthrottled && { 'load-threshold': '10000%', 'node-action-limit': '100' }),
       ...pacemaker?.properties,
@@ -123,6 +124,16 @@ export class PacemakerCluster extends ResourceCluster {
 
   /** Two nodes have a device each, one with a delay, so that they do not fence each other at the same time. */
   #fenceDevices(): string {
+    if (this.setup.fencing === 'ipmi')
+      return this.machines
+        .map(({ name }, at) =>
+          primitive(`fence-${name}`, 'class="stonith" type="fence_ipmilan"', '60s', {
+            pcmk_host_list: name,
+            ...bmcParameters(at + 1),
+            ...(this.setup.nodes === 2 && name === 'm2' && { pcmk_delay_base: '5s' }),
+          }),
+        )
+        .join('');
     const device = (id: string, hosts: string, more = {}) =>
       primitive(id, 'class="stonith" type="fence_rack"', '60s', {
         socket: this.powerSocket,

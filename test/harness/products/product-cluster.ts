@@ -12,7 +12,8 @@ export interface Setup {
   readonly vip: 'IPaddr2' | 'vip' | 'none';
   /** The number of `ocf:pacemaker:Dummy` resources. */
   readonly dummies: number;
-  readonly fencing: boolean;
+  /** `true` is `fence_rack`. `ipmi` gives each node a BMC, and a device with Debian's `fence_ipmilan`. */
+  readonly fencing: boolean | 'ipmi';
   /** Lifts the limits on parallel actions, which Pacemaker derives from the load of the shared host. */
   readonly unthrottled?: boolean;
   readonly holdfast?: {
@@ -55,6 +56,7 @@ export abstract class ProductCluster extends Rack<Machine> {
   /** Boots the hosts, forms and configures the cluster, and waits until it is idle. */
   async open(): Promise<void> {
     await this.powerUp([]);
+    if (this.setup.fencing === 'ipmi') await this.startBmcs();
     await this.install();
     await this.bootTogether(this.machines);
     await this.form();

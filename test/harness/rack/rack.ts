@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { AddressObserver } from '../clients/address-observer.ts';
 import type { TestCluster, TestNode } from '../test-cluster.ts';
 import { pause } from '../timing.ts';
+import { Bmc } from './bmc.ts';
+import { freeze } from './freeze.ts';
 import { PowerSwitch } from './power-switch.ts';
-import { addressOf, type Network, Switch } from './switch.ts';
+import { addressOf, NETWORKS, type Network, Switch } from './switch.ts';
 
 /** The virtual IP, which two hosts must never hold at the same time. */
 export const VIRTUAL_IP = addressOf('public', 100);
@@ -27,6 +29,8 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   readonly network = new Switch();
   readonly machines: Host[] = [];
   readonly power = new PowerSwitch((action, name) => this.#cyclePower(action, name));
+  /** Empty until `startBmcs`. */
+  readonly bmcs = new Map<Host, Bmc>();
   observer: AddressObserver | undefined;
   /** Time that a fenced host takes to boot. Milliseconds. */
   bootMs = 2_000;
@@ -48,11 +52,19 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   async powerOff(machine: Host): Promise<void> {
     await this.#booting.get(machine)?.catch(() => undefined);
     await this.switchOff(machine);
+    this.#reportPower(machine, false);
+  }
+
+  /** Freezes all processes of a host and silences it on all networks, until it is powered off. */
+  async hang(machine: Host): Promise<void> {
+    freeze(machine.pid);
+    await this.cut(machine, NETWORKS);
   }
 
   async boot(machine: Host): Promise<void> {
     const inProgress = this.#booting.get(machine);
     if (inProgress || machine.poweredOn) return inProgress;
+    this.#reportPower(machine, true);
     const connect = () => this.network.connect(machine, this.machines.indexOf(machine) + 1);
     const booting = this.switchOn(machine, connect).finally(() => this.#booting.delete(machine));
     this.#booting.set(machine, booting);
@@ -82,6 +94,7 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     this.#closing = true;
     this.observer?.stop();
     this.power.stop();
+    for (const bmc of this.bmcs.values()) bmc.stop();
     for (const machine of this.machines) {
       await this.#booting.get(machine)?.catch(() => undefined);
       await machine.powerOff();
@@ -95,6 +108,16 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     await this.network.start(join(this.directory, 'switch'));
     await this.power.listen(this.powerSocket);
     await Promise.all(machines.map((machine) => this.boot(machine)));
+  }
+
+  /** Gives each host a BMC. Call it after `powerUp`. */
+  protected async startBmcs(): Promise<void> {
+    for (const [at, machine] of this.machines.entries()) {
+      const bmc = new Bmc(join(this.directory, `bmc-${machine.name}`));
+      bmc.isOn = machine.poweredOn;
+      this.bmcs.set(machine, bmc);
+      await bmc.start(this.network, at + 1, (action) => void this.#obeyBmc(action, machine, bmc));
+    }
   }
 
   /** Powers a host on, calls `connect` to attach it to the switch, and starts its software. */
@@ -119,8 +142,24 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     void this.#bootLater(machine);
   }
 
+  async #obeyBmc(action: 'off' | 'on', machine: Host, bmc: Bmc): Promise<void> {
+    if (this.#closing || (action === 'on' && bmc.hasDeadMainboard)) return;
+    if (action === 'off') await this.powerOff(machine);
+    else {
+      bmc.isOn = true;
+      void this.#bootLater(machine);
+    }
+    this.power.executed.push({ action, machine: machine.name, atMs: Date.now() });
+  }
+
+  #reportPower(machine: Host, isOn: boolean): void {
+    const bmc = this.bmcs.get(machine);
+    if (bmc && !this.#closing) bmc.isOn = isOn;
+  }
+
   async #bootLater(machine: Host): Promise<void> {
     await pause(this.bootMs);
+    if (this.bmcs.get(machine)?.isOn === false) return;
     if (!this.#closing && !this.power.keepsOff.has(machine.name)) await this.boot(machine);
   }
 }
