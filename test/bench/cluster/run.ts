@@ -7,6 +7,7 @@ import { enterPrivateNetwork } from '../../harness/private-network.ts';
 import { type Product, productSkipReason } from '../../harness/products/products.ts';
 import { batch, cold, idle, status, writes } from './cost.ts';
 import { crashes, move, subsecond } from './failover.ts';
+import { ipmi } from './ipmi.ts';
 import { large } from './large.ts';
 import { busyHost, largeChange } from './overload.ts';
 import { closeClusters, type Run } from './scenario.ts';
@@ -32,6 +33,7 @@ const DEFAULT_SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   ...DEFAULT_SCENARIOS,
+  ipmi: { peer: 'pacemaker', measure: ipmi },
   large: { peer: 'pacemaker', measure: large },
   'two-nodes': { peer: 'pacemaker', measure: twoNodes },
 };
