@@ -12,6 +12,7 @@ export interface PowerAction {
 
 /** The fence device of the test cluster, which the `fence_rack` agent connects to. */
 export class PowerSwitch {
+  /** The orders that have cut a host's power. */
   readonly executed: PowerAction[] = [];
   /** Delay between a request and its effect. Milliseconds. */
   delayMs = 0;
@@ -22,8 +23,13 @@ export class PowerSwitch {
   /** Number of requests accepted but not yet executed. Their sender may have died or given up meanwhile. */
   pending = 0;
   readonly #server: Server;
+  readonly #isOn: (machine: string) => boolean;
 
-  constructor(execute: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>) {
+  constructor(
+    execute: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>,
+    isOn: (machine: string) => boolean,
+  ) {
+    this.#isOn = isOn;
     this.#server = createServer((socket) => {
       socket.on('error', () => undefined);
       socket.once('data', (data) => {
@@ -51,14 +57,15 @@ export class PowerSwitch {
     execute: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>,
   ): Promise<string> {
     if (this.dead) return 'no answer';
-    if (action === 'monitor' || action === 'list' || action === 'status') return 'ok';
+    if (action === 'monitor' || action === 'list') return 'ok';
+    if (action === 'status') return this.#isOn(machine) ? 'ok' : 'off';
     if (action !== 'off' && action !== 'on' && action !== 'reboot') return `unknown action ${action}`;
     this.pending += 1;
     try {
       await pause(this.delayMs);
       if (this.dead) return 'no answer';
       await execute(action, machine);
-      this.executed.push({ action, machine, atMs: Date.now() });
+      if (action !== 'on') this.executed.push({ action, machine, atMs: Date.now() });
       return 'ok';
     } finally {
       this.pending -= 1;

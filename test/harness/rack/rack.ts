@@ -28,7 +28,10 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-rack-'));
   readonly network = new Switch();
   readonly machines: Host[] = [];
-  readonly power = new PowerSwitch((action, name) => this.#cyclePower(action, name));
+  readonly power = new PowerSwitch(
+    (action, name) => this.#cyclePower(action, name),
+    (name) => this.machine(name).poweredOn,
+  );
   /** Empty until `startBmcs`. */
   readonly bmcs = new Map<Host, Bmc>();
   observer: AddressObserver | undefined;
@@ -139,7 +142,7 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   async #cyclePower(action: 'off' | 'on' | 'reboot', name: string): Promise<void> {
     const machine = this.machine(name);
     if (action !== 'on') await this.powerOff(machine);
-    void this.#bootLater(machine);
+    if (action !== 'off') void this.#bootLater(machine);
   }
 
   async #obeyBmc(action: 'off' | 'on', machine: Host, bmc: Bmc): Promise<void> {
