@@ -1,10 +1,11 @@
 import { isMajority } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import { isVotePresent } from '../status/vote-warnings.ts';
 
 /**
  * Logs the loss of the leader and the loss and return of quorum, as this node sees them. No leader can record these
- * events. The class only logs: it has no deadline, and nothing depends on its state.
+ * events. The class only logs, and nothing depends on its state.
  */
 export class QuorumRecorder {
   readonly #context: NodeContext;
@@ -27,6 +28,16 @@ export class QuorumRecorder {
     this.#checkLeader();
     if (this.#hasQuorum) this.#checkLoss();
     else this.#checkReturn();
+  }
+
+  /** Returns when the next suspected voter has been silent for the detection timeout, if this node has no leader. */
+  nextDeadlineMs(): number {
+    const { replica, membership, timing, nowMs } = this.#context;
+    if (!this.#hasQuorum || replica.consensus.leader !== undefined) return NEVER;
+    const ends = replica.consensus.members.members.voters
+      .filter(({ name }) => membership.stateOf(name) === 'suspected')
+      .map(({ name }) => membership.contactMs(name) + timing.detectionMs);
+    return Math.min(...ends.filter((endMs) => endMs > nowMs));
   }
 
   #checkLeader(): void {
@@ -74,11 +85,15 @@ export class QuorumRecorder {
     outbox.log('info', 'quorum-reached', `${node} has quorum`, { node, term, ...loss });
   }
 
-  /** Also true for a node that is only suspected, or that responds again but is still on probation. */
+  /**
+   * Also true for a node that is only suspected, or that responds again but is still on probation. A node that seems
+   * isolated suspects its peers for much longer than the detection timeout, but has no quorum meanwhile.
+   */
   #mayBeReachable(name: string): boolean {
     const { membership, timing, nowMs } = this.#context;
     const state = membership.stateOf(name);
-    if (state === 'suspected' || isVotePresent(this.#context, name)) return true;
-    return state !== 'left' && nowMs - membership.contactMs(name) < timing.leaseMs;
+    if (isVotePresent(this.#context, name)) return true;
+    const limitMs = state === 'suspected' ? timing.detectionMs : timing.leaseMs;
+    return state !== 'left' && nowMs - membership.contactMs(name) < limitMs;
   }
 }
