@@ -5,12 +5,15 @@ export function readHostList(text: string | undefined): string[] {
   return (text ?? '').split(/[\s,;]+/).filter((name) => name !== '');
 }
 
-/** Parses `pcmk_host_map`, e.g. `node1:1;node2:2,3`. Semicolons or spaces separate entries; commas do not. */
+/**
+ * Parses `pcmk_host_map`, e.g. `node1:1;node2:2,3`. Semicolons or spaces separate entries; commas do not. A backslash
+ * escapes the next character, as in Pacemaker 2.1.
+ */
 export function readHostMap(text: string | undefined): Map<string, string> {
   const map = new Map<string, string>();
-  for (const part of (text ?? '').split(/[\s;]+/)) {
+  for (const part of text?.match(/(?:\\.|[^\s;\\])+/g) ?? []) {
     const match = /^([^:=]+)[:=](.+)$/.exec(part);
-    if (match?.[1] && match[2]) map.set(match[1].toLowerCase(), match[2]);
+    if (match?.[1] && match[2]) map.set(match[1].toLowerCase(), match[2].replace(/\\(.)/g, '$1'));
   }
   return map;
 }

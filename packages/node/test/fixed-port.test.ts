@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { fenceInput } from '../../executor/src/fencing/fence-input.ts';
 import { clusterWith, configure, service } from './crm-fixtures.ts';
 import { forecastLoss } from './forecast-loss.ts';
 
@@ -33,4 +34,18 @@ test('the forecast counts a device only for the node with its port', () => {
   world.run(10_000);
   const forecast = world.leader()?.node?.status()?.forecast;
   expect(forecast?.filter(({ proof }) => proof).map(({ member }) => member)).toEqual(['n1']);
+});
+
+test.each([
+  ['pcmk_host_list=n2 plug=shop-vm2', 'plug=shop-vm2'],
+  ['pcmk_host_map="n2:Shop\\ 2"', 'port=Shop 2'],
+])('a device with %s names the machine to its agent only as %s', (parameters, line) => {
+  const world = clusterWith(3, service('db', 'n2'), `primitive vm stonith:fence_test params ${parameters}`);
+  const inputs: unknown[] = [];
+  world.onFence = (_, run) => {
+    if (run.target !== undefined) inputs.push(fenceInput(run, [run.targetArgument ?? 'port']));
+  };
+  world.kill('n2', true);
+  expect(world.run(60_000, () => inputs.length > 0)).toBe(true);
+  expect(String(inputs[0]).match(/^(plug|port)=.*/gm)).toEqual([line]);
 });

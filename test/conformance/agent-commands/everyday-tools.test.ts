@@ -112,6 +112,28 @@ test('stonith_admin fences by node ID and skips a node that was fenced within --
   ]);
 });
 
+test('stonith_admin waits for --delay before it fences, and refuses a delay that it cannot apply', async () => {
+  const times: number[] = [];
+  const request = async () => {
+    times.push(performance.now());
+    return { ok: true, value: null } as const;
+  };
+  const call = (delay: string) =>
+    runProgram(
+      {
+        program: 'stonith_admin',
+        args: ['-B', 'n2', `--delay=${delay}`],
+        environment: {},
+        readInput: () => '',
+      },
+      { ...viewOf(world, 'n1'), request },
+    );
+  const startedAtMs = performance.now();
+  for (const delay of ['-1', 'soon', '9999999']) expect((await call(delay)).stderr).toContain('--delay');
+  expect(await call('1')).toMatchObject({ code: 0 });
+  expect(times.map((atMs) => atMs - startedAtMs > 900)).toEqual([true]);
+});
+
 function fenced(target: string, atMs: number): FenceReport {
   const about = { targetIncarnation: 1, action: 'off', device: 'd', requestedBy: 'n1', reason: '' };
   return { target, state: 'done', atMs, ...about };

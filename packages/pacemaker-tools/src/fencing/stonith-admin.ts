@@ -1,4 +1,5 @@
 import { userInfo } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseDurationMs } from '@holdfast/model';
 import type { FenceReport } from '@holdfast/protocol';
 import { type Cluster, nodeName, nodeNumber, sendRequest } from '../cluster.ts';
@@ -80,6 +81,7 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
       const reason = 'stonith_admin --confirm';
       await sendRequest(cluster, { kind: 'confirmFenced', node, operator: userInfo().username, reason });
     } else if (!(await wasFenced(cluster, node, given.get('tolerance')))) {
+      await awaitDelay(given.get('delay'));
       const action = command === 'reboot' ? 'reboot' : 'off';
       await sendRequest(cluster, { kind: 'fence', node, action, origin: given.get('tag') ?? 'agent' });
     }
@@ -103,6 +105,17 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
 function targetOf(cluster: Cluster, given: GivenOptions, text: string): string {
   if (!given.has('as-node-id')) return text;
   return cluster.nodes().find(({ name }) => nodeNumber(cluster, name) === text)?.name ?? text;
+}
+
+/** Waits for `--delay`. Pacemaker's value -1, which overrides the delays of the devices, is not supported. */
+async function awaitDelay(seconds = '0'): Promise<void> {
+  if (!/^\d{1,6}$/.test(seconds))
+    throw new CommandFailure(
+      EXIT.usage,
+      '--delay must be 0 to 999999 seconds; to fence without the delay of a device, remove its pcmk_delay_base and ' +
+        'pcmk_delay_max',
+    );
+  if (Number(seconds) > 0) await sleep(Number(seconds) * 1000);
 }
 
 /** Whether the node was fenced within the `--tolerance` period, so that fencing again is unnecessary. */
