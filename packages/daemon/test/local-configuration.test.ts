@@ -95,3 +95,22 @@ test('docs/reference/daemon.md names every setting', async () => {
   const listed = [...guide.matchAll(/^\| `(\w+)` \|/gm)].map((match) => match[1]).sort();
   expect(listed).toEqual([...SETTINGS].sort());
 });
+
+describe('agentEnvironment', () => {
+  const read = (agentEnvironment: unknown) =>
+    parse({ name: 'alpha', links: ['10.0.0.1'], agentEnvironment }).agentEnvironment;
+
+  test('holds variables for agents', () => {
+    expect(read({ AWS_PROFILE: 'cluster', no_proxy: '' })).toEqual({ AWS_PROFILE: 'cluster', no_proxy: '' });
+    expect(read(undefined)).toEqual({});
+  });
+
+  test.each([
+    [['A=1']],
+    [{ A: 1 }],
+    [{ 'A=B': 'x' }],
+    [{ A: 'a\0' }],
+    [{ PATH: '/opt' }],
+    [{ HOLDFAST_NODE: 'x' }],
+  ])('refuses %j', (value) => expect(() => read(value)).toThrow(/agentEnvironment/));
+});

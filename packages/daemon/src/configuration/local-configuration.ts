@@ -64,6 +64,8 @@ export interface LocalConfiguration {
   readonly agentDirs: readonly string[];
   /** Directories searched for fence agents, in order. */
   readonly fenceAgentDirs: readonly string[];
+  /** Additional environment variables of all agents. */
+  readonly agentEnvironment: Readonly<Record<string, string>>;
   /** Path of the watchdog device; null if there is none. */
   readonly watchdog: string | null;
   /** Time between heartbeats; see docs/reference/timing.md for the trade-off. */
@@ -108,6 +110,7 @@ export const SETTINGS: readonly string[] = [
   'ocfRoot',
   'agentDirs',
   'fenceAgentDirs',
+  'agentEnvironment',
   'watchdog',
   'heartbeatIntervalMs',
   'detectionTimeoutMs',
@@ -118,6 +121,8 @@ export const SETTINGS: readonly string[] = [
   'development',
 ];
 const DASHBOARD_SETTINGS: readonly string[] = ['listen', 'address', 'certificate', 'key'];
+/** The variables by which agents find their resource, their state and the cluster's commands. */
+const RESERVED_VARIABLE = /^(PATH|HA_RSCTMP|HA_SBIN_DIR|OCF_ROOT|OCF_RES\w+|HOLDFAST_\w+)$/;
 /** Linux limits the path of a Unix socket to 107 bytes. */
 const SOCKET_PATH_LIMIT = 107;
 
@@ -160,6 +165,7 @@ export function parseLocalConfiguration(text: string, path: string): LocalConfig
     ocfRoot: fields.path('ocfRoot', DEFAULTS.ocfRoot),
     agentDirs: fields.paths('agentDirs', DEFAULTS.agentDirs),
     fenceAgentDirs: fields.paths('fenceAgentDirs', DEFAULTS.fenceAgentDirs),
+    agentEnvironment: readAgentEnvironment(fields),
     watchdog: fields.has('watchdog') ? fields.path('watchdog') : null,
     ...timing,
     stopTimeoutMs: fields.count('stopTimeoutMs', DEFAULTS.stopTimeoutMs, 0, 3_600_000),
@@ -182,6 +188,18 @@ function readTiming(fields: FieldReader): MemberTiming {
   if (!fits(heartbeatIntervalMs))
     fields.refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
   return { heartbeatIntervalMs, detectionTimeoutMs };
+}
+
+function readAgentEnvironment(fields: FieldReader): Record<string, string> {
+  const variables = fields.value('agentEnvironment') ?? {};
+  if (!isRecord(variables)) fields.refuse('"agentEnvironment" must be an object: { "NAME": "VALUE" }');
+  for (const [name, value] of Object.entries(variables)) {
+    if (!/^[A-Za-z_]\w*$/.test(name) || typeof value !== 'string' || value.includes('\0'))
+      fields.refuse(`"${name}" in "agentEnvironment" must be a variable name with a string as its value`);
+    if (RESERVED_VARIABLE.test(name))
+      fields.refuse(`"agentEnvironment" cannot set ${name}: the daemon sets it`);
+  }
+  return variables as Record<string, string>;
 }
 
 function readLinks(fields: FieldReader): LinkSettings[] {

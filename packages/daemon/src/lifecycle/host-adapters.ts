@@ -81,6 +81,7 @@ function agentEnvironment(
 ): Readonly<Record<string, string>> {
   const { marker } = configuration.development;
   return {
+    ...configuration.agentEnvironment,
     HOLDFAST_SOCKET: configuration.socket,
     HOLDFAST_NODE: configuration.name,
     ...(marker === null ? {} : { HOLDFAST_DEV_NODE: marker, HA_VARRUN: agents }),

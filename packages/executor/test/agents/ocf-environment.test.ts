@@ -45,3 +45,12 @@ test.each([
   const env = ocfEnvironment({ ...RUN, attributes: { crm_feature_set: given } });
   expect(env.OCF_RESKEY_crm_feature_set).toBe(shown);
 });
+
+test('agents get a home directory and the proxy variables, but nothing else from the daemon', () => {
+  const host = { ocfRoot: '/ocf', runFolder: '/run/x', nodeBinary: '/node' };
+  const proxies = { https_proxy: 'http://proxy:3128', NO_PROXY: 'localhost' };
+  const environment = baseEnvironment(host, { ...proxies, NOTIFY_SOCKET: '/run/notify' });
+  expect(environment).toMatchObject({ ...proxies, HOME: '/root' });
+  expect(environment).not.toHaveProperty('NOTIFY_SOCKET');
+  expect(baseEnvironment(host, { HOME: '/home/ann' }).HOME).toBe('/home/ann');
+});

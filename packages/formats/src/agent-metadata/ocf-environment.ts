@@ -29,6 +29,7 @@ export interface HostEnvironment {
   readonly more?: Readonly<Record<string, string>>;
 }
 
+const PROXY_VARIABLE = /^(https?|ftp|all|no)_proxy$/i;
 const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
 /** Returns the environment common to all agents. `inherited` is the environment of the calling process. */
@@ -37,9 +38,14 @@ export function baseEnvironment(
   inherited: Readonly<Record<string, string | undefined>>,
 ): Record<string, string> {
   const path = [host.commandDirectory, ...(inherited.PATH ?? '').split(':'), ...SYSTEM_PATH].filter(Boolean);
+  const proxies = Object.entries(inherited).flatMap(([name, value]) =>
+    value !== undefined && PROXY_VARIABLE.test(name) ? [[name, value] as const] : [],
+  );
   return {
     PATH: [...new Set(path)].join(':'),
-    HOME: inherited.HOME ?? '/',
+    // systemd sets HOME only for a unit with `User=`, so a daemon without it runs as root.
+    HOME: inherited.HOME || '/root',
+    ...Object.fromEntries(proxies),
     LANG: 'C',
     LC_ALL: 'C',
     OCF_ROOT: host.ocfRoot,
