@@ -13,7 +13,12 @@ export function applyHealth(state: ClusterState): void {
     if (health === 0) continue;
     for (const resource of state.resources) {
       if (health < 0 && isTrue(resource.meta.get('allow-unhealthy-nodes'))) continue;
-      addLocation(state, { id: options.healthStrategy, resource, nodes: [{ node, score: health }] });
+      addLocation(state, {
+        id: options.healthStrategy,
+        resource,
+        nodes: [{ node, score: health }],
+        isHealth: true,
+      });
     }
   }
 }

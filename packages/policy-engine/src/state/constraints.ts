@@ -10,6 +10,8 @@ export interface Location {
   /** The role that the constraint applies to. `Role.unknown` means any. */
   readonly role: Role;
   readonly discovery: Discovery;
+  /** Whether the scores come from `#health` node attributes, by `node-health-strategy` or by a rule. */
+  readonly isHealth: boolean;
   /** Node indexes and scores, in node order. Scores suspended by `move-back-after` are 0. */
   nodes: readonly { readonly index: number; readonly score: number }[];
 }

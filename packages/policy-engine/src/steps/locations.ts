@@ -14,6 +14,7 @@ export function addLocation(
     nodes: readonly { node: NodeInstance; score: number }[];
     role?: Role;
     discovery?: Discovery;
+    isHealth?: boolean;
   },
 ): Location {
   const location: Location = {
@@ -21,6 +22,7 @@ export function addLocation(
     resource: init.resource,
     role: init.role ?? Role.unknown,
     discovery: init.discovery ?? Discovery.always,
+    isHealth: init.isHealth ?? false,
     nodes: init.nodes
       // Skip bundle replicas for unrelated resources. Pacemaker lets node health or a rule place such resources there.
       .filter(

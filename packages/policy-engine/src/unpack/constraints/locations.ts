@@ -160,7 +160,18 @@ function locateByRule(
     const score = ruleScore(rule, node, overrides);
     if (score !== undefined) nodes.push({ node, score });
   }
-  addLocation(state, { id: constraint.id, resource, nodes, role, discovery });
+  addLocation(state, { id: constraint.id, resource, nodes, role, discovery, isHealth: isHealthRule(rule) });
+}
+
+/** Returns whether a rule takes its score from a `#health` attribute, or cannot match without testing one. */
+function isHealthRule({ scoreAttribute, booleanOp, expressions }: Rule): boolean {
+  const tests = expressions.map((each) =>
+    each.kind === 'rule'
+      ? isHealthRule(each)
+      : each.kind === 'attribute' && each.attribute.startsWith('#health'),
+  );
+  if (scoreAttribute?.startsWith('#health')) return true;
+  return tests.includes(true) && (booleanOp !== 'or' || !tests.includes(false));
 }
 
 /** Returns a rule's score on a node. Undefined if its `score-attribute` is unset there or not a valid score. */
