@@ -1,4 +1,10 @@
-import { type NodeReport, type StatusReport, type StatusWarning, warningsOf } from '@holdfast/protocol';
+import {
+  type FenceReport,
+  type NodeReport,
+  type StatusReport,
+  type StatusWarning,
+  warningsOf,
+} from '@holdfast/protocol';
 import { listed } from './listed.ts';
 import type { Problem, ProblemLevel } from './problem.ts';
 import { resourceProblems } from './resource-problems.ts';
@@ -68,6 +74,7 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
   const { name, state, links, standby, standbyOnFail, maintenance, sinceMs, witness } = node;
   const about = { subjects: [name], ...(sinceMs === undefined ? {} : { sinceMs }) };
   const last = [...fencing.pending, ...fencing.history].find(({ target }) => target === name);
+  const failure = lastFailure(node, status);
   const found: Problem[] = [];
   if (state === 'unclean' && witness)
     found.push({
@@ -83,7 +90,9 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
       text: 'is lost and not fenced',
       manyText: 'are lost and not fenced',
       cause:
-        last?.error ?? 'resources may still be running there, and stay blocked until fencing is confirmed',
+        failure && failure.action !== 'on'
+          ? `fencing failed: ${failure.error}`
+          : 'resources may still be running there, and stay blocked until fencing is confirmed',
       help: `holdfast node confirm ${name} --help`,
     });
   else if (state === 'fenced')
@@ -106,6 +115,14 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
     });
   else if (state === 'pending')
     found.push({ level: 'warning', ...about, text: 'is not ready yet', manyText: 'are not ready yet' });
+  else if (state === 'online' && failure?.action === 'on' && isStillUsed(failure, status))
+    found.push({
+      level: 'warning',
+      subjects: [name],
+      text: 'could not be unfenced',
+      cause: failure.error ?? failure.reason,
+      help: `holdfast history --node ${name}`,
+    });
   if (standbyOnFail)
     found.push({
       level: 'warning',
@@ -139,6 +156,20 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
       manyText: `are unreachable on link ${down.join(', ')}`,
     });
   return found;
+}
+
+/** Returns the last attempt to fence or unfence this incarnation if it failed, even while a retry is pending. */
+function lastFailure({ name, incarnation }: NodeReport, { fencing }: StatusReport): FenceReport | undefined {
+  const last = [...fencing.pending.filter(({ error }) => error !== undefined), ...fencing.history].find(
+    ({ target }) => target === name,
+  );
+  return last?.error !== undefined && last.targetIncarnation >= incarnation ? last : undefined;
+}
+
+/** Returns false if fencing or the attempt's devices have since been disabled or removed, so that no retry follows. */
+function isStillUsed({ device }: FenceReport, { fencing, resources }: StatusReport): boolean {
+  const isUsed = (id: string) => resources.some((each) => each.id === id && !each.disabled && !each.removed);
+  return fencing.configured && (!device || device.split(',').some(isUsed));
 }
 
 /** Returns whether a drain is reported for the node. `node online` would not end the standby that a drain causes. */

@@ -108,6 +108,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
     fenceRunner: new HostFenceRunner({
       spawner,
       logger,
+      commandDirectory: options.commandDirectory,
       ...secrets,
       ...(options.fenceDirectories === undefined ? {} : { folders: options.fenceDirectories }),
     }),

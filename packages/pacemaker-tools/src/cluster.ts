@@ -88,7 +88,11 @@ export function nodeName(cluster: Cluster, text: string): string | undefined {
 export function nodeNumber(cluster: Pick<Cluster, 'configuration'>, name: string): string {
   const { nodes } = cluster.configuration().configuration;
   const id = nodes.find((each) => each.name === name)?.id ?? '';
-  if (/^[1-9]\d{0,9}$/.test(id)) return id;
+  return /^[1-9]\d{0,9}$/.test(id) ? id : nameHash(name);
+}
+
+/** Returns a positive 31-bit number for a node name (FNV-1a). Keys on shared disks contain it, so never change it. */
+export function nameHash(name: string): string {
   let hash = 0x811c9dc5;
   for (const char of name) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);
   return String(hash >>> 1 || 1);

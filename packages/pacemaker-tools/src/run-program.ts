@@ -17,6 +17,7 @@ import {
   type ToolResult,
 } from './command-call.ts';
 import { corosyncCfgtool } from './corosync/corosync-cfgtool.ts';
+import { corosyncCmapctl } from './corosync/corosync-cmapctl.ts';
 import { corosyncQuorumtool } from './corosync/corosync-quorumtool.ts';
 import { crmMon } from './crm-mon/crm-mon.ts';
 import { crmResource, RULES as RESOURCE_OPTIONS, resourceCommand } from './crm-resource/crm-resource.ts';
@@ -69,6 +70,7 @@ const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
   ['crm_master', { run: crmMaster }],
   ['cibadmin', { run: cibadmin, answeredBy: [CIBADMIN_OPTIONS, cliWith('xml-file', 'xml-pipe')] }],
   ['corosync-cfgtool', { run: corosyncCfgtool }],
+  ['corosync-cmapctl', { run: corosyncCmapctl }],
   ['corosync-quorumtool', { run: corosyncQuorumtool }],
   ['crm_failcount', { run: crmFailcount }],
   ['crm_mon', { run: crmMon }],
@@ -122,6 +124,8 @@ function resourceAnswerer(given: GivenOptions, call: CommandCall): Answerer {
 
 function stonithAnswerer(given: GivenOptions): Answerer {
   if (AGENT_QUESTIONS.stonith_admin.some((name) => given.has(name))) return 'cli';
+  // The caller waits, so that interrupting it cancels the fencing.
+  if (given.has('delay')) return 'cli';
   return ['list', 'list-targets', 'query', 'validate'].some((name) => given.has(name)) ? 'daemon' : 'any';
 }
 

@@ -36,3 +36,15 @@ export function fenceInput(
     };
   return `${options.map(([name, value]) => `${name}=${value}`).join('\n')}\n`;
 }
+
+/**
+ * Returns the parameters that an agent gets unless its device sets them. `fence_scsi` calls `corosync-cmapctl` by an
+ * absolute path, where there is either nothing or Corosync's own program.
+ */
+export function defaultParameters(
+  agent: string,
+  commandDirectory: string | undefined,
+): Record<string, string> {
+  if (agent !== 'fence_scsi' || commandDirectory === undefined) return {};
+  return { corosync_cmap_path: `${commandDirectory}/corosync-cmapctl` };
+}

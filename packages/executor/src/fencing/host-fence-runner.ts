@@ -9,7 +9,8 @@ import type { SecretHost } from '../secrets/resource-secrets.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { capabilitiesOf, type FenceAgentCapabilities, listsTarget } from './fence-agent-capabilities.ts';
-import { fenceInput } from './fence-input.ts';
+import { explainFailure, shortenReason } from './fence-failure.ts';
+import { defaultParameters, fenceInput } from './fence-input.ts';
 import { localSbdProblem } from './local-sbd.ts';
 
 export interface HostFenceRunnerOptions {
@@ -19,6 +20,8 @@ export interface HostFenceRunnerOptions {
   readonly secretHost: SecretHost;
   /** Directories searched for fence agents, in order. @default /usr/sbin, /usr/local/sbin */
   readonly folders?: readonly string[];
+  /** Directory of the cluster commands, such as `corosync-cmapctl`. */
+  readonly commandDirectory?: string | undefined;
   /** Delay from SIGTERM to SIGKILL. @default 1000 */
   readonly graceMs?: number;
   /** Time after SIGKILL until a run is abandoned. @default 3000 */
@@ -172,7 +175,7 @@ export class HostFenceRunner implements FenceRunner {
       this.#check(entry, file, facts);
       return;
     }
-    const reason = `no usable metadata: ${describe(report)}`;
+    const reason = `no usable metadata: ${describe(report, entry.run)}`;
     this.#finish(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
   }
 
@@ -235,7 +238,7 @@ export class HostFenceRunner implements FenceRunner {
         return;
       }
       if (entry.run.agent === FENCE_SBD) this.#finishSbd(entry, file, names, report);
-      else this.#finish(entry, resultOf(report));
+      else this.#finish(entry, resultOf(report, entry.run));
       if (action === 'monitor' && report.code === 0) this.#prefetchMetadata(file);
     });
   }
@@ -243,7 +246,7 @@ export class HostFenceRunner implements FenceRunner {
   /** Finishes a run of `fence_sbd`, whose success does not always mean what it means for other agents. */
   #finishSbd(entry: Entry, file: string, names: readonly string[], report: SpawnReport): void {
     const { action, target } = entry.run;
-    const result = resultOf(report);
+    const result = resultOf(report, entry.run);
     if (action === 'monitor' && result.rcCode === 0) {
       entry.spawnId = undefined;
       const { devices = '' } = (entry.resolved ?? entry.run).parameters;
@@ -253,9 +256,11 @@ export class HostFenceRunner implements FenceRunner {
     } else if (result.rcCode === 0 && report.stdout.includes('Already OFF')) {
       // The agent found a pill in the slot and returned at once, but the target may not have read it yet. A reboot
       // always writes a pill and waits for msgwait, and a host that is already off stays off.
-      this.#invoke(entry, file, sbdReboot(names), (second) => this.#finish(entry, resultOf(second)));
+      this.#invoke(entry, file, sbdReboot(names), (second) =>
+        this.#finish(entry, resultOf(second, entry.run)),
+      );
     } else if (result.timedOut && target !== undefined) {
-      const reason = `${describe(report)}: the fencing timeout must be longer than the msgwait of the disks`;
+      const reason = `${describe(report, entry.run)}: the fencing timeout must be longer than the msgwait of the disks`;
       this.#finish(entry, { ...result, reason });
     } else {
       this.#finish(entry, result);
@@ -273,7 +278,8 @@ export class HostFenceRunner implements FenceRunner {
       this.#finish(entry, { timedOut: false, output: '', reason: 'cancelled' });
       return;
     }
-    const parameters = { ...(entry.resolved ?? entry.run).parameters, ...overrides };
+    const defaults = defaultParameters(entry.run.agent, this.#options.commandDirectory);
+    const parameters = { ...defaults, ...(entry.resolved ?? entry.run).parameters, ...overrides };
     const input = fenceInput({ ...entry.run, parameters, action }, names);
     if (typeof input !== 'string') {
       setImmediate(() => this.#finish(entry, { timedOut: false, output: '', reason: input.refused }));
@@ -302,7 +308,7 @@ export class HostFenceRunner implements FenceRunner {
     void this.#options.redactor.after(given, [output, reason ?? '']).then((redact) => {
       const redacted = {
         output: redact(output),
-        ...(reason === undefined ? {} : { reason: redact(reason) }),
+        ...(reason === undefined ? {} : { reason: shortenReason(redact(reason)) }),
       };
       this.#report(entry, entry.run.action === 'metadata' ? result : { ...result, ...redacted });
     });
@@ -343,18 +349,19 @@ const STATUS_ON = 0;
 const STATUS_OFF = 2;
 
 /** Returns why the `list` or `status` check did not confirm the target, or undefined if it did. */
-function targetProblem({ targetCheck, target = '' }: FenceRun, report: SpawnReport): string | undefined {
+function targetProblem(run: FenceRun, report: SpawnReport): string | undefined {
+  const { targetCheck, target = '' } = run;
   const { code, timedOut, stdout } = report;
-  if (timedOut || report.cancelled) return describe(report);
+  if (timedOut || report.cancelled) return describe(report, run);
   if (targetCheck === 'status')
     return code === STATUS_ON || code === STATUS_OFF
       ? undefined
-      : `the status action failed: ${describe(report)}`;
-  if (code !== 0) return `the list action failed: ${describe(report)}`;
+      : `the status action failed: ${describe(report, run)}`;
+  if (code !== 0) return `the list action failed: ${describe(report, run)}`;
   return listsTarget(stdout, target) ? undefined : `the agent does not list ${target} among its targets`;
 }
 
-function resultOf(report: SpawnReport): Omit<FenceResult, 'runId' | 'execTimeMs'> {
+function resultOf(report: SpawnReport, run: FenceRun): Omit<FenceResult, 'runId' | 'execTimeMs'> {
   const clean = report.code !== undefined && !report.timedOut && !report.cancelled;
   // On success omit stderr, to keep warnings out of the list or metadata. On failure all output may be useful.
   const texts = clean && report.code === 0 ? [report.stdout] : [report.stdout, report.stderr];
@@ -363,18 +370,17 @@ function resultOf(report: SpawnReport): Omit<FenceResult, 'runId' | 'execTimeMs'
     ...(clean ? { rcCode: report.code } : {}),
     timedOut: report.timedOut === true,
     output,
-    ...(report.code === 0 && clean ? {} : { reason: describe(report) }),
+    ...(report.code === 0 && clean ? {} : { reason: describe(report, run) }),
   };
 }
 
-function describe(report: SpawnReport): string {
-  if (report.timedOut) return report.unknown ? 'timed out and could not be killed' : 'timed out';
+function describe(report: SpawnReport, run: FenceRun): string {
+  const withErrors = (outcome: string) => [outcome, explainFailure(report, run)].filter(Boolean).join(': ');
+  if (report.timedOut) return withErrors(report.unknown ? 'timed out and could not be killed' : 'timed out');
   if (report.cancelled) return 'cancelled';
   if (report.error !== undefined) return report.exitReason ?? report.error;
   if (report.signal !== undefined) return `killed by ${report.signal}`;
-  // Some agents print errors to stderr, others to stdout.
-  const lastLine = (report.stderr.trim() || report.stdout.trim()).split('\n').at(-1);
-  return lastLine ? `exit code ${report.code}: ${lastLine}` : `exit code ${report.code}`;
+  return withErrors(`exit code ${report.code}`);
 }
 
 /** With `method=onoff`, `fence_sbd` would clear a pill that the target has not read yet, and report success. */

@@ -303,3 +303,22 @@ describe.skipIf(!existsSync('/usr/sbin/fence_dummy'))("Debian's fence agents", (
     expect(await run({ ...common, action: 'status' })).toMatchObject({ rcCode: 2 });
   }, 60_000);
 });
+
+describe('the reason of a failure', () => {
+  test.skipIf(!existsSync('/usr/sbin/fence_ipmilan'))(
+    'names the program that fence_ipmilan lacks',
+    async () => {
+      const parameters = { ip: '127.0.0.1', ipmitool_path: join(directory, 'absent') };
+      const { reason } = await run({ agent: 'fence_ipmilan', action: 'monitor', parameters });
+      expect(reason).toMatch(/^exit code 1: Ipmitool not found or not accessible \(install /);
+    },
+  );
+
+  test('is shortened only after the secrets are removed', async () => {
+    agent('fence_loud', ['port'], 'for n in $(seq 200); do printf "opensesame "; done >&2; exit 1');
+    const parameters = { password: 'opensesame' };
+    const { reason = '' } = await run({ agent: 'fence_loud', action: 'monitor', parameters });
+    expect(reason).not.toMatch(/op|me/);
+    expect(reason.length).toBeLessThan(1000);
+  });
+});

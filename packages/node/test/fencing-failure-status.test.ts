@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { problemsOf, sentenceOf } from '../../client/src/index.ts';
+import { clusterWith, configure, POWER, service } from './crm-fixtures.ts';
+import type { InMemoryWorld } from './in-memory-world.ts';
+
+function problems(world: InMemoryWorld): string {
+  const status = world.leader()?.node?.status();
+  return (status ? problemsOf(status) : []).map((each) => `${sentenceOf(each)}: ${each.cause}`).join('\n');
+}
+
+test('the status keeps the cause of a failed fencing while the next attempt runs', () => {
+  const world = clusterWith(3, POWER, service('db', 'n3'));
+  world.fenceWorks = false;
+  world.fenceProblem = 'wrong password';
+  world.kill('n3', false);
+  const isRetrying = () => {
+    const fencing = world.leader()?.node?.status()?.fencing;
+    return fencing?.history[0]?.state === 'failed' && fencing.pending.length > 0;
+  };
+  expect(world.run(20_000, isRetrying)).toBe(true);
+  expect(problems(world)).toContain('n3 is lost and not fenced: fencing failed: wrong password');
+});
+
+test.each([
+  ['the device works', (world: InMemoryWorld) => Object.assign(world, { fenceWorks: true })],
+  ['fencing is disabled', (world: InMemoryWorld) => configure(world, 'property fencing-enabled=false')],
+])('the status shows a failed unfencing until %s', (_, repair) => {
+  const world = clusterWith(3);
+  world.fenceWorks = false;
+  world.fenceProblem = 'no such disk';
+  configure(world, 'primitive disk stonith:fence_scsi params pcmk_host_list="n1 n2 n3"', service('db', 'n3'));
+  world.run(3000);
+  expect(problems(world)).toContain('n1, n2, n3 could not be unfenced: no such disk');
+  repair(world);
+  expect(world.run(60_000, () => !problems(world).includes('unfenced'))).toBe(true);
+});
