@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { type ImportResult, importPacemaker } from '@holdfast/importers';
 
 /** Imports a cluster built from the given fragments. `hosts` maps the resolvable host names to addresses. */
@@ -7,6 +8,7 @@ export function imported(
     corosync,
     sbd,
     booth,
+    environment,
     options = '',
     constraints = '',
     more = '',
@@ -18,6 +20,7 @@ export function imported(
     corosync?: string;
     sbd?: string;
     booth?: string;
+    environment?: string;
     options?: string;
     constraints?: string;
     more?: string;
@@ -41,7 +44,9 @@ ${constraints}
     ...(corosync === undefined ? {} : { corosync: { name: 'corosync.conf', text: corosync } }),
     ...(sbd === undefined ? {} : { sbd: { name: 'sbd', text: sbd } }),
     ...(booth === undefined ? {} : { booth: [{ name: 'booth.conf', text: booth }] }),
+    ...(environment === undefined ? {} : { environment: { name: 'pacemaker', text: environment } }),
     resolve: (name) => hosts[name],
+    md5: (value) => createHash('md5').update(value).digest('hex'),
   });
 }
 

@@ -1,4 +1,4 @@
-import { ConfigurationFacts } from '@holdfast/model';
+import { ConfigurationFacts, resourceValues } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { DUMMY, imported, noteOf } from './imported-pacemaker.ts';
 
@@ -245,4 +245,47 @@ describe('fencing levels', () => {
     );
     expect(noteOf(result, 'fencing-level l3')).toMatch(/^dropped/);
   });
+});
+
+describe('fence_scsi', () => {
+  const scsi = (pairs: string) =>
+    device(pairs).replace('fence_ipmilan', 'fence_scsi').replace('power', 'disk');
+  const corosync = `totem {\ncluster_name: shop\n}\nnodelist {\n${['n2', 'n1', 'n3']
+    .map((name, at) => `node {\nname: ${name}\nring0_addr: 10.0.0.${at + 1}\n}\n`)
+    .join('')}}`;
+  const mapOf = (pairs: string) =>
+    resourceValues(imported(scsi(pairs), { corosync }).configuration, 'params')('disk', 'pcmk_host_map');
+
+  test('keeps the keys of the nodes that it may fence', () => {
+    expect(mapOf(HOSTS)).toBe('n2:fb540000;n1:fb540001');
+    expect(mapOf(pair('pcmk_host_map', 'n3:3'))).toBe('n3:fb540002');
+    expect(mapOf(pair('devices', '/dev/sdb'))).toBe('n2:fb540000;n1:fb540001;n3:fb540002');
+  });
+
+  test('is left alone if it names its keys', () => {
+    expect(mapOf(HOSTS + pair('key', '1'))).toBeUndefined();
+    expect(mapOf(pair('pcmk_host_argument', 'key') + pair('pcmk_host_map', 'n1:1'))).toBe('n1:1');
+  });
+
+  test('is reported if its keys cannot be derived', () => {
+    expect(noteOf(imported(scsi(HOSTS)), 'primitive disk')).toMatch(/^changed: .*keys would change/);
+  });
+
+  test('is reported as the only device of a pair', () => {
+    const keys = scsi(pair('pcmk_host_argument', 'key') + pair('pcmk_host_map', 'n1:1;n2:2'));
+    expect(noteOf(imported(keys), 'primitive disk')).toMatch(/^changed: .*two nodes do not fail over/);
+    expect(noteOf(imported(keys, { corosync }), 'primitive disk')).toMatch(/^kept/);
+    const power = device(HOSTS).replaceAll('id="p', 'id="other-p');
+    expect(noteOf(imported(keys + power), 'primitive disk')).toMatch(/^kept/);
+  });
+});
+
+test("Pacemaker's environment file is reported without its values", () => {
+  const environment =
+    '# comment\nPCMK_debug=yes\nexport https_proxy="http://ann:opensesame@proxy"\nVALGRIND_OPTS=x';
+  const result = imported(DUMMY, { environment });
+  expect(noteOf(result, 'https_proxy')).toMatch(/^changed: .*agentEnvironment/);
+  expect(noteOf(result, 'PCMK_debug')).toMatch(/^dropped/);
+  expect(noteOf(result, 'VALGRIND_OPTS')).toMatch(/^dropped/);
+  expect(JSON.stringify(result)).not.toContain('opensesame');
 });

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,17 +11,25 @@ import { pacemakerProgram } from './pacemaker-program.ts';
 const SAVED_CIB = '/var/lib/pacemaker/cib/cib.xml';
 const COROSYNC = '/etc/corosync/corosync.conf';
 const SBD = ['/etc/default/sbd', '/etc/sysconfig/sbd'];
+const ENVIRONMENT = ['/etc/default/pacemaker', '/etc/sysconfig/pacemaker'];
 const BOOTH = '/etc/booth';
 /** Output limit in bytes, enough for a CIB with thousands of resources. */
 const MAX_CIB_BYTES = 512 * 1024 * 1024;
 
-/** Returns the paths of the Corosync, sbd and booth configuration files that exist on this host. */
-export function localClusterFiles(): { corosync?: string; sbd?: string; booth: string[] } {
+/** Returns the paths of the Pacemaker, Corosync, sbd and booth configuration files that exist on this host. */
+export function localClusterFiles(): {
+  corosync?: string;
+  sbd?: string;
+  environment?: string;
+  booth: string[];
+} {
   const sbd = SBD.find((path) => existsSync(path));
+  const environment = ENVIRONMENT.find((path) => existsSync(path));
   const booths = existsSync(BOOTH) ? readdirSync(BOOTH).filter((name) => name.endsWith('.conf')) : [];
   return {
     ...(existsSync(COROSYNC) ? { corosync: COROSYNC } : {}),
     ...(sbd === undefined ? {} : { sbd }),
+    ...(environment === undefined ? {} : { environment }),
     booth: booths.map((name) => join(BOOTH, name)),
   };
 }
@@ -54,4 +63,13 @@ export async function addressesOf(names: ReadonlySet<string>): Promise<ReadonlyM
     }),
   );
   return new Map(found.flat());
+}
+
+/** Returns an MD5 digest in hexadecimal, or undefined on a host that disables MD5 (FIPS). */
+export function md5(text: string): string | undefined {
+  try {
+    return createHash('md5').update(text).digest('hex');
+  } catch {
+    return undefined;
+  }
 }

@@ -24,6 +24,7 @@ import { type ImportedCluster, importedCluster, missingFencing } from './importe
 import { reportLockUsers } from './lock-users.ts';
 import { defaultOutcome, type ReportChange, reportDifferences } from './object-differences.ts';
 import { replaceAgents, usesPoisonPill } from './replaced-agents.ts';
+import { pinScsiKeys, type ScsiKeySource } from './scsi-keys.ts';
 import { reportTickets, ticketStateOutcome } from './site-tickets.ts';
 import { type DroppedObject, findUnsupportedResources } from './unsupported-resources.ts';
 
@@ -62,6 +63,7 @@ export interface CibContext {
   readonly watchdogTimeout: string | undefined;
   /** The disks in sbd's settings. */
   readonly sbdDisks: readonly string[];
+  readonly scsiKeys: ScsiKeySource;
 }
 
 /** The result of importing a CIB, as input to the rest of the import. */
@@ -93,13 +95,13 @@ export function readCib(file: ForeignFile, list: ImportReport): Cib {
  * `maintenance-mode` is turned on.
  */
 export function importCib(cib: Cib, context: CibContext, list: ImportReport): CibFacts {
-  const { members, watchdogTimeout, sbdDisks } = context;
+  const { members, watchdogTimeout, sbdDisks, scsiKeys } = context;
   const { configuration: original, status } = cib.information;
   const changes = new Map<string, Set<string>>();
   const reportChange: ReportChange = (id, reason) => {
     changes.set(id, (changes.get(id) ?? new Set<string>()).add(reason));
   };
-  const whole = replaceAgents(original, sbdDisks, reportChange);
+  const whole = pinScsiKeys(replaceAgents(original, sbdDisks, reportChange), scsiKeys, reportChange);
   const resources = findUnsupportedResources(whole);
   const isSticky = findInBlocks(whole.resourceDefaults, STICKINESS) !== undefined;
   const draft = new ConfigurationDraft({

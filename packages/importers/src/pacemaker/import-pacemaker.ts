@@ -3,6 +3,7 @@ import { importCorosync } from '../corosync/import-corosync.ts';
 import { type ForeignFile, ImportReport, type ImportResult, type MachineSettings } from '../import-result.ts';
 import { importBooth } from './import-booth.ts';
 import { importCib, readCib } from './import-cib.ts';
+import { reportEnvironment } from './import-environment.ts';
 import { readSbd, reportSbd } from './import-sbd.ts';
 
 /** The configuration files of a Pacemaker/Corosync cluster. */
@@ -11,9 +12,13 @@ export interface PacemakerFiles {
   readonly corosync?: ForeignFile;
   /** `/etc/default/sbd` or `/etc/sysconfig/sbd`. */
   readonly sbd?: ForeignFile;
+  /** `/etc/default/pacemaker` or `/etc/sysconfig/pacemaker`. */
+  readonly environment?: ForeignFile;
   readonly booth?: readonly ForeignFile[];
   /** Resolves a host name to an address. Returns undefined if the name is unknown. */
   readonly resolve: (name: string) => string | undefined;
+  /** Returns an MD5 digest in hexadecimal, for the keys of `fence_scsi`. Returns undefined if MD5 is disabled. */
+  readonly md5?: (text: string) => string | undefined;
 }
 
 const NO_COROSYNC =
@@ -24,7 +29,8 @@ const NO_COROSYNC =
  * and stops nothing.
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT, CIB_INVALID, CONFIG_SYNTAX with file and line
  */
-export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: PacemakerFiles): ImportResult {
+export function importPacemaker(files: PacemakerFiles): ImportResult {
+  const { cib, corosync, sbd, environment, booth = [], resolve, md5 } = files;
   const list = new ImportReport();
   const sbdFacts = sbd && readSbd(sbd);
   const parsed = readCib(cib, list);
@@ -37,10 +43,12 @@ export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: Pac
     members: machines.map(({ name }) => name),
     watchdogTimeout: sbdFacts?.watchdogTimeout,
     sbdDisks: sbdFacts?.disks ?? [],
+    scsiKeys: { corosync, names: named.map(({ name }) => name), md5 },
   };
   const { cluster, attributes } = importCib(parsed, context, list);
   if (!corosync) list.add('changed', cib.name, 1, 'corosync.conf', NO_COROSYNC);
   if (sbd) reportSbd(sbd, cluster, list);
+  if (environment) reportEnvironment(environment, list);
   for (const file of booth) importBooth(file, list);
   for (const { name } of named.filter((each) => !machines.includes(each)))
     list.add(

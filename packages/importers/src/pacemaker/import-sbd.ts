@@ -1,6 +1,7 @@
 import { isTrue } from '@holdfast/model';
 import type { ForeignFile, ImportReport, Outcome } from '../import-result.ts';
 import type { ImportedCluster } from './imported-cluster.ts';
+import { linesOf, type VariableLine } from './shell-variables.ts';
 
 /** The settings read from sbd's configuration. */
 export interface SbdFacts {
@@ -41,23 +42,8 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   SBD_TIMEOUT_ACTION: ['dropped', 'a watchdog always resets its node'],
 };
 
-/** A line that is neither empty nor a comment. The key is empty if the line is not an assignment. */
-interface SbdLine {
-  readonly line: number;
-  readonly key: string;
-  readonly value: string;
-}
-
-function linesOf(text: string): SbdLine[] {
-  return text.split(/\r\n?|\n/).flatMap((whole, at) => {
-    if (/^\s*(#|$)/.test(whole)) return [];
-    const [, key = '', written = ''] = /^\s*(?:export\s+)?(\w+)=(.*)$/.exec(whole) ?? [];
-    return [{ line: at + 1, key, value: unquoted(written) }];
-  });
-}
-
 /** Returns the value of a variable. As in the shell, the last assignment wins, and an empty one clears it. */
-function variable(lines: readonly SbdLine[], name: string): string | undefined {
+function variable(lines: readonly VariableLine[], name: string): string | undefined {
   return lines.findLast(({ key }) => key === name)?.value || undefined;
 }
 
@@ -99,14 +85,14 @@ const UNARMED: Outcome = [
   'the watchdog stays unarmed, because the CIB does not enable watchdog fencing: set fencing-watchdog-timeout',
 ];
 
-function outcomeOf(setting: SbdLine, lines: readonly SbdLine[], cluster: ImportedCluster): Outcome {
+function outcomeOf(setting: VariableLine, lines: readonly VariableLine[], cluster: ImportedCluster): Outcome {
   if (lines.some(({ key, line }) => key === setting.key && line > setting.line))
     return ['dropped', 'a later assignment replaces it'];
   return cluster.usesSbd ? poisonPillOutcome(setting) : disklessOutcome(setting, lines, cluster.usesWatchdog);
 }
 
 /** Returns the outcome of a setting if sbd keeps running, under holdfast-sbd.service. */
-function poisonPillOutcome({ key, value }: SbdLine): Outcome {
+function poisonPillOutcome({ key, value }: VariableLine): Outcome {
   switch (key) {
     case 'SBD_DEVICE':
       return sbdDisks(value).length > 0
@@ -143,7 +129,11 @@ function poisonPillOutcome({ key, value }: SbdLine): Outcome {
 }
 
 /** Returns the outcome of a setting if the daemon replaces sbd. @param isArmed whether it will arm the watchdog */
-function disklessOutcome({ key, value }: SbdLine, lines: readonly SbdLine[], isArmed: boolean): Outcome {
+function disklessOutcome(
+  { key, value }: VariableLine,
+  lines: readonly VariableLine[],
+  isArmed: boolean,
+): Outcome {
   switch (key) {
     case 'SBD_WATCHDOG_DEV':
       return deviceOutcome(value, isArmed);
@@ -177,10 +167,4 @@ function deviceOutcome(device: string, isArmed: boolean): Outcome {
     'converted to "watchdog" in holdfast.json. sbd holds the device until it exits: restart holdfastd after sbd ' +
       'has stopped with Corosync',
   ];
-}
-
-/** Returns the value of a shell assignment, without its quotes or any text after it. */
-function unquoted(written: string): string {
-  const [, double, single, plain] = /^(?:"([^"]*)"|'([^']*)'|([^\s#;]*))/.exec(written) ?? [];
-  return (double ?? single ?? plain ?? '').trim();
 }

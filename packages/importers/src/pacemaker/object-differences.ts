@@ -18,6 +18,7 @@ import {
 import type { Outcome } from '../import-result.ts';
 import type { SourceObject } from './cib-source-objects.ts';
 import type { ImportedCluster } from './imported-cluster.ts';
+import { agentOf } from './replaced-agents.ts';
 
 /** Receives one way in which an object behaves differently than under Pacemaker. */
 export type ReportChange = (id: string, reason: string) => void;
@@ -50,6 +51,12 @@ const DEVICE_PARAMETERS: readonly RegExp[] = [
 /** The parameters that spare a fence device from being asked for its targets with `list`. */
 const TARGET_PARAMETERS = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
 
+/** The agents that cut a node off and leave it running, as in the agent traits of the package `fencing`. */
+const FABRIC_AGENT = /^stonith:fence_(scsi|mpath|brocade|cisco_mds|ifmib|sanbox2)$/;
+const FABRIC_PAIR =
+  'fabric fencing cannot break a tie, so two nodes do not fail over with it alone: add a witness or a power device ' +
+  '(docs/fencing.md)';
+
 const NO_INFLUENCE =
   'a dependent resource without influence does not count towards the utilization of the resource that it follows';
 
@@ -68,6 +75,15 @@ export function reportDifferences(cluster: ImportedCluster, report: ReportChange
   }
   for (const device of cluster.fenceDevices)
     for (const reason of deviceDifferences(device, cluster)) report(device.id, reason);
+  for (const { id } of fabricDevicesOfPair(cluster)) report(id, FABRIC_PAIR);
+}
+
+/** Returns the enabled fence devices of a pair if none of them can break a tie (rule 18). */
+function fabricDevicesOfPair({ configuration, members, fenceDevices }: ImportedCluster): Primitive[] {
+  const meta = metaValues(configuration);
+  const enabled = fenceDevices.filter(({ id }) => meta(id, 'target-role')?.toLowerCase() !== 'stopped');
+  const isFabric = (device: Primitive) => FABRIC_AGENT.test(agentOf(device, configuration));
+  return members.length === 2 && enabled.every(isFabric) ? enabled : [];
 }
 
 function reportEntity(entity: Entity, cluster: ImportedCluster, report: ReportChange): void {

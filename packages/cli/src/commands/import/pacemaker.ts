@@ -1,7 +1,7 @@
 import { type ForeignFile, type ImportResult, importPacemaker } from '@holdfast/importers';
 import { Args, Flags } from '@oclif/core';
 import { ImportCommand } from '../../import/import-command.ts';
-import { addressesOf, localClusterFiles, readLocalCib } from '../../import/pacemaker-files.ts';
+import { addressesOf, localClusterFiles, md5, readLocalCib } from '../../import/pacemaker-files.ts';
 
 /** `holdfast import pacemaker [CIB]`. */
 export class ImportPacemaker extends ImportCommand {
@@ -25,6 +25,10 @@ export class ImportPacemaker extends ImportCommand {
       helpValue: 'FILE',
     }),
     sbd: Flags.string({ description: 'Path of the sbd settings (/etc/default/sbd)', helpValue: 'FILE' }),
+    environment: Flags.string({
+      description: "Path of Pacemaker's variables (/etc/default/pacemaker)",
+      helpValue: 'FILE',
+    }),
     booth: Flags.string({
       description: 'Path of a booth configuration file; can be repeated',
       helpValue: 'FILE',
@@ -38,19 +42,25 @@ export class ImportPacemaker extends ImportCommand {
     const path = args.cib ?? this.fileOf(flags);
     // This host's Corosync, sbd and booth files apply only when its own CIB is imported.
     const own = path === undefined ? localClusterFiles() : { booth: [] };
-    const { corosync = own.corosync, sbd = own.sbd, booth = own.booth } = flags;
+    const {
+      corosync = own.corosync,
+      sbd = own.sbd,
+      environment = own.environment,
+      booth = own.booth,
+    } = flags;
     const cib = path === undefined ? this.#ownCib(flags.timeout) : await this.read(path);
     const files = {
       cib,
       ...(corosync === undefined ? {} : { corosync: await this.read(corosync) }),
       ...(sbd === undefined ? {} : { sbd: await this.read(sbd) }),
+      ...(environment === undefined ? {} : { environment: await this.read(environment) }),
       booth: await Promise.all(booth.map((each) => this.read(each))),
     };
     // A first pass collects the host names that have to be resolved.
     const names = new Set<string>();
     importPacemaker({ ...files, resolve: (name) => void names.add(name) });
     const addresses = await addressesOf(names);
-    const result = importPacemaker({ ...files, resolve: (name) => addresses.get(name) });
+    const result = importPacemaker({ ...files, md5, resolve: (name) => addresses.get(name) });
     return this.outputResult(result, flags.out, path === undefined ? [cib] : []);
   }
 
