@@ -72,7 +72,10 @@ export function packDebian(tree, version, arch) {
   return target;
 }
 
-/** @param {{ version: string, architecture: string, kibibytes: number }} fields */
+/**
+ * Where the fence agents are split into packages, `fence-agents` installs gigabytes, so it is the last alternative.
+ * @param {{ version: string, architecture: string, kibibytes: number }} fields
+ */
 function controlText({ version, architecture, kibibytes }) {
   return `Package: holdfast
 Version: ${version}
@@ -80,7 +83,7 @@ Architecture: ${architecture}
 Maintainer: The Holdfast project <maintainers@holdfast.invalid>
 Installed-Size: ${kibibytes}
 Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 6)
-Recommends: resource-agents, fence-agents, iproute2, iputils-arping
+Recommends: resource-agents, fence-agents-ipmilan | fence-agents-base | fence-agents, ipmitool, iproute2, iputils-arping
 Suggests: logrotate, firewalld
 Section: admin
 Priority: optional

@@ -84,7 +84,7 @@ Summary: ${SUMMARY}
 License: Apache-2.0
 AutoReqProv: no
 Requires: glibc >= 2.28, libgcc, libstdc++
-Recommends: resource-agents, fence-agents, iproute, iputils
+Recommends: resource-agents, fence-agents, ipmitool, iproute, iputils
 %description
 ${DESCRIPTION}
 %install
