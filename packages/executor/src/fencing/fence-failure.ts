@@ -6,7 +6,10 @@ type Device = Pick<FenceRun, 'agent' | 'parameters'>;
 /** The timestamp and level with which the agents' shared library (fencing.py) starts a log record. */
 const RECORD_START = /^(?=\d{4}-\d\d-\d\d [\d:,]+ [A-Z]+: )/m;
 const RECORD_PREFIX = /^[\d-]+ [\d:,]+ ([A-Z]+): /;
-const USAGE = /^Please use '-h' for usage/;
+/** The library's pointer to the usage, and a shell's notice that a timeout has ended its child. */
+const NOISE = /^(Please use '-h' for usage|Terminated$)/;
+/** Python's warning about the agent's own source, with the line that it quotes. */
+const PYTHON_WARNING = /^\S+:\d+: (Deprecation|Syntax)Warning: .*(\n {2}.*)?/gm;
 const MAX_REASON_CHARS = 800;
 
 const MISSING_PROGRAM = /not found or not accessible|Unable to run |command not found|No module named/i;
@@ -40,11 +43,12 @@ export function shortenReason(reason: string): string {
 
 function errorLines(output: string): string {
   const lines = output
+    .replace(PYTHON_WARNING, '')
     .split(RECORD_START)
     .filter((record) => !['DEBUG', 'INFO'].includes(RECORD_PREFIX.exec(record)?.[1] ?? ''))
     .flatMap((record) => record.replace(RECORD_PREFIX, '').split('\n'))
     .map((line) => line.trim());
-  return [...new Set(lines)].filter((line) => line !== '' && !USAGE.test(line)).join('; ');
+  return [...new Set(lines)].filter((line) => line !== '' && !NOISE.test(line)).join('; ');
 }
 
 function hintFor(text: string, { agent, parameters }: Device): string | undefined {
