@@ -42,7 +42,7 @@ test('a loss of quorum is logged although the last node, which seems isolated, s
   const { world, leader, followers } = running();
   const [other = '', last = ''] = followers;
   for (const name of [leader, other]) world.kill(name, true);
-  world.run(1800);
+  world.run(3000);
   expect(logged(world, [last], /^peer-lost$/)).toEqual([]);
   expect(logged(world, [last], /^quorum-lost$/)).toHaveLength(1);
 });

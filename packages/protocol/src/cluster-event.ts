@@ -96,6 +96,8 @@ export interface EventFields {
     readonly target: string;
     readonly device: string;
     readonly action: string;
+    /** Set if the action `on` switches a host on, instead of unfencing it. */
+    readonly isPowerOn?: true;
     readonly node: string;
     readonly ok: boolean;
     readonly tookMs: number;

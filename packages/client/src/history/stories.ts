@@ -182,8 +182,10 @@ function effectOf(event: HistoryEvent, quorum: QuorumLosses): Line[] {
   )
     return linesOf([event], quorum);
   if (typed?.event !== 'fence-run-ended') return [];
-  const { target, device, action, ok, tookMs, output } = typed.fields;
-  const verb = action === 'on' ? 'unfence' : 'fence';
+  const { target, device, action, isPowerOn, ok, tookMs, output } = typed.fields;
+  // The return of the node shows that it was switched on.
+  if (isPowerOn && ok) return [];
+  const verb = isPowerOn ? 'switch on' : action === 'on' ? 'unfence' : 'fence';
   const after = durationText(tookMs);
   if (ok) return [lineOf(event, `${target} was ${verb}d by ${device} in ${after}`)];
   const lastOutput = output === '' ? '' : `: ${output.split('\n').at(-1)}`;

@@ -246,7 +246,7 @@ export class TieFencing {
     // A retry counts as a new order, with its own deadline.
     if (!ok) this.#orderedUntilMs = undefined;
     const { attemptId, target, device, agentAction: action } = attempt;
-    logFenceRun(this.#context, { target, device: device.id, action }, result);
+    logFenceRun(this.#context, { target, device: device.id, agent: device.agent, action }, result);
     this.#queue.handleResult(attemptId, ok, result.reason ?? 'the fence agent failed', nowMs);
     return true;
   }

@@ -1,11 +1,10 @@
 import { isMajority } from '@holdfast/consensus';
-import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import { isVotePresent } from '../status/vote-warnings.ts';
 
 /**
  * Logs the loss of the leader and the loss and return of quorum, as this node sees them. No leader can record these
- * events. The class only logs, and nothing depends on its state.
+ * events. The class only logs: it has no deadline, and nothing depends on its state.
  */
 export class QuorumRecorder {
   readonly #context: NodeContext;
@@ -28,16 +27,6 @@ export class QuorumRecorder {
     this.#checkLeader();
     if (this.#hasQuorum) this.#checkLoss();
     else this.#checkReturn();
-  }
-
-  /** Returns when the next suspected voter has been silent for the detection timeout, if this node has no leader. */
-  nextDeadlineMs(): number {
-    const { replica, membership, timing, nowMs } = this.#context;
-    if (!this.#hasQuorum || replica.consensus.leader !== undefined) return NEVER;
-    const ends = replica.consensus.members.members.voters
-      .filter(({ name }) => membership.stateOf(name) === 'suspected')
-      .map(({ name }) => membership.contactMs(name) + timing.detectionMs);
-    return Math.min(...ends.filter((endMs) => endMs > nowMs));
   }
 
   #checkLeader(): void {

@@ -7,12 +7,14 @@ const MAX_CHARS = 2000;
 export interface FenceAgentRun {
   readonly target: string;
   readonly device: string;
+  readonly agent: string;
   readonly action: string;
 }
 
 /** Logs the result of a fence agent run to the cluster history. */
 export function logFenceRun(context: NodeContext, run: FenceAgentRun, result: FenceResult): void {
-  const { target, device, action } = run;
+  const { target, device, agent, action } = run;
+  const isPowerOn = action === 'on' && context.fenceAgents.traitsOf(agent).switchesOn;
   const ok = result.rcCode === 0 && !result.timedOut;
   const agentOutput = result.output.trim() || (result.reason ?? '');
   context.outbox.log(
@@ -23,6 +25,7 @@ export function logFenceRun(context: NodeContext, run: FenceAgentRun, result: Fe
       target,
       device,
       action,
+      ...(isPowerOn && { isPowerOn }),
       node: context.options.name,
       ok,
       tookMs: result.execTimeMs,
