@@ -147,11 +147,11 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
 
   async #obeyBmc(action: 'off' | 'on', machine: Host, bmc: Bmc): Promise<void> {
     if (this.#closing || (action === 'on' && bmc.hasDeadMainboard)) return;
-    if (action === 'off') await this.powerOff(machine);
-    else {
+    if (action === 'on') {
       bmc.isOn = true;
-      void this.#bootLater(machine);
+      return this.#bootLater(machine);
     }
+    await this.powerOff(machine);
     this.power.executed.push({ action, machine: machine.name, atMs: Date.now() });
   }
 
