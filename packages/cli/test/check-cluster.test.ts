@@ -49,6 +49,27 @@ describe('cluster check', () => {
     expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
   });
 
+  test('points out a network that two voters share without a link on it', () => {
+    const host = (name: string, last: number) =>
+      machine(name, {
+        addresses: [
+          { cidr: `10.0.0.${last}/24`, isLink: true },
+          { cidr: `192.0.2.${last}/24`, isLink: false },
+          { cidr: `10.${last}.0.1/16`, isLink: false },
+          { cidr: '172.17.0.1/16', isLink: false },
+        ],
+      });
+    const { nodes, ...rest } = statusOf([LINK, LINK], {});
+    const status = { ...rest, nodes: nodes.map((each) => ({ ...each, voter: true })) };
+    const findings = checkCluster({
+      status,
+      machines: { machines: [host('a', 1), host('b', 2)], unheard: [] },
+    });
+    expect(textsOf(findings, 'links').filter((text) => text.startsWith('advice'))).toEqual([
+      expect.stringContaining('both nodes are on 192.0.2.0/24, which is not a link'),
+    ]);
+  });
+
   test('advises configuring an alert when there is none', () => {
     const input = { status: statusOf([LINK], {}), machines: { machines: [machine('a')], unheard: [] } };
     const [finding] = checkCluster({ ...input, alerts: 0 }).filter(({ subject }) => subject === 'alerts');

@@ -123,6 +123,12 @@ export class RandomLog {
         device: id,
         atMs,
         tookMs: 5,
+        ...(flag && { powerOn: [id] }),
+      }),
+      poweredOn: () => ({
+        target: node,
+        atMs: state.proofs.get(node)?.atMs ?? 0,
+        ...(flag && { error: id }),
       }),
       audit: () => ({ action: id, who: 'ann', reason: id, atMs }),
       outdated: () => ({ node, peerId: flag && id === 'a' ? peerId : '', problem: id, atMs }),
