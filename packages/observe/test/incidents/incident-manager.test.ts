@@ -183,7 +183,7 @@ describe('a lost node', () => {
       {
         code: 'FENCING_FAILED',
         summary: 'n3 is lost and not fenced; vip, app are blocked',
-        cause: 'no route to host',
+        cause: 'fencing failed: no route to host',
         resources: ['vip', 'app'],
       },
     ]);
