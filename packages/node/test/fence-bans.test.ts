@@ -24,6 +24,6 @@ test('a ban of the device still applies to an unhealthy node', () => {
 });
 
 test('a health rule that admits a device in an opt-in cluster still does', () => {
-  const rule = 'location health power rule 0: defined "#health-azure"';
+  const rule = 'location health power rule +0: defined "#health-azure"';
   expect(fencingNodes('property symmetric-cluster=false', rule)).toEqual(['n1']);
 });
