@@ -117,6 +117,11 @@ export class FenceScheduler {
     return this.#requests.has(target);
   }
 
+  /** Returns the last error of a request that is still in progress, or an empty string. */
+  problemOf(target: string): string {
+    return this.#requests.get(target)?.problem ?? '';
+  }
+
   pendingAction(target: string): FenceOrder['action'] | undefined {
     return this.#requests.get(target)?.order.action;
   }

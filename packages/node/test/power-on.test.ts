@@ -73,3 +73,15 @@ test('a level of two devices does not switch on the one with pcmk_reboot_action=
   cluster.run(30_000);
   expect(actionsOf(cluster)).toEqual(['off n2', 'off n2', 'on n2']);
 });
+
+test('the status has the error of a level while the next level is still at work', () => {
+  const levels = 'fencing_topology n2: a b';
+  const cluster = new PowerCluster(
+    `${powerDevice('', 'a')}\n${powerDevice('pcmk_delay_base=30s', 'b')}\n${levels}\n${WEB}`,
+    NODES,
+  );
+  cluster.refused.add('n2');
+  cluster.hang('n2');
+  cluster.run(5000);
+  expect(cluster.status().fencing.pending).toMatchObject([{ error: expect.stringContaining('exit code 1') }]);
+});

@@ -217,7 +217,7 @@ function checkAgents({ status, machines: { machines, unheard } }: CheckInput): F
     level: nodes.length === machines.length ? 'problem' : 'advice',
     subject,
     text: `${agent} is not installed on ${listOf(nodes)}`,
-    action: `install the agent (Debian: resource-agents, fence-agents); its resources cannot run there without it`,
+    action: `install the agent (Debian: resource-agents, or the package of the fence agent); its resources cannot run there without it`,
   }));
 }
 

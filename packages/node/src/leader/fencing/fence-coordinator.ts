@@ -258,7 +258,10 @@ export class FenceCoordinator {
 
   pendingReports(): FenceReport[] {
     return [
-      ...[...this.#work.values()].map(({ order }) => this.#report(order, 'pending', null)),
+      ...[...this.#work.values()].map(({ order }) => {
+        const error = this.queue.problemOf(order.target);
+        return { ...this.#report(order, 'pending', null), ...(error && { error }) };
+      }),
       ...this.watchdogs.orders.map((order) => this.#report(order, 'pending', 'watchdog')),
     ];
   }
