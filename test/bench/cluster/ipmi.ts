@@ -70,6 +70,7 @@ export async function ipmi({ product, reps, record }: Run): Promise<void> {
         );
         if (cluster.power.executed.some(({ machine, atMs }) => machine !== victim.name || atMs < crashedMs))
           throw new Error('a healthy node was fenced');
+        console.log(`${product}, ${nodes} nodes, ${fault}: ${Math.round(repliedMs - crashedMs)} ms`);
         record({ outage: repliedMs - crashedMs }, `${nodes}.${fault}`);
       }
 }

@@ -77,7 +77,7 @@ user 2 true "${username}" "${password}" admin 60 md5
     await network.run('ip', 'address', 'add', `${ip}/24`, 'dev', 'public');
     this.#processes.push(
       network.followClient('sh', ['-c', START, this.#directory], (on) => execute(on === '1' ? 'on' : 'off')),
-      network.spawnInteractive('python3', '-S', RELAY, ip, SIMULATOR_PORT),
+      network.spawnInteractive('/usr/bin/python3', '-S', RELAY, ip, SIMULATOR_PORT),
     );
     await until(
       'both ports of the BMC',
