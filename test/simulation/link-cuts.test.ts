@@ -16,7 +16,12 @@ function withServices(drawn: ClusterDesign, count: number): ClusterDesign {
   const primitives = drawn.resources.filter((each) => each.kind === 'primitive');
   const services = primitives.filter((each) => each.class === 'ocf').slice(0, count);
   const devices = primitives.filter((each) => each.class === 'stonith');
-  const resources = [...services, ...devices.map((each) => ({ ...each, type: SWITCHING_AGENT }))];
+  // Only a device with an address lets the nodes probe each other.
+  const address = { id: 'address', rules: [], pairs: [{ id: 'address-ip', name: 'ip', value: 'bmc' }] };
+  const resources = [
+    ...services,
+    ...devices.map((each) => ({ ...each, type: SWITCHING_AGENT, params: [...each.params, address] })),
+  ];
   return {
     ...drawn,
     resources,
@@ -66,7 +71,7 @@ function cutLink(seed: number): string[] {
 
   const servers = serving();
   const boots = hostNames.map((name) => world.host(name).boots);
-  const outOfReach = new Set(random.chance(0.2) ? [random.pick(hostNames)] : []);
+  const outOfReach = new Set(random.chance(0.4) ? [random.pick(hostNames)] : []);
   const { least, most } = ORDER_MS;
   const orderMs = random.pick([
     () => least + (most - least) * random.unit(),
@@ -74,11 +79,16 @@ function cutLink(seed: number): string[] {
     () => random.pick([least, most]),
   ]);
   world.fencing.faults = { ...world.fencing.faults, outOfReach, orderMs };
+  // The host may regain that network, while the link stays cut.
+  if (random.chance(0.7))
+    world.queue.after(500 * 200 ** random.unit(), () => {
+      world.fencing.faults = { ...world.fencing.faults, outOfReach: new Set() };
+    });
   world.observeQuorum();
   for (const from of hostNames)
     for (const to of hostNames) if (from !== to) world.network.setCut(from, to, 0, true);
   const { executed } = world.fencing;
-  run.run(400_000, () => world.fencing.executed > executed);
+  run.run(600_000, () => world.fencing.executed > executed);
   // An order that the loser has sent before it went off is carried out within this time.
   run.run(most + 1000);
 

@@ -70,7 +70,7 @@ beforeEach(() => {
         disarm: async () => undefined,
       },
       objects: { ask: async () => ({}) },
-      probe: { watch: () => undefined, isSilent: async () => false },
+      probe: { watch: () => undefined, probe: async () => 'present' },
       policy: {
         compute: (token) => void done.push(`compute ${token}`),
         prepare: () => undefined,

@@ -91,12 +91,12 @@ export type NodeInput =
       readonly object: WitnessObject;
       readonly answer: WitnessResponse;
     }
-  /** The result of a `probePeer` output. `isSilent` is false if the host responds, and also if that is unknown. */
+  /** The result of a `probePeer` output. */
   | {
       readonly kind: 'peerProbed';
       readonly nowMs: number;
       readonly token: number;
-      readonly isSilent: boolean;
+      readonly finding: PeerFinding;
     }
   /** SIGTERM: leave cleanly within the time given. */
   | { readonly kind: 'shutdown'; readonly nowMs: number; readonly timeoutMs: number };
@@ -148,6 +148,13 @@ export interface PeerWatch {
   readonly peer: string;
   readonly devices: readonly string[];
 }
+
+/**
+ * - `silent`: the peer's host responds on no network.
+ * - `cutOff`: this host cannot send on the network of the fence devices.
+ * - `present`: the peer responds, or its silence would show nothing.
+ */
+export type PeerFinding = 'silent' | 'cutOff' | 'present';
 
 /** A request about a witness object (rule 19). It always gets a response within seconds. */
 export interface WitnessRequest {

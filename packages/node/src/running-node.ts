@@ -294,7 +294,7 @@ export class RunningNode {
         this.#context.witnessObjects.recordResponse(input.action, input.object, input.answer, nowMs);
         break;
       case 'peerProbed':
-        this.#tieBreak.peerProbed(input.token, input.isSilent);
+        this.#tieBreak.peerProbed(input.token, input.finding);
         break;
       case 'shutdown':
         this.#shutdown.begin(input.timeoutMs);

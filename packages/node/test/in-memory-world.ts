@@ -69,7 +69,7 @@ export class InMemoryWorld {
   readonly late = new Set<string>();
   readonly #cancelled = new Set<number>();
   fenceWorks = true;
-  /** Whether fence agent runs are left to `onOutput`. */
+  /** Whether fence agent runs and probes are left to `onOutput`. */
   hasOwnDevice = false;
   /** The error message of a fence agent that fails. */
   fenceProblem: string | undefined;
@@ -297,7 +297,7 @@ export class InMemoryWorld {
   }
 
   #execute(host: InMemoryHost, output: NodeOutput): void {
-    if (this.hasOwnDevice && output.kind === 'runFence') {
+    if (this.hasOwnDevice && (output.kind === 'runFence' || output.kind === 'probePeer')) {
       this.onOutput(host, output);
       return;
     }
@@ -349,6 +349,9 @@ export class InMemoryWorld {
         this.#later(host, power + answer, () => ({ kind: 'fenceResult', result }));
         return;
       }
+      case 'probePeer':
+        this.#later(host, 1, () => ({ kind: 'peerProbed', token: output.token, finding: 'present' }));
+        return;
       case 'cancelFence':
         this.fenceCancels.push(host.name);
         return;

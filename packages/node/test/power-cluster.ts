@@ -38,8 +38,12 @@ export class PowerCluster extends CrmCluster {
       if (output.kind === 'runFence') this.#run(host, output.run);
       if (output.kind !== 'probePeer') return;
       const peer = host.name === 'n1' ? 'n2' : 'n1';
-      const isSilent = this.off.has(peer) || this.unplugged.has(peer);
-      this.#reply(host, PROBE_MS, { kind: 'peerProbed', token: output.token, isSilent });
+      const isSilent = this.off.has(peer) || this.unplugged.has(peer) || this.unplugged.has(host.name);
+      this.#reply(host, PROBE_MS, {
+        kind: 'peerProbed',
+        token: output.token,
+        finding: isSilent ? 'silent' : 'present',
+      });
     };
     this.load(text, 12_000);
   }

@@ -85,3 +85,21 @@ test('the status has the error of a level while the next level is still at work'
   cluster.run(5000);
   expect(cluster.status().fencing.pending).toMatchObject([{ error: expect.stringContaining('exit code 1') }]);
 });
+
+test('a node whose reset costs the cluster its quorum is switched on without a leader', () => {
+  const cluster = new PowerCluster(`${powerDevice()}\n${WEB}`, NODES);
+  cluster.dead.add('n3');
+  cluster.losePower('n3');
+  cluster.run(200_000);
+  cluster.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'ann' });
+  expect(cluster.run(5000, () => cluster.off.has('n2'))).toBe(true);
+  expect(cluster.run(30_000, () => cluster.host('n2').node?.inspect().authority === true)).toBe(true);
+});
+
+test.each(['n1', 'n2'])('%s of two nodes comes back from a reset in maintenance', (node) => {
+  const cluster = new PowerCluster(`${powerDevice()}\n${WEB}`);
+  cluster.maintenance(true);
+  cluster.request(node === 'n1' ? 'n2' : 'n1', { kind: 'fence', node, action: 'reboot', origin: 'ann' });
+  expect(cluster.run(5000, () => cluster.off.has(node))).toBe(true);
+  expect(cluster.run(30_000, () => cluster.host(node).node?.inspect().authority === true)).toBe(true);
+});

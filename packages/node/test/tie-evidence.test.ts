@@ -79,16 +79,40 @@ describe.each(['n1', 'n2'])('with the service on %s', (node) => {
   });
 
   test('the turn begins again when the devices come back into reach', () => {
-    for (const outageMs of [85_000, 92_000, 94_000]) {
+    for (const outageMs of [85_000, 365_000, 372_000]) {
       const cluster = serving(node);
       cluster.offMs = 20_000;
       cluster.unplugged.add('n1').add('n2');
       cluster.cut('n1', 'n2');
       cluster.run(outageMs);
       cluster.unplugged.clear();
-      cluster.run(200_000);
+      cluster.run(500_000);
       expect(resets(cluster), `after ${outageMs} ms`).toEqual([other(node)]);
     }
+  });
+
+  test.each([1200, 3000, 8000])(
+    'a node that was silent for %i ms does not fence a peer that may be fencing it',
+    (ms) => {
+      const cluster = serving(node);
+      cluster.offMs = 10_000;
+      cluster.unplugged.add(node);
+      cluster.cut('n1', 'n2');
+      cluster.run(ms);
+      cluster.unplugged.clear();
+      cluster.run(600_000);
+      expect(resets(cluster)).toEqual([node]);
+    },
+  );
+
+  test('a node that has sent its order is not fenced when it then falls silent', () => {
+    const cluster = serving(node);
+    cluster.offMs = 30_000;
+    cluster.cut('n1', 'n2');
+    cluster.run(2000);
+    cluster.unplugged.add(node);
+    cluster.run(100_000);
+    expect(resets(cluster)).toEqual([other(node)]);
   });
 
   test('a node whose port is the last to come back after an outage of the switch is not reset', () => {
@@ -162,6 +186,18 @@ describe("an operator's fencing in a tie", () => {
     expect(cluster.leader()?.name).toBe('n2');
     cluster.run(20_000);
     expect(cluster.orders).toEqual(['n2 off n1', 'n2 on n1']);
+  });
+
+  test.each(['n1', 'n2'])('works on %s at any time after the cut', (from) => {
+    for (let afterMs = 100; afterMs < 1500; afterMs += 100) {
+      const cluster = serving('n1');
+      cluster.maintenance(true);
+      cluster.cut('n1', 'n2');
+      cluster.run(afterMs);
+      // Until its lease ends, a follower sends the request to the leader, which it cannot reach.
+      if (from === 'n2' && cluster.host(from).node?.inspect().authority) continue;
+      expect(fence(cluster, from), `after ${afterMs} ms`).toMatchObject({ ok: true });
+    }
   });
 
   test('is refused on a node that has restarted since, because its peer may have newer data', () => {

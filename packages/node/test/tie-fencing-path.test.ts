@@ -8,7 +8,7 @@ function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly str
   const world = clusterWith(2, service('db', 'n1'), ...statements);
   const runs: string[] = [];
   world.onFence = (host, { action, nodeName, parameters }) => {
-    if (host === 'n1' && nodeName === 'n2') runs.push(`${action} ${parameters.ip}`);
+    if (host === 'n1' && nodeName === 'n2' && action !== 'status') runs.push(`${action} ${parameters.ip}`);
     if (runs.join() === 'off pdu-a,off pdu-b') world.kill('n2', true);
   };
   if (cause === 'tie') world.cut('n1', 'n2');

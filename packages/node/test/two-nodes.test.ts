@@ -35,6 +35,8 @@ describe('rule 9: two voters', () => {
     const survivor = world.host(victim === 'n1' ? 'n2' : 'n1');
     const warnings = () => survivor.node?.status()?.warnings.join() ?? '';
     world.kill(victim, true);
+    // The host hangs with its power on, so the device provides no evidence that would end the wait.
+    world.host(victim).isOff = false;
     const isReported = () =>
       warnings().includes(`Unless ${victim} responds first, ${survivor.name} will fence it at 20`);
     expect(world.run(3000, isReported)).toBe(true);

@@ -134,8 +134,13 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     await room.powerOff(room.machine(victim));
     const orders = () =>
       room.power.executed.filter(({ machine, atMs }) => machine === victim && atMs > beganMs);
-    await until(`${victim} to be switched off and on`, 30_000, async () => orders().length >= 2);
-    expect(orders().map(({ action }) => action)).toEqual(['off', 'on']);
+    // The host stays off after that order, until the cluster switches it on.
+    await until(
+      `${victim} to be switched off and on`,
+      30_000,
+      () => orders().length > 0 && room.machine(victim).poweredOn,
+    );
+    expect(orders().map(({ action }) => action)).toEqual(['off']);
     await until('the address', 30_000, () => room.holderOf('vip'));
     await room.settled();
     await room.configure(configuration);

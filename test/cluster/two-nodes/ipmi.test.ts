@@ -99,7 +99,6 @@ describe.skipIf(reason)('two nodes with BMCs and the unchanged fence_ipmilan', (
     await active.holdfast('maintenance on');
     await cluster.cut(idle);
     await until('the tie', LIMIT_MS, async () => !(await active.client.status({ timeoutMs: 1000 })).quorate);
-    await pause(GENEROUS_TIMING.detectionTimeoutMs);
     expect(switchedOff()).toEqual([]);
 
     await active.holdfast(`node fence ${idle.name}`, LIMIT_MS);

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { ipv4Network } from '@holdfast/model';
-import type { PeerWatch } from '@holdfast/node';
+import type { PeerFinding, PeerWatch } from '@holdfast/node';
 import type { Logger } from '@holdfast/ports';
 import { type ArpTarget, askByArp, hostAddresses } from './arp.ts';
 
@@ -43,12 +43,13 @@ export class PeerProbe {
     if (watch) void this.#test(watch, TEST_INTERVAL_MS.firstRetry);
   }
 
-  /** Returns true only if the peer is known to be silent. Never rejects. */
-  async isSilent(): Promise<boolean> {
+  /** Never rejects. */
+  async probe(): Promise<PeerFinding> {
     const baseline = this.#baseline;
-    if (!baseline) return false;
+    if (!baseline) return 'present';
     const responds = await askFor(baseline.addresses).catch(() => new Map<string, boolean>());
-    return baseline.decisive.some((each) => responds.has(each)) && ![...responds.values()].includes(true);
+    if ([...responds.values()].includes(true)) return 'present';
+    return baseline.decisive.some((each) => responds.has(each)) ? 'silent' : 'cutOff';
   }
 
   async #test(watch: PeerWatch, retryMs: number): Promise<void> {

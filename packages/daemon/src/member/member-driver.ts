@@ -3,6 +3,7 @@ import type {
   CommittedChange,
   NodeInput,
   NodeOutput,
+  PeerFinding,
   PeerWatch,
   WitnessRequest,
   WitnessResponse,
@@ -63,7 +64,7 @@ export interface DriverPorts {
   /** The object store for witness objects. Its requests never reject. */
   readonly objects: { ask(question: WitnessRequest): Promise<WitnessResponse> };
   /** Probes the host of the other of two voters. Never rejects. */
-  readonly probe: { watch(watch: PeerWatch | null): void; isSilent(): Promise<boolean> };
+  readonly probe: { watch(watch: PeerWatch | null): void; probe(): Promise<PeerFinding> };
   readonly policy: {
     compute(token: number, input: ClusterInformation): void;
     prepare(input: ClusterInformation): void;
@@ -337,8 +338,8 @@ export class MemberDriver {
   }
 
   async #probePeer(token: number): Promise<void> {
-    const isSilent = await this.#ports.probe.isSilent();
-    this.feed({ kind: 'peerProbed', nowMs: this.#now(), token, isSilent });
+    const finding = await this.#ports.probe.probe();
+    this.feed({ kind: 'peerProbed', nowMs: this.#now(), token, finding });
   }
 
   #respond(requestId: number, response: ApiResponse): void {

@@ -6,7 +6,8 @@ export class PeerWatcher {
   readonly #context: NodeContext;
   readonly #levelsOf: (target: string) => readonly DeviceLevel[];
   #known: { readonly pair: unknown; readonly devices: readonly FenceDevice[] } | undefined;
-  #isWatching = false;
+  /** Whether the daemon can be asked to probe the peer. */
+  isWatching = false;
 
   constructor(context: NodeContext, levelsOf: (target: string) => readonly DeviceLevel[]) {
     this.#context = context;
@@ -21,8 +22,8 @@ export class PeerWatcher {
     const devices = pair ? [options.name, pair.peer].flatMap((node) => this.#addressesFor(node)) : [];
     // Without the address of every device, the peer's silence does not show that it cannot reach one.
     const watch = pair && devices.length > 0 && !devices.includes('') ? { peer: pair.peer, devices } : null;
-    if (watch || this.#isWatching) outbox.emit({ kind: 'watchPeer', watch });
-    this.#isWatching = watch !== null;
+    if (watch || this.isWatching) outbox.emit({ kind: 'watchPeer', watch });
+    this.isWatching = watch !== null;
   }
 
   #addressesFor(node: string): string[] {

@@ -3,6 +3,7 @@ import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import { refusal } from '../api/refusal.ts';
+import type { PeerFinding } from '../io.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
@@ -10,6 +11,7 @@ import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { ownFenceBans } from '../status/own-resources.ts';
 import { PeerWatcher } from './peer-watcher.ts';
+import { SettledCommits } from './settled-commits.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { type TiePeer, tieDelayMs } from './tie-precedence.ts';
@@ -38,8 +40,7 @@ export class TieBreak {
   readonly #requests: TieRequests;
   readonly #watcher: PeerWatcher;
   readonly #startedAtMs: number;
-  /** On the leader: the newest commit index, since when it is known, and the newest one that the peer has learned. */
-  #commit = { index: 0, sinceMs: 0, settledIndex: 0 };
+  readonly #settled = new SettledCommits();
   #jointAuthority: JointAuthority | undefined;
   #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
   /** Whether fencing of the peer may be in progress. */
@@ -70,7 +71,7 @@ export class TieBreak {
       this.#fencing.restartWait();
       this.#claim.abandon();
     }
-    this.#followCommits();
+    if (this.#jointAuthority) this.#settled.update(this.#context, this.#jointAuthority.peer);
     this.#gatherEvidence();
     if (this.#member.startsRefused(nowMs) === null) {
       this.#windDownFencing();
@@ -94,34 +95,24 @@ export class TieBreak {
       this.#jointAuthority !== undefined &&
       this.#isVoterListCurrent(this.#jointAuthority) &&
       this.#ownsObjects();
-    tie.problem = this.#fencing.problem;
+    tie.problem = this.#fencing.problem ?? this.#fencing.evidence.problem;
     const { waitsUntilMs } = this.#fencing;
     tie.holdsBack = waitsUntilMs === NEVER;
     tie.fencesAtMs = waitsUntilMs === undefined || tie.holdsBack ? undefined : wallMs + waitsUntilMs - nowMs;
-  }
-
-  /** Notes which commits the peer knows of: each heartbeat of the leader carries its commit index. */
-  #followCommits(): void {
-    const { replica, nowMs } = this.#context;
-    if (!this.#jointAuthority || !replica.isLeader) return;
-    const { index, sinceMs } = this.#commit;
-    const progress = replica.consensus.progress().find(({ name }) => name === this.#jointAuthority?.peer);
-    if ((progress?.ackedSentAtMs ?? sinceMs) > sinceMs) this.#commit.settledIndex = index;
-    if (index !== replica.consensus.commitIndex)
-      this.#commit = { ...this.#commit, index: replica.consensus.commitIndex, sinceMs: nowMs };
   }
 
   #tiePeer(peer: string): TiePeer {
     return {
       peer,
       wasLeader: this.#jointAuthority?.wasLeader ?? false,
-      settledIndex: this.#commit.settledIndex,
+      settledIndex: this.#settled.index,
+      mayHaveBeenSilent: this.#fencing.evidence.mayHaveBeenSilent,
     };
   }
 
   /** Begins as soon as the peer is suspected, so that the evidence is there by the time that the peer is lost. */
   #gatherEvidence(): void {
-    const { membership, nowMs, timing } = this.#context;
+    const { membership, nowMs, timing, fenceRuns } = this.#context;
     const joint = this.#jointAuthority;
     const isSilent = (peer: string) =>
       membership.stateOf(peer) !== 'alive' &&
@@ -130,16 +121,18 @@ export class TieBreak {
       joint !== undefined &&
       isSilent(joint.peer) &&
       !this.#fencing.isBusy &&
-      !this.#context.fenceRuns.isBusy(joint.peer) &&
+      !fenceRuns.isBusy(joint.peer) &&
+      !this.#isProven(joint) &&
       this.#context.replica.consensus.soleVoterNeeds?.proof === true &&
       this.#mayFence(joint) &&
-      this.#fenceOrderFor(joint).delayMs > 0;
-    if (isWanted) this.#fencing.gatherEvidence(joint.peer);
+      !this.#requests.first &&
+      (this.#watcher.isWatching || this.#fenceOrderFor(joint).delayMs > 0);
+    if (isWanted) this.#fencing.gatherEvidence(joint.peer, this.#watcher.isWatching);
     else this.#fencing.evidence.reset();
   }
 
-  peerProbed(token: number, isSilent: boolean): void {
-    this.#fencing.evidence.probed(token, isSilent);
+  peerProbed(token: number, finding: PeerFinding): void {
+    this.#fencing.evidence.probed(token, finding);
   }
 
   /** Advances the claim of the witness objects (rule 19). Returns true if fencing must not be attempted now. */
@@ -278,17 +271,14 @@ export class TieBreak {
    * false if there is no tie that fencing decides.
    */
   fenceOnRequest(requestId: number, request: FenceRequest): boolean {
-    const { replica, options, outbox, fenceSetup, autonomy } = this.#context;
+    const { replica, options, outbox, fenceSetup, autonomy, membership, nowMs } = this.#context;
     const { node } = request;
     const { leader, soleVoterNeeds: needs } = replica.consensus;
-    if (
-      leader !== undefined ||
-      needs?.other !== node ||
-      needs.objects.length > 0 ||
-      (this.#wasSeen(node) && !this.#isGone(node))
-    )
+    if (needs?.other !== node || needs.objects.length > 0 || membership.stateOf(node) === 'alive')
       return false;
     const joint = this.#jointAuthority;
+    // The status reports the loss of quorum when the lease ends, which is before the leader is given up.
+    if (leader !== undefined && (!joint || this.#member.startsRefused(nowMs) === null)) return false;
     const refuse = (response: ApiResponse) => outbox.emit({ kind: 'answer', requestId, response });
     if (joint?.peer !== node || !this.#isVoterListCurrent(joint) || !autonomy.mayBreakTie)
       refuse(refusal('GO_ON_REFUSED', { node, self: options.name, problem: this.#newerDataText(node) }));
@@ -414,13 +404,20 @@ export class TieBreak {
 
   #mayFence(joint: JointAuthority): boolean {
     const { fenceSetup, autonomy } = this.#context;
-    const isAllowed = this.#requests.first ? autonomy.mayBreakTie : autonomy.mayFenceInTie;
+    // A fencing that has already succeeded counts in maintenance too. An operator has asked a leader for it.
+    const isRequested = this.#requests.first || this.#isProven(joint);
+    const isAllowed = isRequested ? autonomy.mayBreakTie : autonomy.mayFenceInTie;
     return (
       isAllowed &&
       fenceSetup.enabled &&
       this.#isVoterListCurrent(joint) &&
       this.#fencing.hasPowerDevice(joint.peer)
     );
+  }
+
+  #isProven(joint: JointAuthority): boolean {
+    const known = this.#context.fenceRuns.proofOf(joint.peer, this.#newestIncarnation(joint));
+    return breaksTie(known?.method ?? 'fabric');
   }
 
   #windDownFencing(): void {

@@ -1,7 +1,9 @@
 import { type DeviceLevel, type FenceDevice, targetName } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
+import type { PeerFinding } from '../io.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
+import type { TieProblem } from './tie-state.ts';
 
 /** Exit codes of a fence agent's `status` action. */
 const STATUS = { on: 0, off: 2 };
@@ -27,8 +29,13 @@ interface Round {
  * Looks for evidence that the other of two voters cannot be fencing this node, so that this node need not wait for its
  * turn (rule 14). Either the peer's power is off, or a device responds while the peer is silent on that device's
  * network. Evidence decides only when to fence; it confirms nothing.
+ *
+ * An order cannot be recalled, so a first probe precedes everything else. A peer that has responded may already have
+ * sent one, and its later silence does not count. If it does not respond, this node may be the silent one.
  */
 export class TieEvidence {
+  /** The last error of a query, while no device responds. */
+  problem: TieProblem | undefined;
   readonly #context: NodeContext;
   readonly #runIds: RunIds;
   #round: Round | undefined;
@@ -38,6 +45,9 @@ export class TieEvidence {
   /** The start of the last round, if no device responded to it. */
   #unansweredMs: number | undefined;
   #hasDeviceReturned = false;
+  /** The token of the first probe while it is in flight, and then its finding. */
+  #first: number | PeerFinding | undefined;
+  #wasPresent = false;
 
   constructor(context: NodeContext, runIds: RunIds) {
     this.#context = context;
@@ -46,6 +56,16 @@ export class TieEvidence {
 
   get isPeerDown(): boolean {
     return this.#context.nowMs < this.#downUntilMs;
+  }
+
+  /** Whether the first probe is in flight, on which this node's turn depends. */
+  get isProbing(): boolean {
+    return typeof this.#first === 'number';
+  }
+
+  /** Whether the peer may have found this node silent, and may have ordered its fencing without waiting. */
+  get mayHaveBeenSilent(): boolean {
+    return this.#first === 'silent' || this.#first === 'cutOff';
   }
 
   /** Returns true if the devices were out of reach, and have not been queried again since the given time. */
@@ -61,22 +81,31 @@ export class TieEvidence {
   }
 
   /** @param levelsOf returns the fencing levels of the peer, reduced to their power fence devices */
-  advance(peer: string, levelsOf: () => readonly DeviceLevel[]): void {
-    const { nowMs, outbox } = this.#context;
+  advance(peer: string, levelsOf: () => readonly DeviceLevel[], canProbe: boolean): void {
+    const { nowMs } = this.#context;
     if (!this.#round && nowMs >= this.#nextRoundMs) this.#startRound(peer, levelsOf());
     const round = this.#round;
-    if (!round || nowMs < (round.probeAtMs ?? NEVER)) return;
+    if (!round) return;
+    this.#wasPresent ||= !canProbe;
+    this.#first ??= canProbe ? this.#probe() : 'present';
+    if (nowMs < (round.probeAtMs ?? NEVER)) return;
     round.probeAtMs = NEVER;
-    round.probe = this.#runIds.next();
-    outbox.emit({ kind: 'probePeer', token: round.probe });
+    if (!this.#wasPresent) round.probe = this.#probe();
+    this.#finishIfDone(round);
+  }
+
+  #probe(): number {
+    const token = this.#runIds.next();
+    this.#context.outbox.emit({ kind: 'probePeer', token });
+    return token;
   }
 
   /** Handles a fence agent's result. Returns false if the run is not one of these queries. */
-  result({ runId, rcCode }: FenceResult): boolean {
+  result({ runId, rcCode, reason = 'the fence agent failed' }: FenceResult): boolean {
     const round = this.#round;
     const device = round?.queries.get(runId);
     if (!round || !device) return false;
-    const { nowMs, timing } = this.#context;
+    const { nowMs, wallMs, timing } = this.#context;
     round.queries.delete(runId);
     if (rcCode === STATUS.off) round.off.add(device);
     if (round.levels.some((level) => level.every((each) => round.off.has(each)))) this.#foundDown();
@@ -87,16 +116,22 @@ export class TieEvidence {
       round.probeAtMs = nowMs + (wasCutOff ? timing.linksReturnMs : 0);
       this.#hasDeviceReturned ||= this.#unansweredMs !== undefined;
       this.#unansweredMs = undefined;
+      this.problem = undefined;
+    } else if (round.probeAtMs === undefined) {
+      this.problem = { reason, atMs: wallMs, failures: (this.problem?.failures ?? 0) + 1 };
     }
     this.#finishIfDone(round);
     return true;
   }
 
-  probed(token: number, isSilent: boolean): void {
+  probed(token: number, finding: PeerFinding): void {
     const round = this.#round;
+    if (token !== this.#first && token !== round?.probe) return;
+    this.#wasPresent ||= finding === 'present';
+    if (token === this.#first) this.#first = finding;
     if (round?.probe !== token) return;
     round.probe = undefined;
-    if (isSilent) this.#foundDown();
+    if (finding === 'silent' && !this.#wasPresent) this.#foundDown();
     this.#finishIfDone(round);
   }
 
@@ -110,6 +145,9 @@ export class TieEvidence {
     this.#downUntilMs = Number.NEGATIVE_INFINITY;
     this.#unansweredMs = undefined;
     this.#hasDeviceReturned = false;
+    this.#first = undefined;
+    this.#wasPresent = false;
+    this.problem = undefined;
   }
 
   nextDeadlineMs(): number {

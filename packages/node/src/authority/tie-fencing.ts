@@ -90,13 +90,13 @@ export class TieFencing {
   }
 
   /** Looks for evidence that the target is down, with the levels that this node can run. */
-  gatherEvidence(target: string): void {
+  gatherEvidence(target: string, canProbe: boolean): void {
     const isUsable = (device: FenceDevice) => this.#mayRun(device, this.#context.options.name);
-    this.evidence.advance(target, () =>
+    const levelsOf = () =>
       this.levelsOf(target)
         .filter((level) => level.every(isUsable))
-        .map((level) => level.filter(isPowerDevice)),
-    );
+        .map((level) => level.filter(isPowerDevice));
+    this.evidence.advance(target, levelsOf, canProbe);
   }
 
   #mayRun(device: FenceDevice, node: string): boolean {
@@ -139,6 +139,7 @@ export class TieFencing {
   /** Starts the wait for this node's turn, and returns true once it is over. */
   #hasTurn({ target, delayMs }: FenceOrder): boolean {
     const { nowMs, outbox, oneWayPeers } = this.#context;
+    if (this.evidence.isProbing && !this.evidence.isPeerDown) return false;
     if (this.evidence.takeReturn() || this.waitsUntilMs === undefined) {
       this.waitsUntilMs = nowMs + delayMs;
       const problem = oneWayPeers.problem(target, nowMs);

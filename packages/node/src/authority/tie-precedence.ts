@@ -21,6 +21,8 @@ export interface TiePeer {
   readonly wasLeader: boolean;
   /** For the leader: the highest log index of which the peer is known to have learned that it is committed. */
   readonly settledIndex: number;
+  /** Whether this node may have been silent on the network of the fence devices. */
+  readonly mayHaveBeenSilent: boolean;
 }
 
 type Attributes = Readonly<Record<string, string>>;
@@ -55,7 +57,7 @@ export function tieDelayMs(
  */
 export function tieTurn(
   context: NodeContext,
-  { peer, wasLeader, settledIndex }: TiePeer,
+  { peer, wasLeader, settledIndex, mayHaveBeenSilent }: TiePeer,
   ownAttributes: Attributes,
 ): number {
   const { replica, autonomy, membership } = context;
@@ -69,6 +71,7 @@ export function tieTurn(
   // The peer may not know that this node yields, so the penalty must exceed every turn that the peer can choose.
   const yields =
     autonomy.yieldsInTie ||
+    mayHaveBeenSilent ||
     membership.ownHealth === 'isolated' ||
     isCutOffFromClients(context, ownAttributes);
   return turn + (yields ? 3 : 0);

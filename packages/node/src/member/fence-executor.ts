@@ -1,12 +1,17 @@
-import type { FenceResult } from '@holdfast/ports';
+import { targetName } from '@holdfast/fencing';
+import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
-import { fenceRun } from '../fence-setup.ts';
+import { fenceCommand, fenceRun } from '../fence-setup.ts';
 import type { NodeContext } from '../node-context.ts';
 import { logFenceRun } from './fence-run-log.ts';
 import type { RunIds } from './run-ids.ts';
 
+/** Time without a leader after which a node completes a reboot itself, in detection timeouts. */
+const LEADERLESS_DETECTIONS = 3;
+
 interface Running {
-  readonly leader: string;
+  /** The leader that ordered the run; undefined if this node runs it of its own accord. */
+  readonly leader: string | undefined;
   readonly command: FenceCommand;
   isCancelled?: true;
 }
@@ -24,6 +29,8 @@ export class FenceExecutor {
   /** Results of the newest term, resent if the leader missed one and repeats its command. */
   readonly #results = new Map<number, FenceAnswer>();
   #resultsTerm = 0;
+  /** Since when a run on this host has left its target off. */
+  #leftOffSinceMs = NEVER;
 
   constructor(context: NodeContext, runIds: RunIds, hasAuthority: () => boolean) {
     this.#context = context;
@@ -33,9 +40,39 @@ export class FenceExecutor {
 
   /** Cancels the device checks of a deposed leader, because its successor may need the device at once. */
   advance(): void {
-    const { leader } = this.#context.replica.consensus;
+    const { replica, fenceRuns, nowMs } = this.#context;
+    const { leader } = replica.consensus;
     for (const [runId, { command, leader: requester }] of this.#running)
       if (command.asksOnly && requester !== leader) this.#cancelCheck(runId);
+    this.#leftOffSinceMs = fenceRuns.leftOff.length > 0 ? Math.min(this.#leftOffSinceMs, nowMs) : NEVER;
+    if (nowMs >= this.nextDeadlineMs()) this.#switchOnAlone();
+  }
+
+  nextDeadlineMs(): number {
+    const { replica, timing } = this.#context;
+    const { leaderlessSinceMs = NEVER } = replica.consensus;
+    return Math.max(leaderlessSinceMs, this.#leftOffSinceMs) + LEADERLESS_DETECTIONS * timing.detectionMs;
+  }
+
+  /**
+   * Completes the reboots that no leader can complete, because the cluster may have no quorum until the fenced node is
+   * back. This needs no authority, as a node that boots has none (rule 6).
+   */
+  #switchOnAlone(): void {
+    const { fenceRuns, fenceSetup, replica, outbox, options } = this.#context;
+    this.#leftOffSinceMs = NEVER;
+    for (const run of fenceRuns.leftOff) {
+      fenceRuns.markSwitchedOn(run);
+      const { target, targetIncarnation, powerOn } = run;
+      for (const device of fenceSetup.devices.filter(({ id }) => powerOn?.includes(id))) {
+        const runId = this.#runIds.next();
+        const attempt = { attemptId: -runId, host: options.name, target, targetIncarnation, device };
+        const action = { ...device.actions.on, targetName: targetName(device, target) };
+        const command = fenceCommand({ ...attempt, ...action }, replica.consensus.term);
+        this.#running.set(runId, { leader: undefined, command });
+        outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
+      }
+    }
   }
 
   accept(leader: string, command: FenceCommand): void {
@@ -87,7 +124,8 @@ export class FenceExecutor {
     const problem = result.timedOut
       ? 'the fence agent timed out'
       : `the fence agent failed (exit code ${result.rcCode ?? 'unknown'})`;
-    this.#respond(running.leader, command, ok, ok ? '' : (result.reason ?? problem));
+    if (running.leader !== undefined)
+      this.#respond(running.leader, command, ok, ok ? '' : (result.reason ?? problem));
     return true;
   }
 

@@ -25,6 +25,7 @@ export class LocalFenceRuns {
   /** How often this node has transferred leadership because it was to be fenced. */
   leadershipTransfers = 0;
   readonly #runs = new Map<number, Run>();
+  readonly #switchedOn = new WeakSet<Run>();
 
   started(runId: number, run: Omit<Run, 'done' | 'tookMs'>): void {
     this.#runs.set(runId, { ...run, done: false, tookMs: 0 });
@@ -52,6 +53,15 @@ export class LocalFenceRuns {
     return [...this.#runs.values()].find(
       (run) => run.done && run.target === target && run.targetIncarnation >= incarnation,
     );
+  }
+
+  /** The successful runs that have left a host off, and for which neither the log nor this node has taken over. */
+  get leftOff(): Readonly<Run>[] {
+    return [...this.#runs.values()].filter((run) => run.done && run.powerOn && !this.#switchedOn.has(run));
+  }
+
+  markSwitchedOn(run: Readonly<Run>): void {
+    this.#switchedOn.add(run);
   }
 
   /** Returns true while an agent is running against this target. */

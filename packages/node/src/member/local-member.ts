@@ -274,6 +274,7 @@ export class LocalMember implements MemberFacts {
       this.#memory.nextDeadlineMs(),
       this.#quorumLoss.nextDeadlineMs(),
       this.#watchdog.nextDeadlineMs(),
+      this.#fences.nextDeadlineMs(),
       hasLeader && (!this.admitted || this.#mustAnnounce) ? this.#helloAtMs : NEVER,
       hasLeader && this.admitted ? Math.min(this.#reporter.nextDeadlineMs(), leaveAtMs) : NEVER,
     );

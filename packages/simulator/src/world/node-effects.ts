@@ -150,16 +150,21 @@ export class NodeEffects {
     );
   }
 
-  /** The other voter is silent if it is off, or cut off from the network of the fence device. */
+  /** The other voter is silent if it is off, or if either host is cut off from the network of the fence device. */
   #probePeer(host: SimulatedHost, token: number): void {
     const world = this.#world;
-    const peer = host.node?.inspect().voters.find((name) => name !== host.name) ?? '';
+    const peer = host.node?.inspect().voters.find((name) => name !== host.name) ?? host.name;
     const isAway = () =>
-      peer !== '' && (!world.host(peer).powered || world.fencing.faults.outOfReach.has(peer));
+      !world.isOn(peer) || [peer, host.name].some((name) => world.fencing.faults.outOfReach.has(name));
     const wasAway = isAway();
     this.#feedBack(host, (deliver) =>
       world.queue.after(PROBE_MS, () =>
-        deliver((nowMs) => ({ kind: 'peerProbed', nowMs, token, isSilent: wasAway && isAway() })),
+        deliver((nowMs) => ({
+          kind: 'peerProbed',
+          nowMs,
+          token,
+          finding: wasAway && isAway() ? 'silent' : 'present',
+        })),
       ),
     );
   }
