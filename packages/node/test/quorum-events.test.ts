@@ -38,6 +38,15 @@ test('the last node logs the loss of the leader and of quorum once, and then the
   expect(world.run(30_000, () => logged(world, [last], /^quorum-reached$/).length === 2)).toBe(true);
 });
 
+test('a loss of quorum is logged although the last node, which seems isolated, still only suspects the others', () => {
+  const { world, leader, followers } = running();
+  const [other = '', last = ''] = followers;
+  for (const name of [leader, other]) world.kill(name, true);
+  world.run(3000);
+  expect(logged(world, [last], /^peer-lost$/)).toEqual([]);
+  expect(logged(world, [last], /^quorum-lost$/)).toHaveLength(1);
+});
+
 test('the loss of the leader alone is no loss of quorum', () => {
   const { world, leader, followers } = running();
   world.kill(leader, true);

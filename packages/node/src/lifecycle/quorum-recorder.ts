@@ -74,11 +74,15 @@ export class QuorumRecorder {
     outbox.log('info', 'quorum-reached', `${node} has quorum`, { node, term, ...loss });
   }
 
-  /** Also true for a node that is only suspected, or that responds again but is still on probation. */
+  /**
+   * Also true for a node that is only suspected, or that responds again but is still on probation. A node that seems
+   * isolated suspects its peers for much longer than the detection timeout, but has no quorum meanwhile.
+   */
   #mayBeReachable(name: string): boolean {
     const { membership, timing, nowMs } = this.#context;
     const state = membership.stateOf(name);
-    if (state === 'suspected' || isVotePresent(this.#context, name)) return true;
-    return state !== 'left' && nowMs - membership.contactMs(name) < timing.leaseMs;
+    if (isVotePresent(this.#context, name)) return true;
+    const limitMs = state === 'suspected' ? timing.detectionMs : timing.leaseMs;
+    return state !== 'left' && nowMs - membership.contactMs(name) < limitMs;
   }
 }
