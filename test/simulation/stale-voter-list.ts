@@ -49,8 +49,8 @@ export function pauseLeaderWithStalePeer(seed: number): StaleVoterListResult {
   const fencedBefore = world.fencing.executed;
   world.observeQuorum();
   world.host(leader).pause();
-  // This is longer than a node waits before it uses a fence device that has never fenced its peer.
-  run.run(60_000);
+  // This is longer than the last turn in a tie (rule 14).
+  run.run(600_000);
   world.host(leader).resume();
   run.run(20_000);
   return {
