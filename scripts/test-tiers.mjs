@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 /**
  * @typedef {'quick' | 'system' | 'soak' | 'kernel'} Tier
- * @typedef {{ path: string, tags: string[], hasSoakCases: boolean }} TestFile
+ * @typedef {{ path: string, tags: string[], hasSoakCases: boolean, hasMocks: boolean }} TestFile
  * @typedef {{ name: string, takes: (file: TestFile) => boolean, workers: number, sharesProcess?: boolean }} Phase
  */
 
@@ -33,6 +33,7 @@ const isIn =
   ({ path }) =>
     folders.some((folder) => path.startsWith(folder));
 
+const isPure = isIn(...PURE, 'test/structure/', 'test/conformance/scheduler/');
 const isCluster = isIn('test/cluster/', 'test/browser/');
 /** @type {Phase['takes']} */
 const isExclusive = ({ tags }) => tags.includes('exclusive') || tags.includes('kernel');
@@ -44,8 +45,9 @@ const isExclusive = ({ tags }) => tags.includes('exclusive') || tags.includes('k
 const PHASES = [
   {
     // These tests change no global state. Sharing a process saves importing the source again for each file.
+    // A mock does not reach the modules that an earlier file has loaded.
     name: 'pure packages and structure',
-    takes: isIn(...PURE, 'test/structure/', 'test/conformance/scheduler/'),
+    takes: (file) => isPure(file) && !file.hasMocks,
     workers: 2,
     sharesProcess: true,
   },
@@ -106,7 +108,8 @@ export function listTestFiles(root) {
     .filter((path) => path.endsWith('.test.ts'))
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8');
-      return { path, tags: moduleTagsOf(text), hasSoakCases: text.includes("'soak'") };
+      const hasMocks = /^vi\.mock\(/m.test(text);
+      return { path, tags: moduleTagsOf(text), hasSoakCases: text.includes("'soak'"), hasMocks };
     });
 }
 

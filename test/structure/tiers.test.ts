@@ -36,6 +36,14 @@ test('only tests that change no global state share a process', () => {
   expect(shared.filter((path) => !pure.some((folder) => path.startsWith(folder)))).toEqual([]);
 });
 
+test('a file that mocks a module has its own process', () => {
+  const phases = TIERS.flatMap((tier) => phasesOf(tier, files));
+  const shared = phases.flatMap(({ sharesProcess, paths }) => (sharesProcess ? paths : []));
+  const mocking = sources.filter(({ text }) => /\bvi\.(mock|doMock)\(/.test(text)).map(({ path }) => path);
+  expect(mocking).not.toEqual([]);
+  expect(mocking.filter((path) => shared.includes(path))).toEqual([]);
+});
+
 describe('a skipped test', () => {
   const [allowed] = ALLOWED_SKIPS;
 

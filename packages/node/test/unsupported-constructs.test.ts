@@ -7,9 +7,7 @@ import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
-// The spy lets a test store a configuration that an earlier version accepted. Modules are reset because other test
-// files may share this process, and the modules that they loaded do not use the spy.
-vi.hoisted(() => vi.resetModules());
+// The spy lets a test store a configuration that an earlier version accepted.
 vi.mock('../src/api/unsupported-error.ts', { spy: true });
 
 const guest = (id: string): AttributeBlock => ({
