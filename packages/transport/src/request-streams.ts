@@ -16,6 +16,8 @@ export async function sendRequest(
   const stream = await connection.newStream(REQUEST_PROTOCOL, { signal: request.signal });
   try {
     const frames = readFrames(stream, { count: 1, maxBytes: limits.maxFrameBytes, signal: request.signal });
+    // If the peer has reset the stream, `send` throws and nothing awaits the frames. Their rejection would be fatal.
+    frames.catch(() => undefined);
     stream.send(encodeFrame(Buffer.from(request.protocol), MAX_PROTOCOL_BYTES));
     stream.send(encodeFrame(request.bytes, limits.maxFrameBytes));
     const [response] = await frames;
