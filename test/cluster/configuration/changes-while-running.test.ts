@@ -4,7 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseStatements } from '@holdfast/formats';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { editConfiguration } from '../../../packages/admin/src/configuration/edit-configuration.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
@@ -74,6 +74,10 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
   });
 
   afterAll(() => room.close());
+
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+  });
 
   const client = () => room.machines[0]!.client;
 

@@ -223,7 +223,8 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
           beganMs = Date.now();
           await room.cut(idle);
           await until('a reset', delayMs + 40_000, () => orders().length > 0);
-          await until('its return', 20_000, () => idle.poweredOn);
+          // The power-on is an order of its own, for which the device takes as long.
+          await until('its return', delayMs + 20_000, () => idle.poweredOn);
           // A rebooted node that wrongly fenced its peer would do so now. A request is pending as soon as it is sent.
           await pause(8000);
           expect(room.power.pending).toBe(0);
