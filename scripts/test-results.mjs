@@ -23,6 +23,11 @@ export const ALLOWED_SKIPS = [
     name: '',
     reason: 'Pacemaker 3, which Debian 12 does not have, could not be downloaded',
   },
+  {
+    file: 'test/conformance/status/status.test.ts',
+    name: 'the status of a generated cluster',
+    reason: 'the clusters are generated with Pacemaker 3, which could not be downloaded',
+  },
 ];
 
 /**
