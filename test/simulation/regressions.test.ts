@@ -274,6 +274,9 @@ describe('regression seeds of the operator mode', () => {
       'a lost node became one of two voters and kept feeding its watchdog, whose timeout still counted',
     ],
     [7100083, 'a reset that an operator had ordered before a clean exit was taken for a fault'],
+    [7300015, 'a migration in an aborted transition waited for probes that would never start'],
+    [7300300, 'the cluster was reported as stopped after the maintenance of an absent node had ended'],
+    [7300306, 'the cluster was reported as stopped although maintenance had ended just before the release'],
     [7201026, 'a node was lost before the removal of its vote was committed, and could not be confirmed off'],
   ])('%i: %s', (seed) => {
     expect(operatorSeed(seed).findings).toEqual([]);

@@ -115,8 +115,10 @@ export class ActionDispatcher {
       return 'impossible';
     const { incarnation } = record;
     if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
-    // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded.
-    if (!record.probed && hasOpenProbe(walker, node)) return 'wait';
+    // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded. An aborted transition
+    // starts no more probes, so an action that survives the abort would wait for ever.
+    if (!record.probed && hasOpenProbe(walker, node))
+      return walker.phase === 'draining' ? 'impossible' : 'wait';
     const holding = this.#ownership.holdingFor(action, node);
     if (holding) {
       // The instance has just stopped elsewhere and its release is in flight. A grant that follows the release in the
