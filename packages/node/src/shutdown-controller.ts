@@ -122,15 +122,17 @@ export class ShutdownController {
     );
   }
 
-  /** Returns the other nodes that may run resources. One that has announced a clean exit has stopped its own. */
+  /** Returns the nodes that may run resources. One that exits cleanly without being released has stopped its own. */
   #unconfirmed(): string[] {
-    const { replica, membership, options } = this.#context;
-    const hasLeft = ({ name, status, incarnation }: MemberRecord) =>
-      status === 'admitted' &&
-      membership.stateOf(name) === 'left' &&
-      membership.peer(name)?.incarnation === incarnation;
-    return unconfirmedNodes(replica.state, replica.facts)
-      .filter((each) => each.name !== options.name && !hasLeft(each))
+    const { replica, membership, options, maintenanceScope } = this.#context;
+    const hasStopped = ({ name, status, incarnation }: MemberRecord) =>
+      name === options.name
+        ? status !== 'left'
+        : status === 'admitted' &&
+          membership.stateOf(name) === 'left' &&
+          membership.peer(name)?.incarnation === incarnation;
+    return unconfirmedNodes(replica, maintenanceScope)
+      .filter((each) => !hasStopped(each))
       .map(({ name }) => name);
   }
 

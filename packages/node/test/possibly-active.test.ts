@@ -202,6 +202,17 @@ describe('a stop of the whole cluster', () => {
     cluster.isolate('n3');
     expect([stopAll(cluster), cluster.where('db')]).toEqual([Array(2).fill('the cluster has stopped'), []]);
   });
+
+  test.each([
+    ['true', 'the cluster has stopped'],
+    ['false', 'the cluster has stopped, but resources may still be running on n3'],
+  ])('names a node that left its resources running, unless maintenance=%s covers them', (value, text) => {
+    const cluster = new CrmCluster(`${FENCING}\n${DB}`);
+    cluster.load('node n3 attributes maintenance=true');
+    cluster.stopDaemon('n3');
+    cluster.load(`node n3 attributes maintenance=${value}`);
+    expect([stopAll(cluster), cluster.where('db')]).toEqual([Array(2).fill(text), ['n3']]);
+  });
 });
 
 describe('a resource that is deleted while the daemon of its node is stopped', () => {

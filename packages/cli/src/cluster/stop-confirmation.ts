@@ -46,7 +46,7 @@ async function readUnconfirmed(
 }
 
 function requireNone(unconfirmed: readonly string[]): void {
-  const problem = 'the other nodes have stopped without contact or a fencing confirmation';
+  const problem = 'the cluster has stopped, but neither a stop nor fencing was confirmed there';
   if (unconfirmed.length > 0)
     throw new HoldfastError('STOP_UNCONFIRMED', { nodes: listed(unconfirmed), problem });
 }

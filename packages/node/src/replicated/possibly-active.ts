@@ -1,4 +1,5 @@
 import { type ConfigurationFacts, holdingSubject, promotedHolding } from '@holdfast/model';
+import type { MaintenanceScope } from './maintenance-scope.ts';
 import { isMerelyExpired, type MemberRecord } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
@@ -55,9 +56,14 @@ export function possiblyActiveOn(
   return found;
 }
 
-/** Returns the nodes that may run resources, other than those that a node has deliberately left running. */
-export function unconfirmedNodes(state: ReplicatedState, facts: ConfigurationFacts): MemberRecord[] {
-  return [...state.members.values()].filter(
-    ({ name, status }) => status !== 'left' && possiblyActiveOn(state, facts, name).length > 0,
+/** Returns the nodes that may run resources, other than those that a node has left running and that are still unmanaged. */
+export function unconfirmedNodes(
+  { state, facts }: { readonly state: ReplicatedState; readonly facts: ConfigurationFacts },
+  maintenance: MaintenanceScope,
+): MemberRecord[] {
+  return [...state.members.values()].filter(({ name, status }) =>
+    possiblyActiveOn(state, facts, name).some(
+      (instance) => status !== 'left' || !maintenance.coversInstance(instance, name),
+    ),
   );
 }

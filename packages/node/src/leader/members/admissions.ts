@@ -355,9 +355,9 @@ export class Admissions {
     const { replica, nowMs, timing, maintenanceScope } = this.#context;
     this.#stopAllSinceMs = Math.min(this.#stopAllSinceMs, nowMs);
     if (nowMs >= this.#stopAllSinceMs + STOP_ALL_FENCING_MS || maintenanceScope.coversCluster) return false;
-    const waits = unconfirmedNodes(replica.state, replica.facts).some(
+    const waits = unconfirmedNodes(replica, maintenanceScope).some(
       ({ name, status, watchdogMs }) =>
-        (status !== 'admitted' && watchdogMs !== null) ||
+        (status !== 'admitted' && status !== 'left' && watchdogMs !== null) ||
         (status === 'lost' && this.#fencing.enabled && this.#fencing.queue.backOff.failures(name) === 0),
     );
     if (waits) this.#recheckIn(timing.heartbeatMs);
@@ -365,8 +365,8 @@ export class Admissions {
   }
 
   #sendReleased(node: string, incarnation: number): void {
-    const { replica, outbox } = this.#context;
-    const unconfirmed = unconfirmedNodes(replica.state, replica.facts).map(({ name }) => name);
+    const { replica, outbox, maintenanceScope } = this.#context;
+    const unconfirmed = unconfirmedNodes(replica, maintenanceScope).map(({ name }) => name);
     outbox.send(node, { kind: 'released', incarnation, unconfirmed });
   }
 
