@@ -128,6 +128,15 @@ describe.each(['n1', 'n2'])('with the service on %s', (node) => {
     expect(resets(cluster)).toEqual([]);
   });
 
+  test('a node that is stopping its resources for standby does not reset the one that can take them', () => {
+    const cluster = serving(node);
+    cluster.slow.set(`${node} stop web`, 15_000);
+    cluster.load(`node ${node} attributes standby=on`);
+    cluster.cut('n1', 'n2');
+    cluster.run(300_000);
+    expect([resets(cluster), cluster.where('web')]).toEqual([[node], [other(node)]]);
+  });
+
   test('a node in standby fences one that serves only once that is down', () => {
     const cluster = serving(node);
     cluster.load(`node ${other(node)} attributes standby=on`);

@@ -98,19 +98,30 @@ function longestFencingMs(context: NodeContext, levels: readonly DeviceLevel[]):
 }
 
 /** Returns false if this node would start nothing, because it is in standby, drained or in maintenance. */
-function canTakeOver({ replica, options, maintenanceScope }: NodeContext, transient: Attributes): boolean {
+function canTakeOver(context: NodeContext, transient: Attributes): boolean {
+  const { name } = context.options;
+  return !isStandby(context, name, transient) && !context.maintenanceScope.coversNode(name);
+}
+
+function isStandby({ replica }: NodeContext, name: string, transient: Attributes): boolean {
   const { drain, configuration } = replica.state;
-  const node = configuration.configuration.nodes.find(({ name }) => name === options.name);
-  const isStandby = isTrue(transient.standby) || isTrue(plainValue(node?.attributes ?? [], 'standby'));
-  return !isStandby && drain.standbyNode !== options.name && !maintenanceScope.coversNode(options.name);
+  const node = configuration.configuration.nodes.find((each) => each.name === name);
+  const permanent = plainValue(node?.attributes ?? [], 'standby');
+  return isTrue(transient.standby) || isTrue(permanent) || drain.standbyNode === name;
+}
+
+/** Returns true if the log shows that a node is to stop everything that it runs. */
+function isBeingVacated(context: NodeContext, name: string): boolean {
+  const { attributes, holdings } = context.replica.state;
+  return (
+    isStandby(context, name, attributes.of(name)) &&
+    ![...holdings.heldAt(name)].some((instance) => context.maintenanceScope.coversInstance(instance, name))
+  );
 }
 
 /** Returns a positive number if this node goes first. Given the same log, the peer gets the opposite sign. */
-function comparePrecedence(
-  { replica, options, fenceSetup }: NodeContext,
-  peer: string,
-  wasLeader: boolean,
-): number {
+function comparePrecedence(context: NodeContext, peer: string, wasLeader: boolean): number {
+  const { replica, options, fenceSetup } = context;
   const { state, facts } = replica;
   const { holders, holdings, members } = state;
   // Both nodes must reach the same result. An older peer counts every record, and reads no template, default or rule.
@@ -136,9 +147,11 @@ function comparePrecedence(
   const other = weights.get(peer)!;
   const { devices } = fenceSetup;
   const leaves = (name: string) => Number(members.get(name)?.leaving === true);
+  const isVacated = (name: string) => Number(!mayBeOlder && isBeingVacated(context, name));
   const serves = (name: string) => Number(!mayBeOlder && holdings.mayHold(name));
   return (
     leaves(peer) - leaves(options.name) ||
+    isVacated(peer) - isVacated(options.name) ||
     serves(options.name) - serves(peer) ||
     own.importance - other.importance ||
     Math.min(1, own.count) - Math.min(1, other.count) ||
