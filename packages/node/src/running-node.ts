@@ -131,7 +131,7 @@ export class RunningNode {
     });
     const runIds = new RunIds();
     const fenceAgents = new FenceMetadataCache(outbox, runIds);
-    const fenceRuns = new LocalFenceRuns();
+    const fenceRuns = new LocalFenceRuns(stored.records, (batch) => persist(batch, () => undefined));
     const dirtyFlags = new DirtyFlags();
     const mesh = new Mesh(replica, self);
     const base = { options, timing, outbox, replica, membership, mesh, random, incarnation, nowMs, wallMs };

@@ -103,3 +103,23 @@ test.each(['n1', 'n2'])('%s of two nodes comes back from a reset in maintenance'
   expect(cluster.run(5000, () => cluster.off.has(node))).toBe(true);
   expect(cluster.run(30_000, () => cluster.host(node).node?.inspect().authority === true)).toBe(true);
 });
+
+test.each([
+  ['at once', ['off n2', 'on n2'], 0],
+  ['an hour later', ['off n2'], 3_600_000],
+])(
+  'a daemon that dies while it fences its peer, and returns %s, gives the orders %j',
+  (_, expected, awayMs) => {
+    const cluster = new PowerCluster(`${powerDevice()}\n${WEB}`);
+    cluster.offMs = 20_000;
+    cluster.hang('n2');
+    cluster.run(10_000, () => cluster.orders.length > 0);
+    cluster.run(500);
+    cluster.kill('n1', false);
+    cluster.run(awayMs);
+    cluster.boot('n1');
+    cluster.run(120_000);
+    expect(actionsOf(cluster)).toEqual(expected);
+    expect(cluster.leader() !== undefined).toBe(awayMs === 0);
+  },
+);

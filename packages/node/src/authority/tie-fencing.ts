@@ -174,7 +174,7 @@ export class TieFencing {
       const { target, targetIncarnation, device, timeoutMs, powerOn } = attempt;
       this.#orderedUntilMs ??= nowMs + this.#usualDurationMs(target, timeoutMs);
       const note = { target, targetIncarnation, method: attempt.proves ?? null, device: device.id };
-      fenceRuns.started(runId, { ...note, ...(powerOn && { powerOn }), untilMs: nowMs + timeoutMs });
+      fenceRuns.started(runId, { ...note, ...(powerOn && { powerOn }) }, this.#context, timeoutMs);
       outbox.emit({ kind: 'runFence', run: fenceRun(fenceCommand(attempt, replica.consensus.term), runId) });
     }
   }

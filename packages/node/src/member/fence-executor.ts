@@ -4,10 +4,13 @@ import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
 import type { NodeContext } from '../node-context.ts';
 import { logFenceRun } from './fence-run-log.ts';
+import type { Reboot } from './local-fence-runs.ts';
 import type { RunIds } from './run-ids.ts';
 
 /** Time without a leader after which a node completes a reboot itself, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 3;
+/** An interrupted reboot is not completed later than this, as somebody may be repairing the host. Milliseconds. */
+const LATEST_POWER_ON_MS = 600_000;
 
 interface Running {
   /** The leader that ordered the run; undefined if this node runs it of its own accord. */
@@ -45,38 +48,58 @@ export class FenceExecutor {
     for (const [runId, { command, leader: requester }] of this.#running)
       if (command.asksOnly && requester !== leader) this.#cancelCheck(runId);
     this.#leftOffSinceMs = fenceRuns.leftOff.length > 0 ? Math.min(this.#leftOffSinceMs, nowMs) : NEVER;
-    if (nowMs >= this.nextDeadlineMs()) this.#switchOnAlone();
+    if (nowMs >= this.#leaderlessDueMs()) {
+      this.#leftOffSinceMs = NEVER;
+      for (const run of fenceRuns.leftOff) this.#switchOnAlone(run);
+    }
+    this.#completeInterrupted();
   }
 
   nextDeadlineMs(): number {
+    const { fenceRuns, nowMs, wallMs } = this.#context;
+    return Math.min(this.#leaderlessDueMs(), nowMs + (fenceRuns.interrupted?.endsAtMs ?? NEVER) - wallMs);
+  }
+
+  #leaderlessDueMs(): number {
     const { replica, timing } = this.#context;
     const { leaderlessSinceMs = NEVER } = replica.consensus;
     return Math.max(leaderlessSinceMs, this.#leftOffSinceMs) + LEADERLESS_DETECTIONS * timing.detectionMs;
   }
 
   /**
-   * Completes the reboots that no leader can complete, because the cluster may have no quorum until the fenced node is
+   * Completes the reboot of the other of two voters, once the device must have carried out the `off`. With more voters,
+   * a leader may be fencing the target again, and power from one of two supplies would void its confirmation.
+   */
+  #completeInterrupted(): void {
+    const { fenceRuns, replica, wallMs } = this.#context;
+    const reboot = fenceRuns.interrupted;
+    if (!reboot || wallMs < reboot.endsAtMs) return;
+    const { leader, soleVoterNeeds } = replica.consensus;
+    const isNeeded = leader === undefined && soleVoterNeeds?.other === reboot.target;
+    if (isNeeded && wallMs < reboot.endsAtMs + LATEST_POWER_ON_MS) this.#switchOnAlone(reboot);
+    else fenceRuns.finishReboot(reboot);
+  }
+
+  /**
+   * Completes a reboot that no leader can complete, because the cluster may have no quorum until the fenced node is
    * back. This needs no authority, as a node that boots has none (rule 6).
    */
-  #switchOnAlone(): void {
+  #switchOnAlone(reboot: Reboot): void {
     const { fenceRuns, fenceSetup, replica, outbox, options } = this.#context;
-    this.#leftOffSinceMs = NEVER;
-    for (const run of fenceRuns.leftOff) {
-      fenceRuns.markSwitchedOn(run);
-      const { target, targetIncarnation, powerOn } = run;
-      for (const device of fenceSetup.devices.filter(({ id }) => powerOn?.includes(id))) {
-        const runId = this.#runIds.next();
-        const attempt = { attemptId: -runId, host: options.name, target, targetIncarnation, device };
-        const action = { ...device.actions.on, targetName: targetName(device, target) };
-        const command = fenceCommand({ ...attempt, ...action }, replica.consensus.term);
-        this.#running.set(runId, { leader: undefined, command });
-        outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
-      }
+    const { target, targetIncarnation, powerOn } = reboot;
+    fenceRuns.finishReboot(reboot);
+    for (const device of fenceSetup.devices.filter(({ id }) => powerOn?.includes(id))) {
+      const runId = this.#runIds.next();
+      const attempt = { attemptId: -runId, host: options.name, target, targetIncarnation, device };
+      const action = { ...device.actions.on, targetName: targetName(device, target) };
+      const command = fenceCommand({ ...attempt, ...action }, replica.consensus.term);
+      this.#running.set(runId, { leader: undefined, command });
+      outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
     }
   }
 
   accept(leader: string, command: FenceCommand): void {
-    const { outbox, replica, fenceRuns, nowMs } = this.#context;
+    const { outbox, replica, fenceRuns } = this.#context;
     if (command.asksOnly && command.timeoutMs === 0) {
       this.#cancelCheck(this.#runOf(command));
       return;
@@ -106,7 +129,7 @@ export class FenceExecutor {
     } = command;
     if (targetIncarnation !== undefined && action !== 'on') {
       const note = { target, targetIncarnation, method: proves, device, ...(powerOn && { powerOn }) };
-      fenceRuns.started(runId, { ...note, untilMs: nowMs + timeoutMs });
+      fenceRuns.started(runId, note, this.#context, timeoutMs);
     }
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }

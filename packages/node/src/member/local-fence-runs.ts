@@ -1,4 +1,5 @@
 import type { ProofMethod } from '@holdfast/fencing';
+import type { StoreOperation } from '@holdfast/ports';
 import type { FencingNote } from '@holdfast/protocol';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
@@ -16,6 +17,11 @@ interface Run {
   tookMs: number;
 }
 
+/** A reboot that may have left its target off. */
+export type Reboot = Pick<Run, 'target' | 'targetIncarnation' | 'powerOn'>;
+
+const REBOOT_KEY = 'fence-reboot';
+
 /**
  * Tracks fence agent runs on this host until the log records them. The leader that ordered a run may fail before it
  * commits the result, possibly because of that very run. The next leader checks these records before it fences the same
@@ -24,11 +30,33 @@ interface Run {
 export class LocalFenceRuns {
   /** How often this node has transferred leadership because it was to be fenced. */
   leadershipTransfers = 0;
+  /** A reboot that an earlier incarnation had ordered, with the wall clock time at which the order times out. */
+  interrupted: (Reboot & { readonly endsAtMs: number }) | undefined;
   readonly #runs = new Map<number, Run>();
-  readonly #switchedOn = new WeakSet<Run>();
+  readonly #switchedOn = new WeakSet<Reboot>();
+  readonly #persist: (batch: readonly StoreOperation[]) => void;
+  #stored: Reboot | undefined;
 
-  started(runId: number, run: Omit<Run, 'done' | 'tookMs'>): void {
-    this.#runs.set(runId, { ...run, done: false, tookMs: 0 });
+  constructor(records: ReadonlyMap<string, unknown>, persist: (batch: readonly StoreOperation[]) => void) {
+    this.interrupted = records.get(REBOOT_KEY) as LocalFenceRuns['interrupted'];
+    this.#stored = this.interrupted;
+    this.#persist = persist;
+  }
+
+  started(
+    runId: number,
+    note: Omit<Run, 'untilMs' | 'done' | 'tookMs'>,
+    { nowMs, wallMs }: { nowMs: number; wallMs: number },
+    timeoutMs: number,
+  ): void {
+    const run = { ...note, untilMs: nowMs + timeoutMs, done: false, tookMs: 0 };
+    this.#runs.set(runId, run);
+    const { target, targetIncarnation, powerOn } = run;
+    if (!powerOn) return;
+    this.interrupted = undefined;
+    this.#stored = run;
+    const value = { target, targetIncarnation, powerOn, endsAtMs: wallMs + timeoutMs };
+    this.#persist([{ op: 'put', key: REBOOT_KEY, value }]);
   }
 
   finished(runId: number, ok: boolean, tookMs: number): void {
@@ -36,16 +64,22 @@ export class LocalFenceRuns {
     if (!run) return;
     run.tookMs = tookMs;
     if (ok && run.method !== null) run.done = true;
-    else this.#runs.delete(runId);
+    else this.#drop(runId, run);
   }
 
   /** Drops the finished runs that the log records, or that a newer incarnation of the target has voided. */
   prune(state: ReplicatedState): void {
-    for (const [runId, { target, targetIncarnation, done }] of this.#runs) {
+    for (const [runId, run] of this.#runs) {
+      const { target, targetIncarnation, done } = run;
       const member = state.members.get(target);
       const known = (state.proofs.get(target)?.targetIncarnation ?? -1) >= targetIncarnation;
-      if (done && (known || !member || member.incarnation > targetIncarnation)) this.#runs.delete(runId);
+      if (done && (known || !member || member.incarnation > targetIncarnation)) this.#drop(runId, run);
     }
+  }
+
+  #drop(runId: number, run: Run): void {
+    this.#runs.delete(runId);
+    this.finishReboot(run);
   }
 
   /** Returns a successful run that fenced this incarnation of the target, or a later one. */
@@ -60,8 +94,13 @@ export class LocalFenceRuns {
     return [...this.#runs.values()].filter((run) => run.done && run.powerOn && !this.#switchedOn.has(run));
   }
 
-  markSwitchedOn(run: Readonly<Run>): void {
-    this.#switchedOn.add(run);
+  /** Records that this node need not switch the target on any more. */
+  finishReboot(reboot: Reboot): void {
+    this.#switchedOn.add(reboot);
+    if (reboot !== this.#stored) return;
+    this.#stored = undefined;
+    this.interrupted = undefined;
+    this.#persist([{ op: 'delete', key: REBOOT_KEY }]);
   }
 
   /** Returns true while an agent is running against this target. */
