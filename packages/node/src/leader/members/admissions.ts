@@ -309,7 +309,10 @@ export class Admissions {
     const { members } = replica.consensus.members;
     const isSelf = name === replica.consensus.self;
     const rest = members.voters.filter((voter) => voter.name !== name);
-    const successor = rest.find((voter) => !voter.witness && isPresent(this.#context, voter.name));
+    const candidates = rest.filter(({ witness }) => !witness);
+    const successor =
+      candidates.find((voter) => isPresent(this.#context, voter.name)) ??
+      candidates.find((voter) => this.#isFollowing(voter.name));
     if (isSelf && successor) {
       this.#recheckIn(timing.heartbeatMs);
       replica.consensus.transferLeadership(successor.name, nowMs);
@@ -401,13 +404,16 @@ export class Admissions {
    * a majority.
    */
   #anyoneElsePresent(self: string): boolean {
+    return [...this.#context.replica.state.members.values()].some(
+      ({ name, witness }) =>
+        name !== self && !witness && (isPresent(this.#context, name) || this.#isFollowing(name)),
+    );
+  }
+
+  /** Returns true if an admitted node responds to replication, although flap damping may still count it as lost. */
+  #isFollowing(name: string): boolean {
     const { state, consensus } = this.#context.replica;
-    for (const { name, witness, status } of state.members.values()) {
-      if (name === self || witness) continue;
-      if (isPresent(this.#context, name) || (status === 'admitted' && consensus.isActiveFollower(name)))
-        return true;
-    }
-    return false;
+    return state.members.get(name)?.status === 'admitted' && consensus.isActiveFollower(name);
   }
 
   #commit(name: string, commands: readonly ReplicatedCommand[], done: () => void): void {
