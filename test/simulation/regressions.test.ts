@@ -277,6 +277,8 @@ describe('regression seeds of the operator mode', () => {
     [7300015, 'a migration in an aborted transition waited for probes that would never start'],
     [7300300, 'the cluster was reported as stopped after the maintenance of an absent node had ended'],
     [7300306, 'the cluster was reported as stopped although maintenance had ended just before the release'],
+    [7400122, 'a leader could not leave while flap damping counted the only other voter as lost'],
+    [7401236, 'watchdog timeouts were shortened while the node with the slowest elections was fenced'],
     [7201026, 'a node was lost before the removal of its vote was committed, and could not be confirmed off'],
   ])('%i: %s', (seed) => {
     expect(operatorSeed(seed).findings).toEqual([]);

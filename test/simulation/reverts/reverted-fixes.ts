@@ -259,7 +259,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(WATCHDOG_FENCING, 'leaseOf(replica.state, name, timing)', 'timing.leaseMs'),
       // The lengthened watchdog timeout also covers a longer lease.
-      expression('node/src/member/watchdog-controller.ts', 'detectionTimeouts(replica.state, timing)', '[0]'),
+      expression('node/src/member/watchdog-controller.ts', 'Math.max(timing.detectionMs, ...others)', '0'),
     ],
     finding: /^S10-proof: .*watchdog/,
     seed: 10,

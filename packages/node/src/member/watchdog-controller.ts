@@ -1,7 +1,6 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
-import { detectionTimeouts } from '../timing.ts';
 
 /** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
 const ELECTION_DETECTIONS = 3;
@@ -142,12 +141,11 @@ export class WatchdogController {
     outbox.emit({ kind: 'watchdog', action: 'disarm' });
   }
 
+  /** Absent nodes count too, because an election can follow their return before a longer timeout is recorded. */
   #effectiveMs(): number {
     const { replica, timing } = this.#context;
-    return Math.max(
-      this.#armedMs,
-      ELECTION_DETECTIONS * Math.max(...detectionTimeouts(replica.state, timing)),
-    );
+    const others = [...replica.state.members.values()].map(({ detectionMs = 0 }) => detectionMs);
+    return Math.max(this.#armedMs, ELECTION_DETECTIONS * Math.max(timing.detectionMs, ...others));
   }
 
   #announce(watchdogMs: number | null): void {
