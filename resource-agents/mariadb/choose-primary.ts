@@ -34,7 +34,7 @@ export function choosePrimary(
 export function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
   const names = nodes.join(', ');
   const waiting = names ? `; waiting for ${names}` : '';
-  const texts = {
+  const texts: Partial<Record<typeof why, string>> = {
     'primary-lives': `${names} is still accepting writes`,
     'too-few': `the reachable replicas may be missing the latest commits${waiting}`,
     diverged: `the GTID histories of ${names || 'the instances'} have diverged`,
@@ -42,5 +42,5 @@ export function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { ki
     lagging: `no replica is known to be within the lag limit${waiting}`,
     'no-data': `no reachable instance has data${waiting}`,
   };
-  return texts[why];
+  return texts[why] ?? replication.refusalReason({ kind: 'refused', why, nodes });
 }

@@ -161,5 +161,7 @@ function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 're
       return `cannot promote any standby: WAL replay is paused on ${names}`;
     case 'no-data':
       return `cannot promote any standby: no reachable instance has data${waiting}`;
+    default:
+      return `cannot promote any standby: ${replication.refusalReason({ kind: 'refused', why, nodes })}`;
   }
 }

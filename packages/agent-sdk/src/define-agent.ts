@@ -1,3 +1,4 @@
+import type { CopyReport } from '@holdfast/model';
 import type { AgentContext } from './agent-context.ts';
 import type { Parameters } from './parameter.ts';
 
@@ -55,6 +56,8 @@ export interface Agent<P extends Parameters = Parameters> {
   readonly notify?: Handler<P>;
   readonly migrateTo?: Handler<P>;
   readonly migrateFrom?: Handler<P>;
+  /** Describes the data on this node for `holdfast db check`, without changing it, whether or not the resource runs. */
+  readonly inspect?: (context: AgentContext<P>) => Promise<Omit<CopyReport, 'node'>>;
   /** Applies changes to reloadable parameters. */
   readonly reload?: Handler<P>;
 }

@@ -1,3 +1,4 @@
+import { replicaReportToText } from '@holdfast/model';
 import { recordActive, wasActive } from './active-marker.ts';
 import { AgentContext } from './agent-context.ts';
 import type { Agent, AgentState } from './define-agent.ts';
@@ -39,6 +40,10 @@ export async function executeAction<P extends Parameters>(
     return { code: action === undefined ? EXIT_CODE.arguments : EXIT_CODE.ok, output };
   }
   try {
+    if (action === 'inspect' && agent.inspect) {
+      const report = await agent.inspect(contextOf(agent, options));
+      return { code: EXIT_CODE.ok, output: `${replicaReportToText({ ...report, node: '' })}\n` };
+    }
     if (action === 'stop') return { code: await stopDespiteParameters(agent, options) };
     return { code: await perform(agent, action, contextOf(agent, options)) };
   } catch (error) {

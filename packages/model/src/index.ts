@@ -73,6 +73,7 @@ export * from './replication/acknowledgement.ts';
 export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/data-position.ts';
 export * from './replication/promotion-choice.ts';
+export * from './replication/recorded-position.ts';
 export * from './replication/reinit-request.ts';
 export { withRecordsRenamed } from './replication/renamed-databases.ts';
 export * from './replication/replica-report.ts';

@@ -1,5 +1,9 @@
+import { statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import {
+  advancedRecord,
   type CopyReport,
+  type DataPosition,
   REINIT_RESPONSE,
   type ReplicationRecord,
   reinitRequestName,
@@ -9,12 +13,15 @@ import {
   replicationRecordName,
   replicationRecordToText,
   resourceIdOf,
+  sharesHistory,
 } from '@holdfast/model';
 import type { AgentContext } from '../agent-context.ts';
 import { CLUSTER_EXIT, clusterCommandError, runClusterCommand } from '../cluster-command.ts';
 import { AgentError } from '../exit-code.ts';
 
 const { notFound: NOT_FOUND, exists: EXISTS, noSuchAttribute: NO_SUCH_ATTRIBUTE } = CLUSTER_EXIT;
+/** The pause between two advances of the recorded position is half the age of the promotion, within these limits. */
+const ADVANCE_MS = { shortest: 10_000, longest: 300_000 };
 
 /**
  * Shared state of a replicated database: each replica's status report and the cluster's authoritative replication
@@ -71,6 +78,62 @@ export class ReplicationBoard {
     const known = await this.readRecord();
     if (written.code === NOT_FOUND || (known && replicationRecordToText(known) !== present)) return false;
     throw clusterCommandError('cibadmin', written);
+  }
+
+  /** Advances the position in the record if that is due. The primary calls this in each monitor. */
+  async advanceRecord(record: ReplicationRecord, reports: readonly CopyReport[]): Promise<void> {
+    const marker = join(this.#context.runFolder, `${this.#name}.advanced`);
+    const ageMs = Date.now() - (record.promotions.at(-1)?.atMs ?? 0);
+    const pauseMs = Math.min(ADVANCE_MS.longest, Math.max(ADVANCE_MS.shortest, ageMs / 2));
+    const lastMs = statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    const advanced = Math.abs(Date.now() - lastMs) >= pauseMs && advancedRecord(record, reports);
+    if (advanced && (await this.writeRecord(record, advanced))) writeFileSync(marker, '');
+  }
+
+  /**
+   * Takes over the record that a deleted resource has left for the database at this position, so that another name does
+   * not end its protection. Call this while there is no record, before reporting the position. Returns the record.
+   */
+  async adoptRecord(position: DataPosition): Promise<ReplicationRecord | undefined> {
+    const query = async (scope: string) =>
+      (await runClusterCommand(this.#context, ['cibadmin', '--query', '--scope', scope], [NOT_FOUND])).stdout;
+    const options = await query('crm_config');
+    for (const [, resource = '', text = ''] of options.matchAll(
+      / name="replication-of-([^"]+)" value="([^"]*)"/g,
+    )) {
+      const record = replicationRecordFromText(text);
+      if (!record?.since || !sharesHistory(position, record.since)) continue;
+      // A resource that still exists may run the original of which this database is a copy.
+      if ((await query('resources')).includes(`<primitive id="${resource}"`)) continue;
+      if (!(await this.writeRecord(undefined, record))) break;
+      const set = `<cluster_property_set id="${replicationRecordName(resource)}"/>`;
+      await runClusterCommand(this.#context, ['cibadmin', '--delete', '--xml-text', set], [NOT_FOUND]);
+      await this.noteInHistory(`took over the replication record of ${resource}`);
+      break;
+    }
+    return this.readRecord();
+  }
+
+  /** Returns the nodes that must report before the first promotion: all, until `clone-max` instances have reported. */
+  async expectedNodes(reports: readonly CopyReport[]): Promise<string[]> {
+    const reporting = reports.map(({ node }) => node);
+    if (reporting.length >= Number(this.#context.meta('clone_max') ?? 0)) return reporting;
+    const { stdout } = await runClusterCommand(this.#context, ['crm_node', '--list']);
+    const listed = [...stdout.matchAll(/^\S+ (\S+)/gm)].map(([, node = '']) => node);
+    return [...new Set([...reporting, ...listed])];
+  }
+
+  /** Adds a step that has changed or moved this node's data to the cluster's history, by way of a node attribute. */
+  async noteInHistory(text: string): Promise<void> {
+    this.#context.log('warn', text);
+    const value = `${new Date().toISOString().replace(/\.\d+/, '')} ${text}`;
+    await runClusterCommand(this.#context, [
+      'attrd_updater',
+      '--name',
+      `repair-of-${this.#resource}`,
+      '--update',
+      value,
+    ]);
   }
 
   /** Publishes this replica's status to the other replicas. */

@@ -42,6 +42,13 @@ export function dataBeyond(one: DataPosition, other: DataPosition): bigint {
   return amounts.reduce((sum, each) => sum + each, 0n);
 }
 
+/** Returns true if two positions have a branch in common, which shows that they belong to the same database. */
+export function sharesHistory(one: DataPosition, other: DataPosition): boolean {
+  return Object.entries(one).some(
+    ([name, stream]) => forkOf(stream, other[name] ?? EMPTY_STREAM) !== undefined,
+  );
+}
+
 /** Encodes a position as `NAME/AT/BRANCH@FROM,BRANCH@FROM` for each stream, joined by `:`. */
 export function dataPositionToText(position: DataPosition): string {
   const streams = Object.entries(position).map(([name, { at, branches }]) => {

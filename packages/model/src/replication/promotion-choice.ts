@@ -1,4 +1,5 @@
-import { compareData } from './data-position.ts';
+import { compareData, sharesHistory } from './data-position.ts';
+import { hasAdvanced, isOtherDatabase, isOutdated } from './recorded-position.ts';
 import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
@@ -11,7 +12,7 @@ export interface CopyChoice {
   /** Nodes whose replicas must all report if there is no record yet. */
   readonly expected: readonly string[];
   /**
-   * Whether commits that no reporting replica has may be lost. `within-lag-limit` accepts the loss only if a replica in
+   * Whether a failover may lose commits that no reporting replica has; the first promotion never may. `within-lag-limit` accepts the loss only if a replica in
    * the record's `withinLagLimit` list has reported.
    */
   readonly acceptsLoss: boolean | 'within-lag-limit';
@@ -22,8 +23,19 @@ export interface CopyChoice {
 /**
  * Why no replica may be promoted. `primary-lives`: a primary still accepts writes. `too-few`: all reporting replicas
  * may lack a commit. `stalled`: none applies its changes. `lagging`: none is known to be within the lag limit.
+ * `outdated`: the data is behind the recorded position. `unrelated`: it belongs to different databases. `recovering`: an
+ * instance that is starting may have newer data.
  */
-export type ChoiceRefusal = 'primary-lives' | 'too-few' | 'diverged' | 'no-data' | 'stalled' | 'lagging';
+export type ChoiceRefusal =
+  | 'primary-lives'
+  | 'too-few'
+  | 'diverged'
+  | 'no-data'
+  | 'stalled'
+  | 'lagging'
+  | 'outdated'
+  | 'unrelated'
+  | 'recovering';
 
 /** The replica chosen for promotion, or the reason why none can be promoted. */
 export type ChosenCopy =
@@ -43,6 +55,8 @@ export type ChosenCopy =
       readonly nodes: readonly string[];
     };
 
+type Refusal = Extract<ChosenCopy, { kind: 'refused' }>;
+
 /** Derives the data loss that a failover accepts from the parameters `synchronous` and `maximum_lag_on_failover`. */
 export function acceptedLoss(
   synchronous: string | undefined,
@@ -54,24 +68,31 @@ export function acceptedLoss(
 
 /** Chooses the replica that has every acknowledged commit, using reports made after replication was stopped. */
 export function chooseCopy(choice: CopyChoice): ChosenCopy {
-  const { record, acceptsLoss, preferred = [] } = choice;
+  const { record, preferred = [] } = choice;
+  const acceptsLoss = record !== undefined && choice.acceptsLoss;
   const reports = choice.reports.filter(({ cutAt = 0 }) => cutAt >= (record?.revision ?? 0));
   const writers = choice.reports.filter(({ role }) => role === 'primary');
   if (writers.length > 0) return refuse('primary-lives', writers);
   const withData = reports.filter(({ position }) => position !== undefined);
-  const last = withData.find(({ node }) => node === record?.primary);
-  const candidates = withData.filter(
-    (each) => !divergedBeforePromotion(each, record) && !divergedFromLastPrimary(each, last),
-  );
-  if (candidates.length === 0)
-    return withData.length > 0
-      ? refuse('diverged', withData)
-      : refuseForMissingReports(choice, reports, 'no-data');
+  const recovering = choice.reports.filter((each) => each.recovering);
+  if (withData.length === 0 && recovering.length > 0) return refuse('recovering', recovering);
+  if (withData.length === 0) return refuseForMissingReports(choice, reports, 'no-data');
+  const candidates = record ? recordedData(record, withData) : withData;
+  if (!Array.isArray(candidates)) return candidates;
+  // Data without a history, such as that of a server without a binary log, is not comparable with any other.
+  const isRelated = (one: CopyReport) =>
+    candidates.every((other) => one === other || sharesHistory(one.position ?? {}, other.position ?? {}));
+  if (!record && !candidates.some(isRelated)) return refuse('unrelated', candidates);
   const best = candidates.filter((each) => candidates.every((other) => relation(each, other) !== 'behind'));
   const [first] = best;
   const conflicting = best.filter((each) => first && relation(first, each) !== 'same');
   if (!first || conflicting.length > 0) return refuse('diverged', best);
-  const isCovered = haveLastCommit(choice, candidates, best);
+  const isBehindRecord = record !== undefined && isOutdated(first.position ?? {}, record);
+  if (isBehindRecord && !acceptsLoss) return refuse('outdated', candidates);
+  const isCovered = !isBehindRecord && haveLastCommit(choice, candidates, best);
+  // The loss that asynchronous replication accepts does not include everything since an old copy was made.
+  const mayBeOldCopy = !acceptsLoss || best.some(({ node }) => node === record?.primary);
+  if (!isCovered && mayBeOldCopy && recovering.length > 0) return refuse('recovering', recovering);
   if (!isCovered && !acceptsLoss) return refuseForMissingReports(choice, candidates, 'too-few');
   // Any reporting replica within the lag limit is enough, because the chosen one has at least its data.
   const isWithinLagLimit = ({ node, incomplete }: CopyReport) =>
@@ -87,20 +108,22 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   return { kind: 'chosen', node, followers, mayLose: !isCovered };
 }
 
-/** Returns whether a replica's history diverged from the current primary's before the last promotion. */
-function divergedBeforePromotion(
-  { position = {} }: CopyReport,
-  record: ReplicationRecord | undefined,
-): boolean {
-  return record?.since !== undefined && compareData(position, record.since) === 'diverged';
-}
-
-/**
- * Returns whether a replica has diverged from the last primary, in which case the replica's extra commits were never
- * acknowledged. `divergedBeforePromotion` can miss this, because an interrupted promotion does not record `since`.
- */
-function divergedFromLastPrimary(replica: CopyReport, last: CopyReport | undefined): boolean {
-  return last !== undefined && relation(replica, last) === 'diverged';
+/** Returns the reports whose data can be that of the recorded database, or the reason why there is none. */
+function recordedData(record: ReplicationRecord, reports: readonly CopyReport[]): CopyReport[] | Refusal {
+  const { since, primary } = record;
+  const own = reports.filter(({ position = {} }) => !isOtherDatabase(position, record));
+  if (own.length === 0) return refuse('unrelated', reports);
+  const following = own.filter(({ position = {} }) => !since || compareData(position, since) !== 'diverged');
+  if (following.length === 0) return refuse('diverged', own);
+  // A replica may lag, but a last primary that is behind its own position has returned with an old copy.
+  const current = following.filter(
+    ({ node, position = {} }) => node !== primary || !isOutdated(position, record),
+  );
+  if (current.length === 0) return refuse('outdated', following);
+  // The extra commits of a replica that has diverged from the last primary were never acknowledged. `since` can miss
+  // this, because an interrupted promotion does not record it.
+  const last = current.find(({ node }) => node === primary);
+  return current.filter((each) => !last || relation(each, last) !== 'diverged');
 }
 
 function relation(one: CopyReport, other: CopyReport): ReturnType<typeof compareData> {
@@ -118,17 +141,45 @@ function haveLastCommit(
   if (!record)
     return expected.every((node) => reports.some((each) => each.node === node && hasKnownPosition(each)));
   const { count, among } = record.acknowledgement;
+  // A replica that is behind a position which it had reached has lost commits that it acknowledged.
+  const isWhole = ({ incomplete, position = {} }: CopyReport) =>
+    !incomplete && !(hasAdvanced(record) && isOutdated(position, record));
+  if (among.filter((node) => !candidates.some((each) => each.node === node && isWhole(each))).length < count)
+    return true;
   // The last primary has every commit, unless its data was replaced with older data, so it normally counts only if no
   // replica is ahead of it. Without synchronous replicas it counts anyway, because a replica may have been ahead since
   // before an interrupted promotion.
-  const witnesses = count === 0 ? candidates : best;
-  if (witnesses.some(({ node }) => node === record.primary)) return true;
-  return (
-    among.filter((node) => !candidates.some((each) => each.node === node && !each.incomplete)).length < count
-  );
+  const last = (count === 0 ? candidates : best).find(({ node }) => node === record.primary);
+  if (!last || last.verified) return last !== undefined;
+  // Only a replica can reveal an old copy, so wait for those that are starting, and for at least one synchronous one.
+  const hasAnswered = ({ node, role, position, cutAt = 0 }: CopyReport) =>
+    among.includes(node) &&
+    (role === 'empty' || role === 'building' || (position !== undefined && cutAt >= record.revision));
+  return !reports.some(({ recovering }) => recovering) && (count === 0 || reports.some(hasAnswered));
 }
 
-function refuse(why: ChoiceRefusal, reports: readonly CopyReport[]): ChosenCopy {
+/** Explains why no replica may be promoted. */
+export function refusalReason({ why, nodes }: Refusal): string {
+  const names = nodes.join(', ');
+  const waiting = names ? `; waiting for ${names}` : '';
+  const reasons: Record<ChoiceRefusal, string> = {
+    'primary-lives': `${names} is still accepting writes`,
+    'too-few': `the reachable instances may be missing the latest commits${waiting}`,
+    diverged: `the histories of ${names} have diverged`,
+    'no-data': `no reachable instance has data${waiting}`,
+    stalled: `changes are not being applied on ${names}`,
+    lagging: `no replica is known to be within the lag limit${waiting}`,
+    outdated: `the data on ${names} is behind the position in the replication record; check the mounts`,
+    unrelated:
+      nodes.length === 1
+        ? `${names} has another database than the replication record; check the mounts`
+        : `the data on ${names} does not belong to one and the same database; check the mounts, or empty the wrong data directories`,
+    recovering: `an instance that is starting may have newer commits${waiting}`,
+  };
+  return reasons[why];
+}
+
+function refuse(why: ChoiceRefusal, reports: readonly CopyReport[]): Refusal {
   return { kind: 'refused', why, nodes: reports.map(({ node }) => node).sort() };
 }
 

@@ -42,6 +42,14 @@ export interface CopyReport {
   readonly incomplete?: true;
   /** The replica does not apply the changes that it has received, so it cannot be promoted. */
   readonly stalled?: true;
+  /** The server is starting, and will soon report a position that may be ahead of all others. */
+  readonly recovering?: true;
+  /** The last primary has verified that this is the data with which it ended, so it needs no other report. */
+  readonly verified?: true;
+  /** The instance has commits that the primary lacks, although the promotion was recorded as lossless. */
+  readonly hasLostCommits?: true;
+  /** Settings and units of this host that endanger the data. Only the agent's `inspect` action reports them. */
+  readonly hazards?: readonly string[];
   /** Identifies the replication session for which the report is valid. The agent chooses the value. */
   readonly session?: string;
   /** Settings that take effect at the next server start, as `NAME=VALUE`, or `NAME` if the value is secret. */
@@ -75,6 +83,10 @@ export function replicaReportToText(report: CopyReport): string {
     cutAt: cutAt?.toString(),
     incomplete: report.incomplete && '1',
     stalled: report.stalled && '1',
+    recovering: report.recovering && '1',
+    verified: report.verified && '1',
+    hasLostCommits: report.hasLostCommits && '1',
+    hazards: report.hazards?.join('\n') || undefined,
     session: report.session,
     pendingRestart: report.pendingRestart?.join('\n') || undefined,
     primaryFirst: report.primaryFirst && '1',
@@ -108,6 +120,10 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(isCount(cutAt) ? { cutAt: Number(cutAt) } : {}),
     ...(fields.incomplete === '1' ? { incomplete: true } : {}),
     ...(fields.stalled === '1' ? { stalled: true } : {}),
+    ...(fields.recovering === '1' ? { recovering: true } : {}),
+    ...(fields.verified === '1' ? { verified: true } : {}),
+    ...(fields.hasLostCommits === '1' ? { hasLostCommits: true } : {}),
+    ...(fields.hazards ? { hazards: fields.hazards.split('\n') } : {}),
     ...(fields.session === undefined ? {} : { session: fields.session }),
     ...(fields.pendingRestart ? { pendingRestart: fields.pendingRestart.split('\n') } : {}),
     ...(fields.primaryFirst === '1' ? { primaryFirst: true } : {}),

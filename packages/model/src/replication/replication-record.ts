@@ -27,7 +27,7 @@ export interface ReplicationRecord {
   readonly term: number;
   /** The node whose replica was promoted last. It has every acknowledged commit. */
   readonly primary: string;
-  /** The position at which the primary's history starts. A replica that diverged from it can never be promoted. */
+  /** A position in the primary's history that the database has reached. Other or older data is never promoted. */
   readonly since?: DataPosition;
   readonly acknowledgement: Acknowledgement;
   /** Agent-defined identifier of the primary's clean shutdown. Cleared by the next promotion. */

@@ -78,6 +78,7 @@ export function blocksCommits(
 /** Returns why a database instance needs attention, or undefined if it is healthy. */
 export function replicaProblem(report: CopyReport, nowMs: number): string | undefined {
   if (report.trouble !== undefined) return report.trouble;
+  if (report.hasLostCommits) return 'it has commits that the primary lacks';
   if (report.stalled) return 'it is not applying the changes that it receives';
   if (report.incomplete) return 'it has not caught up with a primary since its replication was restarted';
   return isStaleReport(report, nowMs) ? 'it has not reported for more than two minutes' : undefined;
