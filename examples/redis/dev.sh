@@ -7,6 +7,6 @@ ask='timeout 2 redis-cli -h 10.77.2.100 incr asked | grep -q "^[0-9]"'
 
 prepare() {
   install -d -o redis /srv/cache
-  printf '%s\n' 'bind * -::*' 'protected-mode no' 'dir /srv/cache' \
+  printf '%s\n' 'bind * -::*' 'protected-mode no' 'dir /srv/cache' 'appendonly yes' \
     'user default on nopass ~* &* +@all -client|pause' > $config
 }

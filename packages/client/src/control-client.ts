@@ -128,13 +128,15 @@ export class ControlClient {
 
   /**
    * Returns each host's version, clock, watchdog and firewall, and which of the given agents it lacks. With `secrets`,
-   * each host also checks the secrets that the configuration refers to, which requires full read access.
+   * each host also checks the secrets that the configuration refers to, and with `inspect` the data of that database. Both
+   * require full read access.
    */
   machines(
     agents: readonly string[],
-    options?: CallOptions & { readonly secrets?: boolean },
+    options?: CallOptions & { readonly secrets?: boolean; readonly inspect?: string },
   ): Promise<MachinesReport> {
-    const body = { agents, ...(options?.secrets ? { secrets: true } : {}) };
+    const { secrets, inspect } = options ?? {};
+    const body = { agents, ...(secrets ? { secrets } : {}), ...(inspect === undefined ? {} : { inspect }) };
     return this.#call('machines', body, options);
   }
 

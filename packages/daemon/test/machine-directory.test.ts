@@ -19,6 +19,7 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
   const there = new MachineDirectory({
     facts: factsOf('c', 5000),
     secrets: async () => undefined,
+    inspect: async (id) => `${id} on c`,
     others: () => [],
     queryPeer: () => Promise.reject(),
   });
@@ -26,13 +27,15 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
   const here = new MachineDirectory({
     facts: factsOf('b'),
     secrets: async () => undefined,
+    inspect: async (id) => `${id} on b`,
     others: () => ['c', 'old', 'away'],
     queryPeer: async (member, bytes) => {
       if (member === 'away') throw new Error('not connected');
       return member === 'old' ? old : there.handleRequest(bytes);
     },
   });
-  const { machines, unheard } = await here.ofCluster(['ocf:x:y']);
+  const { machines, unheard } = await here.ofCluster({ agents: ['ocf:x:y'], inspect: 'pg' });
+  expect(machines.map(({ data }) => data)).toEqual(['pg on b', 'pg on c']);
   expect(unheard).toEqual(['away', 'old']);
   expect(machines.map(({ node, missing, firewall }) => [node, missing, firewall])).toEqual([
     ['b', ['ocf:x:y'], 'ufw'],

@@ -72,6 +72,7 @@ export * from './pool/validate-pool.ts';
 export * from './replication/acknowledgement.ts';
 export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/data-position.ts';
+export { inspectableDatabases } from './replication/inspectable-databases.ts';
 export * from './replication/promotion-choice.ts';
 export * from './replication/recorded-position.ts';
 export * from './replication/reinit-request.ts';

@@ -27,6 +27,20 @@ describe('the audit trail', () => {
     state.featureLevel = 2;
   });
 
+  test('omits the advance of a replication position, but not a change of the primary', () => {
+    const write = (revision: number, primary: string, at: number) => {
+      const id = 'replication-of-pg';
+      const value = `revision=${revision} term=1 primary=${primary} wait=0 among= since=7/${at}/1@0`;
+      const block = { id, rules: [], pairs: [{ id: `${id}-value`, name: id, value }] };
+      const before = state.audits.records.length;
+      expect(apply(configure({ kind: 'put', entity: { kind: 'options', value: block } }))).toMatchObject([
+        { ok: true },
+      ]);
+      return state.audits.records.length - before;
+    };
+    expect([write(1, 'n1', 10), write(2, 'n1', 20), write(3, 'n2', 30)]).toEqual([1, 0, 1]);
+  });
+
   test('records the diff of a change, including a staged change', () => {
     apply(configure(resource('a', 'Started')));
     expect(state.audits.records.at(-1)).toEqual({

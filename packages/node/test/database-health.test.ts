@@ -12,7 +12,8 @@ import type { ReportRegistry } from '../src/leader/members/report-registry.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { databaseHealth } from '../src/status/database-health.ts';
 
-const position = { 0: { at: 7n, branches: [{ name: '1', from: 0n }] } };
+const first = { name: '1', from: 0n };
+const position = { 0: { at: 7n, branches: [first, { name: '2', from: 5n }] } };
 const record = {
   revision: 3,
   term: 1,
@@ -54,7 +55,12 @@ function health(changes: Record<string, Partial<CopyReport>>, params = '', inMai
     { current } as unknown as ReportRegistry,
     [{ id: 'db' } as ResourceReport],
   );
-  return { warnings: warnings.map(({ text }) => text), harmful: [...losses.keys()] };
+  const critical = warnings.filter(({ level }) => level === 'critical').map(({ code }) => code);
+  return {
+    ...(critical.length > 0 && { critical }),
+    warnings: warnings.map(({ text }) => text),
+    harmful: [...losses.keys()],
+  };
 }
 
 describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
@@ -69,8 +75,12 @@ describe('rule 23: the status promises a database failover only if the agents wo
     });
   });
 
+  test('an instance with commits that the primary lacks is critical', () => {
+    expect(health({ n2: { hasLostCommits: true } }).critical).toEqual(['DATABASE_LOST_COMMITS']);
+  });
+
   test('a replica last known to be complete before the latest promotion does not count', () => {
-    const earlier = { 0: { ...position[0], at: 4n } };
+    const earlier = { 0: { at: 4n, branches: [first] } };
     expect(health({ n2: { session: 'idle', position: earlier, cutAt: 1 } }).harmful).toEqual(['n1']);
     expect(health({ n2: { session: '30,31' } }).harmful).toEqual([]);
     // PostgreSQL keeps its WAL whichever primary it follows, and reports no session.

@@ -184,6 +184,8 @@ export interface ControlApi {
     request: MachinesRequest & {
       /** Whether each host also checks the secrets that the configuration refers to. @default false */
       readonly secrets?: boolean;
+      /** A database resource whose data each host inspects. */
+      readonly inspect?: string;
     };
     response: MachinesReport;
   };

@@ -160,6 +160,8 @@ export interface MachineFacts {
   readonly addresses?: readonly { readonly cidr: string; readonly isLink: boolean }[];
   /** The state of the secrets that the configuration refers to; absent unless requested, and before version 0.10.0. */
   readonly secrets?: SecretsReport;
+  /** The report of a database's agent on the host's data; absent unless requested, and before version 0.11.0. */
+  readonly data?: string;
 }
 
 /** The result of reading, on one host, the secrets that the configuration refers to. */

@@ -8,6 +8,7 @@ export const WARNING_LEVELS = {
   NODE_LOST: 'critical',
   ALL_RESOURCES_STOPPED: 'critical',
   DRBD_SUSPENDED: 'critical',
+  DATABASE_LOST_COMMITS: 'critical',
   TICKET_NOT_RELEASED: 'critical',
   QUORUM_AT_RISK: 'warning',
   FENCING_UNCONFIRMED: 'warning',

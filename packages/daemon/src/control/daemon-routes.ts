@@ -80,9 +80,14 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     }),
     [CONTROL_PATHS.machines]: async (body, { peer }) => {
       const fields = new RequestFields(body);
-      const withSecrets = fields.flag('secrets', false);
-      if (withSecrets) await access.requireFullRead(peer, 'check the secrets of the nodes');
-      return { ok: true, value: await membership.running.machines(fields.texts('agents'), withSecrets) };
+      const query = {
+        agents: fields.texts('agents'),
+        secrets: fields.flag('secrets', false),
+        ...fields.optionalText('inspect'),
+      };
+      if (query.secrets) await access.requireFullRead(peer, 'check the secrets of the nodes');
+      if (query.inspect !== undefined) await access.requireFullRead(peer, 'inspect the data of a database');
+      return { ok: true, value: await membership.running.machines(query) };
     },
     [CONTROL_PATHS.witnessStore]: async (body, { peer }) => {
       await access.requireFullWrite(peer, 'test an object store');

@@ -37,6 +37,7 @@ import type { LocalConfiguration } from '../configuration/local-configuration.ts
 import type { StatePaths } from '../configuration/state-directory.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
+import type { MachineQuery } from '../machines/machine-directory.ts';
 import { PeerProbe } from '../machines/peer-probe.ts';
 import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
@@ -217,6 +218,7 @@ export class Member implements MeasuredMember {
       relay,
       history: options.history,
       drills: () => this.drills,
+      cluster: () => this.seen,
       applied: () => this.configuration?.configuration,
       peers: () => this.#peers.peers,
       others: () => this.others,
@@ -379,8 +381,8 @@ export class Member implements MeasuredMember {
     return this.#peerRequests.agents(request);
   }
 
-  machines(agents: readonly string[], withSecrets: boolean): Promise<MachinesReport> {
-    return this.#peerRequests.machines(agents, withSecrets);
+  machines(query: MachineQuery): Promise<MachinesReport> {
+    return this.#peerRequests.machines(query);
   }
 
   pullImage(request: ImageRequest): Promise<ImageReport> {

@@ -1,5 +1,6 @@
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import type { DrillCoordinator, History } from '@holdfast/observe';
+import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Transport, TransportPeer } from '@holdfast/ports';
 import {
   AGENTS_PROTOCOL,
@@ -26,7 +27,8 @@ import { ImagePuller } from '../agents/image-puller.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { identityStatusOf } from '../join/identity-check.ts';
 import { encodeJson, handleJoinRequest } from '../join/join-requests.ts';
-import { MachineDirectory } from '../machines/machine-directory.ts';
+import { INSPECT_TIMEOUT_MS, inspectData } from '../machines/inspect-data.ts';
+import { MachineDirectory, type MachineQuery } from '../machines/machine-directory.ts';
 import { machineFacts } from '../machines/machine-facts.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
@@ -43,6 +45,7 @@ export interface PeerRequestsOptions {
   readonly relay: RequestRelay;
   readonly history: History;
   readonly drills: () => DrillCoordinator;
+  readonly cluster: () => Cluster;
   /** Returns the configuration as applied by this node; undefined before it has started. */
   readonly applied: () => Configuration | undefined;
   /** Returns all peers that may connect, including joiners. */
@@ -89,9 +92,12 @@ export class PeerRequests {
         const applied = options.applied();
         return applied && checkSecrets(applied);
       },
+      inspect: (id) => inspectData(options.cluster(), id),
       others,
-      queryPeer: (to, bytes) =>
-        relay.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs: AGENTS_TIMEOUT_MS }),
+      queryPeer: (to, bytes, inspects) => {
+        const timeoutMs = AGENTS_TIMEOUT_MS + (inspects ? INSPECT_TIMEOUT_MS : 0);
+        return relay.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs });
+      },
     });
     this.images = new ImagePuller({
       self,
@@ -112,8 +118,8 @@ export class PeerRequests {
     return this.#agents.ofCluster(request);
   }
 
-  machines(agents: readonly string[], withSecrets: boolean): Promise<MachinesReport> {
-    return this.#machines.ofCluster(agents, withSecrets);
+  machines(query: MachineQuery): Promise<MachinesReport> {
+    return this.#machines.ofCluster(query);
   }
 
   addressesOf(member: string): Promise<string[]> {

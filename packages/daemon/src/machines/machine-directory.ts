@@ -4,15 +4,24 @@ import { encodeJson } from '../join/join-requests.ts';
 import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
 import { readSecretsReport } from '../secrets/check-secrets.ts';
 
+/** The agents that a host should have, and the optional checks that it is to run. */
+export interface MachineQuery {
+  readonly agents: readonly string[];
+  readonly secrets?: boolean;
+  readonly inspect?: string;
+}
+
 export interface MachineDirectoryOptions {
   /** Returns information about this host, including which of the given agents it lacks. */
   readonly facts: (agents: readonly string[]) => MachineFacts | Promise<MachineFacts>;
   /** Checks the secrets that the configuration refers to. */
   readonly secrets: () => Promise<MachineFacts['secrets']>;
+  /** Returns the report of a database's agent on this host's data. */
+  readonly inspect: (resource: string) => Promise<string>;
   /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
   /** Queries another node. Rejects if it does not respond. */
-  readonly queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
+  readonly queryPeer: (member: string, bytes: Uint8Array, inspects: boolean) => Promise<Uint8Array>;
 }
 
 const MAX_AGENTS = 1000;
@@ -27,24 +36,30 @@ export class MachineDirectory {
 
   /** Handles a peer's request for this host's information. @throws HoldfastError FRAME_MALFORMED */
   async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
-    const { agents, secrets } = readPeerObject(bytes);
+    const { agents, secrets, inspect } = readPeerObject(bytes);
     if (!isStringArray(agents) || agents.length > MAX_AGENTS)
       throw malformed('expected a list of agent names');
-    return encodeJson(await this.#ofThisHost(agents, secrets === true));
+    return encodeJson(
+      await this.#ofThisHost({
+        agents,
+        secrets: secrets === true,
+        ...(typeof inspect === 'string' && { inspect }),
+      }),
+    );
   }
 
   /** Returns information about every host that responds in time. */
-  async ofCluster(agents: readonly string[], withSecrets = false): Promise<MachinesReport> {
+  async ofCluster(query: MachineQuery): Promise<MachinesReport> {
     const unheard: string[] = [];
     const machines: MachineReport[] = [];
     const queries = this.#options.others().map(async (member) => {
       try {
-        machines.push(await this.#query(member, { agents, ...(withSecrets ? { secrets: true } : {}) }));
+        machines.push(await this.#query(member, query));
       } catch {
         unheard.push(member);
       }
     });
-    machines.push({ ...(await this.#ofThisHost(agents, withSecrets)), clockAheadMs: 0, clockErrorMs: 0 });
+    machines.push({ ...(await this.#ofThisHost(query)), clockAheadMs: 0, clockErrorMs: 0 });
     await Promise.all(queries);
     machines.sort((a, b) => (a.node < b.node ? -1 : 1));
     return { machines, unheard: unheard.sort() };
@@ -56,15 +71,22 @@ export class MachineDirectory {
     return addresses.map(({ cidr }) => cidr);
   }
 
-  async #ofThisHost(agents: readonly string[], withSecrets: boolean): Promise<MachineFacts> {
-    const secrets = withSecrets ? await this.#options.secrets() : undefined;
-    return { ...(await this.#options.facts(agents)), ...(secrets && { secrets }) };
+  async #ofThisHost(query: MachineQuery): Promise<MachineFacts> {
+    const secrets = query.secrets ? await this.#options.secrets() : undefined;
+    const data = query.inspect === undefined ? undefined : await this.#options.inspect(query.inspect);
+    return {
+      ...(await this.#options.facts(query.agents)),
+      ...(secrets && { secrets }),
+      ...(data && { data }),
+    };
   }
 
   /** Queries a node and estimates its clock offset, assuming its clock was read halfway through the request. */
-  async #query(member: string, request: object): Promise<MachineReport> {
+  async #query(member: string, request: MachineQuery): Promise<MachineReport> {
     const sentMs = Date.now();
-    const facts = readFacts(await this.#options.queryPeer(member, encodeJson(request)));
+    const facts = readFacts(
+      await this.#options.queryPeer(member, encodeJson(request), request.inspect !== undefined),
+    );
     const clockErrorMs = (Date.now() - sentMs) / 2;
     return { ...facts, clockAheadMs: Math.round(facts.wallMs - sentMs - clockErrorMs), clockErrorMs };
   }
@@ -90,6 +112,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...timingIn(timing),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(secrets && { secrets }),
+    ...(typeof more.data === 'string' && { data: more.data }),
   };
 }
 

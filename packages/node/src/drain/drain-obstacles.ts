@@ -133,7 +133,7 @@ function replicationObstacle(node: string, { status, lagging }: DrainView): stri
   const here = status.resources.filter(({ nodes }) => nodes.includes(node));
   const warning = warningsOf(status).find(
     ({ code, resources, nodes }) =>
-      (code === 'DATABASE_DEGRADED' || code.startsWith('DRBD_')) &&
+      (code.startsWith('DATABASE_') || code.startsWith('DRBD_')) &&
       here.some(
         (each) =>
           resources.includes(each.id) &&

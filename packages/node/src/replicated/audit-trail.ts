@@ -1,4 +1,4 @@
-import { type Configuration, redactForAudit, secretTest } from '@holdfast/model';
+import { type Configuration, isMerelyAdvanced, redactForAudit, secretTest } from '@holdfast/model';
 import type { AuditRecord } from '@holdfast/protocol';
 import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import type { ReplicatedCommand } from './command.ts';
@@ -59,7 +59,9 @@ function recordOf(
 ): AuditRecord | undefined {
   switch (command.kind) {
     case 'configure': {
-      const record = changeRecord(command, before, after, touchedBy(command.change));
+      const touched = touchedBy(command.change);
+      if (advancesPosition(touched, before, after)) return undefined;
+      const record = changeRecord(command, before, after, touched);
       return record.difference.length === 0 ? undefined : record;
     }
     case 'configureStaged':
@@ -113,6 +115,13 @@ function recordOf(
     default:
       return undefined;
   }
+}
+
+/** Returns true for a primary's periodic update of its position, whose records would evict those of the operators. */
+function advancesPosition([only, ...others]: Touched, before: Configuration, after: Configuration): boolean {
+  const [old, next] = [before, after].map(({ options }) => options.find(({ id }) => id === only?.id)?.pairs);
+  const isOnePair = others.length === 0 && old?.length === 1 && next?.length === 1;
+  return isOnePair && isMerelyAdvanced(old[0]?.value, next[0]?.value);
 }
 
 /** Builds the record of a change. Its secrets are hidden in the command too, in whatever form they were given. */

@@ -17,6 +17,7 @@ import {
   type ResourceReport,
   type StatusWarning,
   statusWarning,
+  type WarningCode,
 } from '@holdfast/protocol';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import type { StatusView } from './status-view.ts';
@@ -41,9 +42,9 @@ export function databaseHealth(
 ): DatabaseHealth {
   const { facts, state } = replica;
   const warnings: StatusWarning[] = [];
-  const warn = (id: string, problem: string, node?: string) => {
+  const warn = (id: string, problem: string, node?: string, code: WarningCode = 'DATABASE_DEGRADED') => {
     const text = `Database ${id}${node ? ` on ${node}` : ''}: ${problem}. See: holdfast db status`;
-    warnings.push(statusWarning('DATABASE_DEGRADED', text, { resources: [id], nodes: node ? [node] : [] }));
+    warnings.push(statusWarning(code, text, { resources: [id], nodes: node ? [node] : [] }));
   };
   const losses = new Map<string, LostService[]>();
   const withoutPrimary = new Set<string>();
@@ -60,11 +61,12 @@ export function databaseHealth(
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
     const text = facts.option(name);
     const record = text === undefined ? undefined : replicationRecordFromText(text);
-    if (maintenance || !(record || replicaSet)) continue;
     for (const report of reports) {
-      const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '');
-      if (problem) warn(id, problem, report.node);
+      const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '') ?? '';
+      if (report.hasLostCommits) warn(id, problem, report.node, 'DATABASE_LOST_COMMITS');
+      else if (problem && !maintenance) warn(id, problem, report.node);
     }
+    if (maintenance) continue;
     if (replicaSet?.hasPrimary === false) withoutPrimary.add(id);
     for (const problem of replicaSet?.problems ?? []) warn(id, problem);
     if (!record) continue;

@@ -63,6 +63,7 @@ export interface ConditionContext {
 const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   ALL_RESOURCES_STOPPED: 'outage',
   DRBD_SUSPENDED: 'outage',
+  DATABASE_LOST_COMMITS: 'outage',
   DRBD_STANDALONE: 'outage',
   COMMITS_STALLED: 'outage',
   DISK_STALLED: 'outage',

@@ -55,13 +55,21 @@ export async function runResource(
   if (!cluster.runAgent) return refuseAgentRun(cluster);
   if (ACTIVATING_OPTIONS.includes(option) && !given.has('force'))
     await checkSafeToRun(cluster, option, resource);
-  const state = unpackCluster(await currentInformation(cluster, await cluster.status()));
-  const about = { resource: inner.id, node: cluster.self, task: ACTIONS[option] };
-  const attributes = manualActionAttributes(state, about) ?? {};
+  const attributes = await localAttributes(cluster, inner.id, ACTIONS[option]);
   const { class: standard = '', provider, type = '' } = inner;
   const shown = resource.kind === 'clone' ? inner.id : id;
   const agent = { class: standard, ...(provider ? { provider } : {}), type };
   return run(call, cluster, { given, attributes, wanted: { option, id: shown, agent, overrides: {} } });
+}
+
+/** Returns the parameters and meta attributes with which an action of a resource would run on the local node. */
+export async function localAttributes(
+  cluster: Cluster,
+  resource: string,
+  task: string,
+): Promise<Record<string, string>> {
+  const state = unpackCluster(await currentInformation(cluster, await cluster.status()));
+  return manualActionAttributes(state, { resource, node: cluster.self, task }) ?? {};
 }
 
 /** Runs an agent's `validate-all` action with the given parameters. @throws CommandFailure */

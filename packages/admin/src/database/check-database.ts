@@ -1,0 +1,128 @@
+import type { MachinesReport } from '@holdfast/client';
+import {
+  type CopyReport,
+  chooseCopy,
+  compareData,
+  formatTable,
+  isOtherDatabase,
+  type ReplicationRecord,
+  refusalReason,
+  replicaReportFromText,
+  sharesHistory,
+} from '@holdfast/model';
+
+/** What `holdfast db check` has found out about one node. */
+export interface NodeData {
+  readonly node: string;
+  /** `writable` if a server accepts writes, and `unknown` if the node or its agent did not say. */
+  readonly data: 'writable' | 'present' | 'empty' | 'unknown';
+  /** The position as the database's own tools print it. */
+  readonly position: string | null;
+  /** How the data compares with that of each other node that has some. */
+  readonly relations: Readonly<Record<string, ReturnType<typeof compareData> | 'unrelated'>>;
+  readonly problems: readonly string[];
+}
+
+/** The data of a database on all nodes, and what a promotion would do with it. */
+export interface DatabaseCheck {
+  readonly id: string;
+  readonly nodes: readonly NodeData[];
+  /** The node that is the primary or would be promoted, or null with the reason in `refusal`. */
+  readonly primary: string | null;
+  readonly refusal: string | null;
+  /** Whether a promotion is possible and no node has a problem. */
+  readonly ok: boolean;
+}
+
+const RELATION_TEXTS = {
+  same: 'same as',
+  ahead: 'ahead of',
+  behind: 'behind',
+  diverged: 'diverged from',
+  unrelated: 'unrelated to',
+} as const;
+
+/** Compares the data that the agents have inspected, and applies the rule by which they choose a primary. */
+export function checkDatabase(
+  { id, record }: { readonly id: string; readonly record?: ReplicationRecord | undefined },
+  nodes: readonly string[],
+  { machines }: MachinesReport,
+): DatabaseCheck {
+  const reports = nodes.map((node): CopyReport => {
+    const answer = machines.find((each) => each.node === node);
+    const trouble = answer ? 'its version cannot inspect the data' : 'the node did not respond';
+    return replicaReportFromText(node, answer?.data ?? '') ?? { node, role: 'stopped', atMs: 0, trouble };
+  });
+  // A server that runs outside the cluster is stopped or demoted before anything is promoted.
+  const final = reports.map(
+    (each): CopyReport => ({
+      ...each,
+      role: each.role === 'primary' ? 'replica' : each.role,
+      cutAt: record?.revision ?? 0,
+    }),
+  );
+  const writers = reports.filter(({ role }) => role === 'primary').map(({ node }) => node);
+  const preferred = [...(record ? [record.primary] : []), ...writers];
+  const choice = chooseCopy({ record, reports: final, expected: nodes, acceptsLoss: false, preferred });
+  const isServing = record !== undefined && writers.join() === record.primary;
+  const chosen = choice.kind === 'chosen' ? choice.node : null;
+  const primary = isServing ? record.primary : chosen;
+  const found = reports.map((each) => nodeData(each, reports, record));
+  const refusal = primary === null && choice.kind === 'refused' ? refusalReason(choice) : null;
+  return {
+    id,
+    nodes: found,
+    primary,
+    refusal,
+    ok: primary !== null && found.every(({ problems }) => problems.length === 0),
+  };
+}
+
+function nodeData(
+  report: CopyReport,
+  all: readonly CopyReport[],
+  record: ReplicationRecord | undefined,
+): NodeData {
+  const { node, role, position, shown = null, trouble, hazards = [] } = report;
+  const relations = all.flatMap((other) => {
+    if (other === report || !position || !other.position) return [];
+    return [
+      [
+        other.node,
+        sharesHistory(position, other.position) ? compareData(position, other.position) : 'unrelated',
+      ] as const,
+    ];
+  });
+  const problems = [...(trouble === undefined ? [] : [trouble]), ...hazards];
+  if (record && position && isOtherDatabase(position, record))
+    problems.push('this is not the recorded database');
+  if (record && role === 'primary' && node !== record.primary)
+    problems.push('the cluster has not promoted this server');
+  const data =
+    role === 'empty'
+      ? role
+      : position === undefined
+        ? 'unknown'
+        : role === 'primary'
+          ? 'writable'
+          : 'present';
+  return { node, data, position: shown, relations: Object.fromEntries(relations), problems };
+}
+
+/** Formats the result of `checkDatabase`. */
+export function formatDatabaseCheck({ id, nodes, primary, refusal }: DatabaseCheck): string[] {
+  const rows = nodes.map(({ node, data, position, relations }) => [
+    node,
+    data,
+    position ?? '-',
+    Object.entries(relations)
+      .map(([other, relation]) => `${RELATION_TEXTS[relation]} ${other}`)
+      .join(', '),
+  ]);
+  return [
+    `${id}:`,
+    ...formatTable(rows).map((line) => `  ${line}`),
+    ...nodes.flatMap(({ node, problems }) => problems.map((problem) => `  ! ${node}: ${problem}`)),
+    primary === null ? `  ! no instance would be promoted: ${refusal}` : `  the primary's data: ${primary}`,
+  ];
+}
