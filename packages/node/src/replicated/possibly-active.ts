@@ -56,7 +56,7 @@ export function possiblyActiveOn(
   return found;
 }
 
-/** Returns the nodes that may run resources, other than those that a node has left running and that are still unmanaged. */
+/** Returns the nodes that may run resources, other than unmanaged ones that a node has left running. */
 export function unconfirmedNodes(
   { state, facts }: { readonly state: ReplicatedState; readonly facts: ConfigurationFacts },
   maintenance: MaintenanceScope,
