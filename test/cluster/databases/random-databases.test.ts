@@ -13,7 +13,7 @@ import { TestedCluster } from './random/tested-cluster.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
 /** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */
-const SHORT = { seed: 39, episodes: 1 };
+const SHORT = { seed: 327, episodes: 1 };
 const SEED = Number(process.env.HOLDFAST_SEED ?? (MINUTES > 0 ? Date.now() % 1_000_000 : SHORT.seed));
 const FIRST_EPISODE = Number(process.env.HOLDFAST_DATABASE_EPISODE ?? 1);
 /** Extra time for the cluster's start and for the last episode, in case all its waits time out. */

@@ -1,6 +1,8 @@
-import { basename } from 'node:path';
+import { chownSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import type { Network } from '../../../harness/rack/switch.ts';
+import { run } from '../../../harness/run-command.ts';
 import { pause, until } from '../../../harness/timing.ts';
 import type { RandomChoices } from './random-choices.ts';
 import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
@@ -35,6 +37,9 @@ export const NOTICE_MS = 15_000;
 const MONITOR_TIMEOUT_MS = 30_000;
 /** Limit on an injected lag, because a command may wait for the replica while the repairs wait for the command. */
 const LONGEST_LAG_MS = 30_000;
+const LATE_ACKNOWLEDGEMENT_MS = 300;
+/** Long enough for a booted node to be promoted if the agents trust its data. */
+const WRONG_PROMOTION_MS = 25_000;
 /** Replication uses link0, the cluster link0 and link1, and clients the public network. */
 const PARTITIONS: readonly (readonly Network[])[] = [
   ['link0'],
@@ -65,6 +70,29 @@ async function runningServer({ cluster }: Step, node: Machine): Promise<string> 
   return pid;
 }
 
+/** Cuts the power of a node, or of all, and boots the node with `substitute` in place of its data directory. */
+async function bootWith(step: Step, repairs: Repairs, node: Machine, substitute: string): Promise<void> {
+  const { room, engine, commits } = step.cluster;
+  const data = join(node.disk, engine.dataDirectory);
+  const volume = `${substitute}, replaced`;
+  const affected = step.choices.pick([[node], room.machines]);
+  step.log(`${namesOf(affected)} lose power, and ${node.name} boots with ${basename(substitute)}`);
+  await Promise.all(affected.map((each) => room.losePower(each)));
+  await pause(LATE_ACKNOWLEDGEMENT_MS);
+  const count = commits.length;
+  renameSync(data, volume);
+  renameSync(substitute, data);
+  repairs.hardware.push(async () => {
+    // Once the database has gone on without the volume, mounting it again would be a second fault.
+    if (commits.length === count) await room.losePower(node);
+    if (commits.length > count) return rmSync(volume, { recursive: true });
+    rmSync(data, { recursive: true });
+    renameSync(volume, data);
+  });
+  for (const each of step.choices.shuffle(affected)) await room.restorePower(each);
+  await pause(WRONG_PROMOTION_MS);
+}
+
 export const FAULTS: Readonly<Record<string, Fault>> = {
   'power loss': {
     inject: async (step) => {
@@ -83,6 +111,31 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
         await pause(choices.between(0, 5000));
         await room.restorePower(node);
       }
+    },
+  },
+  'missing volume': {
+    inject: async (step, repairs) => {
+      const node = anyNode(step);
+      const empty = join(node.disk, 'an empty directory');
+      const { uid, gid } = statSync(join(node.disk, step.cluster.engine.dataDirectory));
+      mkdirSync(empty, { mode: 0o700 });
+      chownSync(empty, uid, gid);
+      await bootWith(step, repairs, node, empty);
+    },
+  },
+  'outdated volume': {
+    inject: async (step, repairs) => {
+      const { primary, cluster, choices } = step;
+      const copy = join(primary.disk, 'an old copy');
+      const signal = (name: string) =>
+        primary.exec('pkill', `-${name}`, '-x', basename(cluster.engine.server));
+      // The copy of a stopped process's files is consistent, like a snapshot of the volume.
+      await signal('STOP');
+      await run('cp', ['-aT', join(primary.disk, cluster.engine.dataDirectory), copy]).finally(() =>
+        signal('CONT'),
+      );
+      await pause(choices.between(2000, 15_000));
+      await bootWith(step, repairs, primary, copy);
     },
   },
   'killed server': {
