@@ -61,9 +61,13 @@ async function createStaging(context: ServerContext): Promise<string> {
   for (const name of listOrNone(pgdata)) {
     if (name !== LOST_AND_FOUND) rmSync(join(pgdata, name), { recursive: true, force: true });
   }
-  mkdirSync(staging, { recursive: true, mode: 0o700 });
+  // The server must also be able to enter any parent directory that is created here.
+  const created = mkdirSync(staging, { recursive: true, mode: 0o700 }) ?? staging;
   const { uid, gid } = await identityOf(context);
-  if (uid !== undefined) await context.runChecked('chown', [`${uid}:${gid}`, pgdata, staging]);
+  if (uid !== undefined) {
+    await context.runChecked('chown', ['-R', `${uid}:${gid}`, created]);
+    await context.runChecked('chown', [`${uid}:${gid}`, pgdata]);
+  }
   await context.runChecked('chmod', ['700', pgdata]);
   return staging;
 }

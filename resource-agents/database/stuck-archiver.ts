@@ -48,7 +48,8 @@ function unarchivedSegments(pgdata: string): number {
   }
 }
 
-function titleOf(pid: number): string {
+/** Returns the title of a process, in which a server process shows its activity. */
+export function titleOf(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
   } catch {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathExists } from '@holdfast/agent-sdk';
 import { postmasterPid, signalAll } from '../database/server-processes.ts';
 import type { Context } from './parameters.ts';
@@ -43,6 +43,15 @@ export function changeSettings(
   replaceServerFile(pgdata, { path, temporary }, text.startsWith('#') ? text : `${HEAD}${text}`);
   const pid = postmasterPid(pgdata);
   if (pid !== undefined) signalAll([pid], 'SIGHUP');
+}
+
+/** Replaces the path of a staging directory in its settings. pgBackRest writes it into `restore_command`. */
+export function replaceStagingPath({ parameters }: Context, staging: string): void {
+  const path = join(staging, FILE);
+  const text = linesOf(path).join('\n');
+  if (!text.includes(staging)) return;
+  const temporary = join(staging, 'pgsql_tmp.holdfast');
+  replaceServerFile(staging, { path, temporary }, text.split(staging).join(resolve(parameters.pgdata)));
 }
 
 /** Returns true if postgresql.auto.conf sets `primary_conninfo`. The server may not have reloaded it yet. */

@@ -9,15 +9,17 @@ import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import {
   type ClusterView,
   connectionTo,
+  noteInHistory,
   publishReport,
   readClusterView,
   streamSettings,
 } from './cluster-view.ts';
 import { createReplica } from './create-replica.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
-import { recordLostWal } from './lost-wal.ts';
+import { type DivergedWal, divergedWal, keepDivergedWal } from './lost-wal.ts';
 import type { Context } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
+import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
 import { prepareForRewind } from './remote-primary.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo, setDataAside, wasShutDownCleanly } from './rewind.ts';
 import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
@@ -38,6 +40,9 @@ const ATTEMPTS = 3;
 const RETRY_MS = 5000;
 /** Timeout for stopping the server, independent of how long this process has been running. */
 const STOP_TIMEOUT_MS = 120_000;
+const LOST_COMMITS =
+  'this instance has commits that the primary lacks, although the promotion was recorded as lossless; ' +
+  'check the mounts, or move its data aside with `holdfast db reinit`';
 
 /**
  * Returns the background process that turns an empty, crashed or diverged data directory into a running standby. The
@@ -110,7 +115,15 @@ export async function bringUp(context: Context, need: Repair): Promise<void> {
           throw new AgentError(`the server exited during startup; see ${logOf(context)} and the server log`);
         wasRebuilt = true;
         pendingRepair = 'renew';
-      } else await publishReport(view, { role: roleWhileDown(context), atMs: Date.now(), trouble: waitsFor });
+      } else {
+        const flag = waitsFor === LOST_COMMITS ? { hasLostCommits: true as const } : {};
+        await publishReport(view, {
+          role: roleWhileDown(context),
+          atMs: Date.now(),
+          trouble: waitsFor,
+          ...flag,
+        });
+      }
       await pause(PAUSE_MS);
     } catch (error) {
       failures++;
@@ -138,7 +151,10 @@ async function nextStep(
   const { record, node, primary } = view;
   const connection = primary && connectionTo(context, view, primary.node);
   const { pgdata } = context.parameters;
-  dropHalfRewound(context);
+  // Only the operator ends this state, by restarting the instance.
+  if (view.own?.hasLostCommits) return LOST_COMMITS;
+  const dropped = dropHalfRewound(context);
+  if (dropped) await noteInHistory(context, `moved the partly rewound data directory to ${dropped}`);
   const state = directoryState(pgdata);
   if (state === 'other')
     throw new AgentError(`${pgdata} is not empty and is not a PostgreSQL data directory`);
@@ -146,7 +162,8 @@ async function nextStep(
     if (connection === undefined)
       return 'the data directory has no database, and there is no primary to copy it from';
     // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
-    if (state === 'unfinished' && !isBeingCreated(pgdata)) setAside(pgdata);
+    if (state === 'unfinished' && !isBeingCreated(pgdata))
+      await noteInHistory(context, `moved the unfinished data directory to ${setAside(pgdata)}`);
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
     await createReplica(context, connection);
     return 'again';
@@ -158,9 +175,18 @@ async function nextStep(
   if (mayDiffer) {
     // Stop a server that was started by hand: it would be a second primary, and pg_rewind needs it stopped.
     if (postmasterPid(pgdata) !== undefined) await stopPostgres(context, STOP_TIMEOUT_MS);
-    if (!primary || connection === undefined) return 'another instance was promoted but is not responding';
+    if (!primary?.position || connection === undefined)
+      return 'another instance was promoted but is not responding';
+    const diverged = await divergedWal(context, view);
+    if (diverged?.isUnexplained) return LOST_COMMITS;
+    const holder = view.reports.find(({ hasLostCommits }) => hasLostCommits);
+    // Pause, because each attempt scans the WAL.
+    if (holder)
+      return pause(RETRY_MS).then(
+        () => `the repair waits, because ${holder.node} has commits that the primary lacks`,
+      );
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
-    await rejoinPrimary(context, view, connection, need);
+    await rejoinPrimary(context, view, connection, { need, diverged });
     return 'again';
   }
   const hasCrashed = wasPrimary && (await readControl(context)).state !== 'shut down';
@@ -176,13 +202,15 @@ async function rejoinPrimary(
   context: Context,
   view: ClusterView,
   connection: string,
-  need: Repair,
+  { need, diverged }: { readonly need: Repair; readonly diverged: DivergedWal | undefined },
 ): Promise<void> {
   // Fail early on a full disk, where the rewind would fail and the data would be discarded needlessly.
   const diskError = pgdataFullReason(context);
   if (diskError !== undefined) throw new AgentError(diskError);
   await prepareForRewind(context, connection);
-  await recordLostWal(context, view);
+  // Without a known fork, a rewind could discard anything.
+  if (diverged && diverged.range === undefined) return rebuild(context, connection);
+  if (diverged) await keepDivergedWal(context, view, diverged);
   if (isStandby(context) && !(await wasShutDownCleanly(context))) {
     // A crashed standby must be recovered as a standby, so that it replays its WAL without writing any.
     await startStandby(context, view);
@@ -190,7 +218,9 @@ async function rejoinPrimary(
   }
   try {
     // With `renew`, rebuild even if no rewind was needed, because the primary lacks the required WAL.
-    if ((await rewindTo(context, connection)) || need !== 'renew') {
+    const isRewound = await rewindTo(context, connection);
+    if (isRewound) await noteInHistory(context, `rewound the data to follow ${view.primary?.node}`);
+    if (isRewound || need !== 'renew') {
       markAsStandby(context);
       return;
     }
@@ -199,7 +229,14 @@ async function rejoinPrimary(
     if (!isHalfRewound(context)) throw error;
     context.log('warn', `${(error as Error).message}; rebuilding the standby`);
   }
-  context.log('info', `moved the old data directory to ${setDataAside(context)}`);
+  await rebuild(context, connection);
+}
+
+async function rebuild(context: Context, connection: string): Promise<void> {
+  await noteInHistory(
+    context,
+    `moved the old data directory to ${setDataAside(context)} to rebuild the replica`,
+  );
   await createReplica(context, connection);
   markAsStandby(context);
 }
@@ -212,6 +249,7 @@ async function startStandby(context: Context, view: ClusterView): Promise<boolea
   markAsStandby(context);
   let followed = followWhileDown(context, view, '');
   const startMs = performance.now();
+  resetRecoveryProgress(context);
   if (postmasterPid(pgdata) === undefined) await startServer(context);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
     if (await acceptsQueries(context)) return true;
@@ -219,12 +257,12 @@ async function startStandby(context: Context, view: ClusterView): Promise<boolea
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
     const now = await readClusterView(context).catch(() => view);
     followed = followWhileDown(context, now, followed);
-    if (now !== view && performance.now() - startMs > LONG_RECOVERY_MS) {
-      const warning = `the server is still in recovery and does not accept connections; see ${log}`;
-      await publishReport(now, { role: 'stopped', atMs: Date.now(), trouble: warning }).catch(
-        () => undefined,
-      );
-    }
+    const isLong = performance.now() - startMs > LONG_RECOVERY_MS;
+    // Keep the final position that a demotion has reported, because a promotion may be relying on it.
+    if (now === view || (now.own?.cutAt !== undefined && !isLong)) continue;
+    const trouble = `the server is still in recovery and does not accept connections; see ${log}`;
+    const report = { atMs: Date.now(), ...recoveryOf(context), ...(isLong ? { trouble } : {}) };
+    await publishReport(now, { role: 'stopped', ...report }).catch(() => undefined);
   }
   const problem = environmentErrorInLog(log, logged);
   if (problem !== undefined) throw new AgentError(`the server failed to start: ${problem}`);

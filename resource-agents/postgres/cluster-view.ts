@@ -1,13 +1,14 @@
-import { ReplicationBoard, type replication } from '@holdfast/agent-sdk';
+import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
 import { versionOf } from '../database/server-programs.ts';
-import { pgdataFullReason } from './data-files.ts';
+import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
 import { isRestorePending } from './restored-replica.ts';
 import { localEndpoint, positionOf, type ServerStatus } from './server-status.ts';
-import { memberSlotsOnDisk, slotName } from './slot-names.ts';
-import { formatPosition } from './wal-position.ts';
+import { isMemberSlot, memberSlotsOnDisk, slotName } from './slot-names.ts';
+import { voidingSettings } from './voiding-settings.ts';
+import { formatPosition, newestTimelineStart } from './wal-position.ts';
 
 /** Minimum milliseconds between reports that differ only in position or lag. */
 const REPORT_MS = 10_000;
@@ -20,6 +21,8 @@ const SIGNIFICANT_FIELDS = [
   'cutAt',
   'stalled',
   'incomplete',
+  'recovering',
+  'hasLostCommits',
   'pendingRestart',
   'primaryFirst',
   'slots',
@@ -38,17 +41,45 @@ export interface ClusterView {
   readonly own: replication.CopyReport | undefined;
   /** The reports of the other nodes. */
   readonly reports: readonly replication.CopyReport[];
-  /** The report of the primary, if it is on another node and is the one that the cluster promoted. */
+  /** The report of the primary, if it is on another node and is the one that the cluster promoted, with its data. */
   readonly primary: replication.CopyReport | undefined;
 }
 
 /** Reads the replication record and all reports. @throws AgentError if the cluster is unavailable */
 export async function readClusterView(context: Context): Promise<ClusterView> {
   const board = new ReplicationBoard(context);
-  const [node, record, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
+  const [node, known, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
+  const record = known ?? (await adoptRecord(context, board));
   const reports = all.filter((each) => each.node !== node);
-  const primary = reports.find((each) => each.role === 'primary' && each.node === record?.primary);
+  const primary = reports.find((each) => each.role === 'primary' && isRecordedPrimary(record, each));
   return { board, node, record, own: all.find((each) => each.node === node), reports, primary };
+}
+
+/** Takes over the record that a deleted resource has left for the local database, if there is one. */
+async function adoptRecord(
+  context: Context,
+  board: ReplicationBoard,
+): Promise<replication.ReplicationRecord | undefined> {
+  const position = await readControl(context)
+    .then(({ system }) => newestTimelineStart(context.parameters.pgdata, system))
+    .catch(() => undefined);
+  return position && board.adoptRecord(position);
+}
+
+/** Returns true for the node that was promoted last, unless it has returned with an old copy or another database. */
+export function isRecordedPrimary(
+  record: replication.ReplicationRecord | undefined,
+  { node, position }: Pick<replication.CopyReport, 'node' | 'position'>,
+): boolean {
+  if (record?.primary !== node) return false;
+  return (
+    !position || !(replication.isOtherDatabase(position, record) || replication.isOutdated(position, record))
+  );
+}
+
+/** Adds a step that has changed or moved the local data to the cluster's history, if the cluster is available. */
+export function noteInHistory(context: Context, text: string): Promise<void> {
+  return new ReplicationBoard(context).noteInHistory(text).catch(() => undefined);
 }
 
 /** Publishes a report if it has changed or is due. Rate-limited because every node writes it to disk. */
@@ -65,7 +96,10 @@ export async function publishReport(
 export function reportOf(context: Context, facts: ServerStatus): Omit<replication.CopyReport, 'node'> {
   const position = positionOf(context, facts);
   const shown = formatPosition(position);
-  const warning = pgdataFullReason(context) ?? (facts.paused ? 'WAL replay is paused' : undefined);
+  // A standby commits nothing, so only `fsync` concerns it.
+  const voiding = voidingSettings(context, facts.recovery ? { ...facts, commits: [] } : facts);
+  const paused = facts.paused ? 'WAL replay is paused' : undefined;
+  const warning = [pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)].flat().join('; ');
   const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
   return {
     role: facts.recovery ? 'replica' : 'primary',
@@ -74,12 +108,25 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
     ...(context.nodeName === undefined ? {} : { address: addressOf(context, context.nodeName) }),
     atMs: Date.now(),
     ...(facts.paused ? { stalled: true } : {}),
-    ...(isRestorePending(context) ? { incomplete: true } : {}),
+    ...(isRestorePending(context) || (facts.recovery && voiding.length > 0) ? { incomplete: true } : {}),
     ...slotsOf(context),
     ...(failoverSlots.length > 0 && !facts.recovery ? { failoverSlots: failoverSlots.sort() } : {}),
     ...pendingRestartOf(facts.restartSettings ?? [], context.parameters.options),
-    ...(warning === undefined ? {} : { trouble: warning }),
+    ...(warning === '' ? {} : { trouble: warning }),
   };
+}
+
+/** Warns of physical slots that nothing uses or limits, such as the slot that a replica had before its adoption. */
+function unusedSlots({ recovery, slots }: ServerStatus): string[] {
+  // Trouble on a standby would exclude it from a switchover.
+  if (recovery || slots.hasDbaLimit) return [];
+  return slots.all
+    .filter(({ name, physical, active }) => physical && !active && !isMemberSlot(name))
+    .filter(({ restart }) => restart !== null && BigInt(restart) < BigInt(slots.redo))
+    .map(
+      ({ name }) =>
+        `the unused replication slot ${name} retains WAL without limit: drop it, or set max_slot_wal_keep_size`,
+    );
 }
 
 /** Builds the part of a report that lists this server's replication slots for the other nodes. */

@@ -10,6 +10,7 @@ import {
   programDirectory,
   runAsServerUser,
 } from '../database/server-programs.ts';
+import { replaceStagingPath } from './auto-conf.ts';
 import { COPY_MS, readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { identifyPrimary, tablespacesOfPrimary } from './remote-primary.ts';
@@ -77,6 +78,7 @@ async function restore(
     );
   // Remove these files from the backup. With recovery.signal, a later start as primary would be an archive recovery.
   for (const name of ['recovery.signal', 'postmaster.pid']) rmSync(join(directory, name), { force: true });
+  replaceStagingPath(context, directory);
   markRestored(context, primary.at);
 }
 

@@ -2,10 +2,12 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { siblingNames, siblingPath } from '../database/set-aside.ts';
-import type { ClusterView } from './cluster-view.ts';
+import { type ClusterView, noteInHistory } from './cluster-view.ts';
 import { copyOver, readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
-import { formatLsn, timelineHistory } from './wal-position.ts';
+import { isStandby } from './server-status.ts';
+import { memberSlotsOnDisk } from './slot-names.ts';
+import { formatLsn, parseLsn, segmentName, timelineHistory } from './wal-position.ts';
 
 const ATTEMPTS = 5;
 /** Timeout in milliseconds for scanning the lost WAL, which can be large with asynchronous replication. */
@@ -13,67 +15,150 @@ const READ_MS = 10 * 60_000;
 /** Maximum number of saved sets of lost WAL. To keep more, the operator must move them elsewhere. */
 const MAX_KEPT = 10;
 
-/**
- * Adds to the last promotion's record the commits that this server has and the new primary lacks. With synchronous
- * replication they were never confirmed to a client and are dropped. Otherwise their WAL is saved for inspection with
- * `pg_waldump`.
- */
-export async function recordLostWal(context: Context, { board, node, primary }: ClusterView): Promise<void> {
-  const { pgdata } = context.parameters;
-  const { timeline, segment } = await readControl(context);
-  const [theirs] = Object.values(primary?.position ?? {});
-  const fork = forkOf(timelineHistory(pgdata, timeline) ?? [], theirs?.branches ?? []);
-  if (fork === undefined) return;
+/** The part of a stopped server's WAL that is not in the primary's history. */
+export interface DivergedWal {
+  /** Undefined if the two histories have nothing in common. `last` is undefined if the WAL cannot be read. */
+  readonly range?: {
+    readonly timeline: number;
+    readonly fork: bigint;
+    readonly first: string;
+    readonly last: string | undefined;
+  };
+  /** Its size, or 0 if it contains no commit. */
+  readonly bytes: bigint;
+  /** The term of the promotion that has lost the commits. Undefined if no client was told of them. */
+  readonly lostIn?: number | undefined;
+  /** Whether it has commits that a lossless promotion cannot have left behind. */
+  readonly isUnexplained: boolean;
+}
+
+/** Compares the stopped server's history with the primary's. Returns undefined if they do not fork. */
+export async function divergedWal(
+  context: Context,
+  { node, record, primary }: ClusterView,
+): Promise<DivergedWal | undefined> {
+  const { timeline, segment, system, checkpoint } = await readControl(context);
+  const own = timelineHistory(context.parameters.pgdata, timeline) ?? [];
+  const theirs = primary?.position?.[system]?.branches;
+  const promotions = record?.promotions ?? [];
+  if (!theirs) return { bytes: 0n, isUnexplained: promotions.at(-1)?.lost === 0n };
+  const { fork, later } = forkOf(own, theirs) ?? {};
+  if (later === undefined) return { bytes: 0n, isUnexplained: false };
+  if (fork === undefined) return undefined;
   const { end, commits } = await scanWal(context, { from: formatLsn(fork), timeline, segment }, READ_MS);
-  const kept = siblingPath(pgdata, `lost-${timeline}-${formatLsn(fork).replace('/', '-')}`);
-  let isKept = false;
-  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
-    const record = await board.readRecord();
-    const at = record?.promotions.findIndex(({ term }) => term === record.term) ?? -1;
-    const note = record?.promotions[at];
-    // Skip a loss that is already recorded, as happens when an interrupted rewind is restarted.
-    if (!record || !note || note.keptIn?.split(' ').includes(`${node}:${kept}`)) return;
-    // Commits also count as confirmed if this server was promoted by hand, since it then waited for no standby.
-    const wasConfirmed =
-      note.lost === undefined || theirs?.branches.every(({ name }) => name !== String(timeline));
-    if (wasConfirmed && commits === undefined)
-      throw new AgentError('cannot check the WAL for lost commits: pg_waldump is missing or was killed');
-    const lost = wasConfirmed && commits !== 0 ? end - fork : 0n;
-    if (lost > 0n && !isKept) saveWal(pgdata, kept, timeline);
-    isKept = lost > 0n;
-    const places = [note.keptIn, ...(isKept ? [`${node}:${kept}`] : [])].filter((each) => each !== undefined);
-    const updated = {
-      ...note,
-      lost: (note.lost ?? 0n) + lost,
-      ...(places.length > 0 ? { keptIn: places.join(' ') } : {}),
+  // WAL that has been removed or cannot be read may contain commits.
+  const isRead = commits !== undefined && end >= parseLsn(checkpoint);
+  const size = BigInt(segment);
+  const bytes = isRead
+    ? commits === 0
+      ? 0n
+      : end - fork
+    : [end - fork, parseLsn(checkpoint) - fork, 1n].reduce((a, b) => (a > b ? a : b));
+  // The last record may continue in the next segment.
+  const range = {
+    timeline,
+    fork,
+    first: segmentName(fork, size),
+    last: isRead ? segmentName(end + size, size) : undefined,
+  };
+  // Data that predates the first promotion has no slots of the agent, and all of its commits were acknowledged.
+  const wasMember = memberSlotsOnDisk(context).length > 0;
+  // A server that left the primary's current timeline was promoted by hand, and waited for no standby.
+  if (later === 0)
+    return {
+      range,
+      bytes,
+      lostIn: bytes > 0n ? record?.term : undefined,
+      isUnexplained: bytes > 0n && !wasMember,
     };
-    const promotions = record.promotions.with(at, updated);
+  // Each of the primary's later timelines stands for one promotion.
+  const wasPrimary =
+    promotions.slice(-later - 1).some((each) => each.node === node) || (wasMember && !isStandby(context));
+  const isOwnTimeline = theirs.every(
+    ({ name, from }) => name !== String(timeline) || from !== own.at(-1)?.from,
+  );
+  const lossy = promotions.slice(-later).find(({ lost }) => lost !== 0n);
+  const lostIn = lossy?.term ?? (isOwnTimeline ? record?.term : undefined);
+  // Only the primary that a promotion replaced can prove that it lost nothing.
+  const isProof = promotions.some((each) => each.node === node && each.term + 1 === lossy?.term);
+  return {
+    range,
+    bytes,
+    lostIn: bytes > 0n || isProof ? lostIn : undefined,
+    isUnexplained: bytes > 0n && !lossy && !wasPrimary,
+  };
+}
+
+/** Saves diverged WAL that contains commits, for inspection with `pg_waldump`, and adds any loss to the record. */
+export async function keepDivergedWal(
+  context: Context,
+  { board, node }: ClusterView,
+  { range, bytes, lostIn }: DivergedWal,
+): Promise<void> {
+  if (!range) return;
+  const kind = lostIn === undefined ? 'unacknowledged' : 'lost';
+  const kept = siblingPath(
+    context.parameters.pgdata,
+    `${kind}-${range.timeline}-${formatLsn(range.fork).replace('/', '-')}`,
+  );
+  if (bytes > 0n) {
+    // Ordinary failovers leave unacknowledged commits, which take little space and must not use up the limit.
+    if (kind === 'lost') checkLimit(context.parameters.pgdata, kept);
+    await saveWal(context, kept, range);
+    await noteInHistory(context, `saved WAL with ${kind} commits in ${kept}`);
+  }
+  for (let attempt = 1; lostIn !== undefined && attempt <= ATTEMPTS; attempt++) {
+    const record = await board.readRecord();
+    const note = record?.promotions.find(({ term }) => term === lostIn);
+    const places = note?.keptIn?.split(' ') ?? [];
+    // Skip a loss that is already recorded, as happens when an interrupted rewind is restarted.
+    if (!record || !note || places.includes(`${node}:${kept}`)) return;
+    const keptIn = bytes > 0n ? { keptIn: [...places, `${node}:${kept}`].join(' ') } : {};
+    const updated = { ...note, lost: (note.lost ?? 0n) + bytes, ...keptIn };
+    const promotions = record.promotions.map((each) => (each === note ? updated : each));
     if (await board.writeRecord(record, { ...record, revision: record.revision + 1, promotions })) return;
   }
 }
 
-/** Returns the LSN at which two timeline histories fork; undefined if they are identical or unrelated. */
+/**
+ * Returns the LSN at which two timeline histories fork, if they differ, and the number of timelines that only `others`
+ * has. Returns undefined if they are unrelated.
+ */
 function forkOf(
   own: readonly replication.HistoryBranch[],
   others: readonly replication.HistoryBranch[],
-): bigint | undefined {
+): { readonly fork: bigint | undefined; readonly later: number } | undefined {
   const at = own.findLastIndex(({ name, from }) =>
     others.some((each) => each.name === name && each.from === from),
   );
+  if (at < 0) return undefined;
   const common = others.findIndex(({ name }) => name === own[at]?.name);
   const ends = [own[at + 1]?.from, others[common + 1]?.from].filter((each) => each !== undefined);
-  return at < 0 || ends.length === 0 ? undefined : ends.reduce((a, b) => (a < b ? a : b));
+  const fork = ends.length === 0 ? undefined : ends.reduce((a, b) => (a < b ? a : b));
+  return { fork, later: others.length - common - 1 };
 }
 
-function saveWal(pgdata: string, destination: string, timeline: number): void {
+function checkLimit(pgdata: string, destination: string): void {
   const known = siblingNames(pgdata, 'lost-').filter((name) => name !== basename(destination));
   if (known.length >= MAX_KEPT)
     throw new AgentError(
       `${dirname(destination)} already contains ${known.length} directories of lost WAL (*.lost-*): ` +
         'inspect them, then remove them',
     );
-  const prefix = timeline.toString(16).toUpperCase().padStart(8, '0');
+}
+
+async function saveWal(
+  context: Context,
+  destination: string,
+  { first, last }: NonNullable<DivergedWal['range']>,
+): Promise<void> {
+  const wal = join(context.parameters.pgdata, 'pg_wal');
+  const names = readdirSync(wal).filter((name) => {
+    const segment = /^[0-9A-F]{8}([0-9A-F]{16})/.exec(name)?.[1];
+    return segment !== undefined && segment >= first && segment <= (last ?? segment);
+  });
   mkdirSync(destination, { recursive: true, mode: 0o700 });
-  for (const name of readdirSync(join(pgdata, 'pg_wal')).filter((each) => each.startsWith(prefix)))
-    copyOver(join(pgdata, 'pg_wal', name), join(destination, name));
+  for (const name of names) copyOver(join(wal, name), join(destination, name));
+  // The copy must be on disk before the rewind removes the original.
+  await context.runChecked('sync', [...names, '.', '..'], { cwd: destination, timeoutMs: READ_MS });
 }

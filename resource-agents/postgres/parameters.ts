@@ -89,8 +89,8 @@ export const PARAMETERS = {
   logfile: parameter.string({
     text: 'Log file',
     longText:
-      'File that receives the server’s output until its own logging starts. Default: startup.log in the data ' +
-      'directory.',
+      'File that receives the server’s output until its own logging starts. Default: the server’s file in ' +
+      '/var/log/postgresql (Debian, Ubuntu) if it exists, or else startup.log in the data directory.',
   }),
 };
 

@@ -7,19 +7,22 @@ import {
   NotConfiguredError,
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
+import { directoryState } from '../database/new-database.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../database/server-processes.ts';
 import { identityOf, programDirectory } from '../database/server-programs.ts';
 import { stopPostgres } from '../database/stop-postgres.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
-import { readClusterView, standbyName } from './cluster-view.ts';
+import { isRecordedPrimary, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl } from './data-files.ts';
+import { hazardsOf, inspect } from './inspect.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { honorReinitRequest } from './reinit.ts';
 import { becomeStandby, isStandby, readServerStatus, type ServerStatus } from './server-status.ts';
+import { stopPrimary } from './stop-primary.ts';
 import { cleanShutdownOf, shutdownId, wakeStoppedPrimary } from './stopped-primary.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
@@ -97,8 +100,16 @@ export const postgres = defineAgent({
 
   async start(context) {
     await honorReinitRequest(context);
+    // Report before the action ends, because a promotion may follow at once.
+    if (directoryState(context.parameters.pgdata) === 'database')
+      await bestEffort(context, () =>
+        new ReplicationBoard(context).report({ role: 'stopped', atMs: Date.now(), recovering: true }),
+      );
     await startBringUp(context);
+    for (const hazard of await hazardsOf(context)) context.log('warn', hazard);
   },
+
+  inspect,
 
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);
@@ -113,7 +124,7 @@ export const postgres = defineAgent({
   promote: promoteStandby,
 
   async demote(context) {
-    await stopPostgres(context);
+    await stopPrimary(context);
     await bestEffort(context, () => reportCleanShutdown(context));
     await startBringUp(context, undefined, isReplacedByOthers(context) ? PROMOTION_HEAD_START_MS : 0);
   },
@@ -212,13 +223,15 @@ async function reportCleanShutdown(context: Context): Promise<void> {
   const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context);
   if (!stopped) return;
   const { board, record, node } = await readClusterView(context);
-  const noted = record?.primary === node && {
-    ...record,
-    revision: record.revision + 1,
-    shutdown: shutdownId(stopped.control),
-  };
+  const noted = record &&
+    isRecordedPrimary(record, { ...stopped.report, node }) && {
+      ...record,
+      revision: record.revision + 1,
+      shutdown: shutdownId(stopped.control),
+    };
   const present = noted && (await board.writeRecord(record, noted)) ? noted : record;
-  await board.report({ ...stopped.report, cutAt: present?.revision ?? 0 });
+  const verified = noted && present === noted ? { verified: true as const } : {};
+  await board.report({ ...stopped.report, cutAt: present?.revision ?? 0, ...verified });
   // Mark it as a standby now, in case the rest of the demotion is interrupted.
   becomeStandby(pgdata);
   changeSettings(context, { primary_conninfo: '' });

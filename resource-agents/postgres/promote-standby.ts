@@ -4,10 +4,11 @@ import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
 import { addressOf, type ClusterView, connectionTo, readClusterView, slotsOf } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
+import { chooseAmong, type Election, hasPendingReports, refusalText } from './election.ts';
 import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
 import { type Context, ownNode } from './parameters.ts';
 import { initialStandbyNames } from './reconcile-primary.ts';
-import { chooseAmong, type Election, hasPendingReports, stopWalReceiver } from './reconcile-standby.ts';
+import { stopWalReceiver } from './reconcile-standby.ts';
 import { isStandby, positionOf, query, readServerStatus } from './server-status.ts';
 import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
 import { formatPosition, newestTimeline, newestTimelineStart } from './wal-position.ts';
@@ -53,13 +54,13 @@ export async function promoteStandby(context: Context): Promise<void> {
   const { record, choice } = election;
   if (choice.kind === 'refused') {
     await board.setPromotionScore(undefined);
-    throw new AgentError(refusalText(choice));
+    throw new AgentError(refusalText(election) ?? '');
   }
   if (choice.node !== node) await fetchFrom(context, await readClusterView(context), election);
   const { pgdata } = context.parameters;
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
-  const since = withReserved(record?.since, timeline);
+  const since = withReserved(reachedPosition(election, choice.node), timeline);
   // Without a record, slots reveal an earlier primary whose position is unknown, so commits may be lost.
   const mayLose = choice.mayLose || (!record && election.reports.some(({ slots }) => slots !== undefined));
   const promotion = { node, atMs: Date.now(), since, ...(mayLose ? {} : { lost: 0n }) };
@@ -80,9 +81,11 @@ export async function promoteStandby(context: Context): Promise<void> {
     if ((await query(context, `select pg_promote(true, ${seconds})`, context.remainingMs)) !== 't')
       throw new AgentError('timed out waiting for the server to be promoted');
   } catch (error) {
-    if (record && (await diedAsStandby(context)))
-      // Restore the replication record but keep the new `since`: the failed promotion may have used its timeline ID.
-      await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
+    if (record && (await diedAsStandby(context))) {
+      // Restore the replication record but keep the timeline ID reserved: the failed promotion may have used it.
+      const reserved = withReserved(record.since, timeline);
+      await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since: reserved });
+    }
     throw error;
   }
   const timelineStart = newestTimelineStart(pgdata, facts.system);
@@ -99,6 +102,18 @@ export async function promoteStandby(context: Context): Promise<void> {
     timelineStart &&
       board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: timelineStart }),
   ]);
+}
+
+/** Returns the position to record until the new timeline has begun. The chosen data must not be behind it. */
+function reachedPosition({ record, reports }: Election, chosen: string): replication.DataPosition {
+  const position = reports.find(({ node }) => node === chosen)?.position ?? {};
+  if (record?.since && replication.dataBeyond(record.since, position) === 0n) return record.since;
+  // Use the start of its timeline, because its WAL may end with a partial record, which a promotion drops.
+  const starts = Object.entries(position).map(([system, { branches }]) => [
+    system,
+    { at: branches.at(-1)?.from ?? 0n, branches },
+  ]);
+  return Object.fromEntries(starts);
 }
 
 /**
@@ -143,25 +158,4 @@ async function fetchFrom(context: Context, view: ClusterView, { choice, reports 
   }, FETCH_MS);
   if (!hasCaughtUp)
     throw new AgentError(`this standby is missing commits and cannot fetch them from ${choice.node}`);
-}
-
-function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
-  const names = nodes.join(', ');
-  const waiting = names ? `; waiting for ${names}` : '';
-  switch (why) {
-    case 'primary-lives':
-      return `cannot promote any standby: ${names} is still accepting writes`;
-    case 'too-few':
-      return `cannot promote any standby: the reachable standbys may be missing the latest commits${waiting}`;
-    case 'lagging':
-      return `cannot promote any standby: none is known to be within maximum_lag_on_failover${waiting}`;
-    case 'diverged':
-      return `cannot promote any standby: the timeline histories of ${names} have diverged`;
-    case 'stalled':
-      return `cannot promote any standby: WAL replay is paused on ${names}`;
-    case 'no-data':
-      return `cannot promote any standby: no reachable instance has data${waiting}`;
-    default:
-      return `cannot promote any standby: ${replication.refusalReason({ kind: 'refused', why, nodes })}`;
-  }
 }

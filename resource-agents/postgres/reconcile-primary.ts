@@ -2,6 +2,7 @@ import { replication } from '@holdfast/agent-sdk';
 import { changeSettings } from './auto-conf.ts';
 import {
   type ClusterView,
+  isRecordedPrimary,
   nodeOfStandby,
   publishReport,
   readClusterView,
@@ -23,6 +24,7 @@ import {
   type ServerStatus,
 } from './server-status.ts';
 import { syncConfigLock } from './settings-locks.ts';
+import { voidingSettings } from './voiding-settings.ts';
 
 /** Promotion scores of a primary. With a full disk it ranks below safe standbys, but only those with enough space. */
 const SCORE = { sound: 1000, full: 10 } as const;
@@ -41,14 +43,13 @@ const MAX_STEPS = 6;
 export async function reconcilePrimary(context: Context, facts: ServerStatus): Promise<void> {
   const view = await readClusterView(context);
   const { board, node, record } = view;
-  const isOurs = record?.primary === node;
-  const warning = isOurs
-    ? syncCommitWarning(context, facts)
-    : `the server was promoted outside the cluster (primary on record: ${record?.primary ?? 'none'})`;
-  await publishReport(view, {
-    ...reportOf(context, facts),
-    ...(warning === undefined ? {} : { trouble: warning }),
-  });
+  const report = reportOf(context, facts);
+  const isOurs = isRecordedPrimary(record, { ...report, node });
+  const intrusion =
+    record?.primary === node
+      ? 'the server was started outside the cluster, on an old copy or another database; check the mounts'
+      : `the server was promoted outside the cluster (primary on record: ${record?.primary ?? 'none'})`;
+  await publishReport(view, { ...report, ...(isOurs ? {} : { trouble: intrusion }) });
   if (!isOurs) await board.setPromotionScore(undefined);
   // Lower the score before clients fail: the server shuts down when it cannot write WAL.
   else if (pgdataFullReason(context) !== undefined) await board.setPromotionScore(SCORE.full);
@@ -61,6 +62,7 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
+  if (record && view.own) await board.advanceRecord(record, [view.own, ...view.reports]);
 }
 
 /** Forces the first checkpoint after a promotion. A node that rewinds needs it, but may lack the privilege. */
@@ -76,17 +78,13 @@ async function checkpointForRewind(
   await query(context, `set statement_timeout = ${CHECKPOINT_WAIT_MS}; checkpoint`).catch(() => undefined);
 }
 
-/** Returns a warning if the server's `synchronous_commit` disables synchronous replication. */
-function syncCommitWarning({ parameters }: Context, { commits }: ServerStatus): string | undefined {
-  if (parameters.synchronous === 'off' || !['off', 'local'].includes(commits)) return undefined;
-  return `synchronous_commit is ${commits}, so commits do not wait for a standby`;
-}
-
 /** Enables synchronous replication as soon as a standby connects. Until then commits exist on one node only. */
 export async function awaitSyncStandby(context: Context): Promise<void> {
   if (context.parameters.synchronous === 'off') return;
   await context.waitUntil(async () => {
-    await reconcilePrimary(context, await readServerStatus(context));
+    const facts = await readServerStatus(context);
+    await reconcilePrimary(context, facts);
+    if (voidingSettings(context, facts).length > 0) return true;
     return ((await readClusterView(context)).record?.acknowledgement.count ?? 0) > 0;
   }, STANDBY_WAIT_MS);
 }
@@ -124,11 +122,11 @@ async function reconcileSyncStandbys(
 /** Changes the synchronous standbys step by step, so that the record never promises more than the server enforces. */
 async function applySyncSteps(context: Context, view: ClusterView, facts: ServerStatus): Promise<void> {
   let { record } = view;
-  let { database, wanted } = requirementsOf(context, view, facts);
+  let { database, wanted, isVoided } = requirementsOf(context, view, facts);
   for (let steps = 0; record?.primary === view.node && steps < MAX_STEPS; steps++) {
-    let step = nextStep(record, { database, wanted }, false);
+    let step = nextStep(record, { database, wanted, isVoided }, false);
     if (step.kind === 'wait' && (await isSettled(context, database)))
-      step = nextStep(record, { database, wanted }, true);
+      step = nextStep(record, { database, wanted, isVoided }, true);
     if (step.kind === 'database') {
       changeSettings(context, { synchronous_standby_names: standbyNames(context, step.to) });
       await new Promise((resolve) => setTimeout(resolve, RELOAD_MS));
@@ -155,6 +153,8 @@ interface SyncRequirements {
   /** The requirement currently in effect on the server. */
   readonly database: replication.Acknowledgement;
   readonly wanted: replication.Acknowledgement;
+  /** Whether a setting lets commits be acknowledged although they do not meet the requirement. */
+  readonly isVoided: boolean;
 }
 
 function nextStep(
@@ -162,12 +162,15 @@ function nextStep(
   requirements: SyncRequirements,
   isSettled: boolean,
 ): replication.AcknowledgementStep {
-  return replication.nextAcknowledgementStep({ record, ...requirements, isSettled });
+  const step = replication.nextAcknowledgementStep({ record, ...requirements, isSettled });
+  if (!requirements.isVoided) return step;
+  // The record promises nothing, but the sessions that the setting does not affect still wait for standbys.
+  if (record.count > 0) return { kind: 'record', to: PRIMARY_ALONE };
+  return step.kind === 'database' ? step : { kind: 'done' };
 }
 
 function requirementsOf(context: Context, { reports }: ClusterView, facts: ServerStatus): SyncRequirements {
-  const { synchronous, confirmations: count } = context.parameters;
-  const mode = syncCommitWarning(context, facts) === undefined ? synchronous : 'off';
+  const { synchronous: mode, confirmations: count } = context.parameters;
   const database = parseStandbyNames(context, facts.names);
   const following = streamingNodes(context, facts).filter((each) =>
     reports.some(({ node }) => node === each),
@@ -175,6 +178,7 @@ function requirementsOf(context: Context, { reports }: ClusterView, facts: Serve
   return {
     database,
     wanted: replication.wantedAcknowledgement({ mode, count, following, present: database }),
+    isVoided: voidingSettings(context, facts).length > 0,
   };
 }
 

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AgentError, type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { signalAll } from '../database/server-processes.ts';
 import { changeSettings, hasUpstreamInFile } from './auto-conf.ts';
 import {
@@ -12,16 +12,17 @@ import {
   streamSettings,
 } from './cluster-view.ts';
 import { hasSpaceToTakeOver, pgdataFullReason } from './data-files.ts';
+import { chooseAmong, hasPendingReports, refusalText } from './election.ts';
 import { withFileLock } from './file-lock.ts';
 import { higherValuesNeeded } from './hot-standby-limits.ts';
 import { acceptedLoss } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import type { Context } from './parameters.ts';
+import { recoveryOf } from './recovery-progress.ts';
 import { hasRemovedWal, replicationError } from './remote-primary.ts';
 import { clearRestoreIfCaughtUp } from './restored-replica.ts';
 import { positionOf, query, readServerStatus, type ServerStatus } from './server-status.ts';
 import { changeSettingsLocked, streamLock } from './settings-locks.ts';
-import { absentMembers } from './slot-names.ts';
 import { isOnOtherTimeline } from './wal-position.ts';
 
 /**
@@ -33,8 +34,6 @@ export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } a
 export const SCORE_DELAY_MS = 5000;
 /** A standby that receives no WAL from a running primary for this long is considered stuck. */
 const STALL_TIMEOUT_MS = 60_000;
-/** After the first start, nodes that have not reported within this time are assumed to have no data. */
-const FIRST_START_MS = 20_000;
 
 type ReportWarning = Pick<replication.CopyReport, 'trouble'>;
 
@@ -150,41 +149,17 @@ async function stopWalReceiverLocked(
   }, 5000);
   if (isStopped())
     await board.report({ ...warning, ...reportOf(context, facts), cutAt: record?.revision ?? 0 });
+  // The end of the local WAL is unknown until the server has replayed it.
+  else if (!facts.complete) await board.report({ role: 'replica', atMs: Date.now(), ...recoveryOf(context) });
   return facts;
 }
 
-/** The choice of a primary, with the replication record and reports that it is based on. */
-export interface Election {
-  readonly record: replication.ReplicationRecord | undefined;
-  readonly reports: readonly replication.CopyReport[];
-  readonly choice: replication.ChosenCopy;
-}
-
-/** Chooses the node to promote from the current replication record and reports. */
-export async function chooseAmong(
-  context: Context,
-  board: ReplicationBoard,
-  preferred: readonly string[] = [],
-): Promise<Election> {
-  const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
-  const isEarly = record === undefined && Date.now() - startedAtMs(context) < FIRST_START_MS;
-  const present = isEarly ? await board.members() : reports.map((each) => each.node);
-  const choice = replication.chooseCopy({
-    record,
-    reports,
-    // Also expect nodes known only from their slots. If the record was deleted, one may have been the primary.
-    expected: [...present, ...absentMembers(reports)],
-    acceptsLoss: acceptedLoss(context),
-    preferred,
-  });
-  return { record, reports, choice };
-}
-
 async function waitForPromotion(context: Context, copies: ClusterView): Promise<void> {
-  const { board, node, record, own, reports } = copies;
-  const absent = record || acceptedLoss(context) ? [] : absentMembers([own ?? { node }, ...reports]);
-  const trouble = `there is no replication record, and ${absent.join(', ')} may have newer commits`;
-  await stopWalReceiver(context, copies, absent.length > 0 ? { trouble } : {});
+  const { board, node, record, own } = copies;
+  // Explain a refusal only from the second monitor on, so that it neither delays nor accompanies an ordinary failover.
+  const isWaiting = own?.cutAt === (record?.revision ?? 0);
+  const trouble = isWaiting ? refusalText(await chooseAmong(context, board)) : undefined;
+  await stopWalReceiver(context, copies, trouble === undefined ? {} : { trouble });
   const election = await chooseAmong(context, board);
   const { choice } = election;
   if (choice.kind === 'chosen') {
@@ -195,11 +170,6 @@ async function waitForPromotion(context: Context, copies: ClusterView): Promise<
     return;
   }
   if (!hasPendingReports(election)) await board.setPromotionScore(undefined);
-}
-
-/** Returns true if a standby has not yet reported its final position, which may change the choice. */
-export function hasPendingReports({ record, reports }: Election): boolean {
-  return reports.some(({ role, cutAt }) => role === 'replica' && cutAt !== (record?.revision ?? 0));
 }
 
 async function reportStandby(
@@ -255,10 +225,4 @@ export function resetStallTimer(context: Context): void {
 
 function stallMarker({ runFolder, instance }: Context): string {
   return join(runFolder, `postgres-${instance}.alone`);
-}
-
-function startedAtMs({ parameters }: Context): number {
-  return (
-    statSync(join(parameters.pgdata, 'postmaster.pid'), { throwIfNoEntry: false })?.ctimeMs ?? Date.now()
-  );
 }

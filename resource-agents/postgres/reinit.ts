@@ -2,6 +2,7 @@ import { ReplicationBoard } from '@holdfast/agent-sdk';
 import { directoryState, isBeingCreated } from '../database/new-database.ts';
 import { stopPostgres } from '../database/stop-postgres.ts';
 import { stopBringUp } from './bring-up.ts';
+import { noteInHistory } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
 import { setDataAside } from './rewind.ts';
 
@@ -16,5 +17,8 @@ export async function honorReinitRequest(context: Context): Promise<void> {
   await stopPostgres(context);
   const { pgdata } = context.parameters;
   if (directoryState(pgdata) === 'empty' || isBeingCreated(pgdata)) return;
-  context.log('info', `reinit was requested; moved the old data directory to ${setDataAside(context)}`);
+  await noteInHistory(
+    context,
+    `reinit was requested; moved the old data directory to ${setDataAside(context)}`,
+  );
 }

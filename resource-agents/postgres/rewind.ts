@@ -42,12 +42,13 @@ export function isHalfRewound(context: Context): boolean {
   return pathExists(rewindMark(context));
 }
 
-/** Moves a partially rewound data directory aside, since it is unusable. @throws AgentError */
-export function dropHalfRewound(context: Context): void {
-  if (!isHalfRewound(context)) return;
+/** Moves a partially rewound data directory aside, since it is unusable. Returns its new path. @throws AgentError */
+export function dropHalfRewound(context: Context): string | undefined {
+  if (!isHalfRewound(context)) return undefined;
+  if (directoryState(context.parameters.pgdata) !== 'empty') return setDataAside(context);
   // An operator or the previous action may already have moved the data.
-  if (directoryState(context.parameters.pgdata) === 'empty') rmSync(rewindMark(context));
-  else setDataAside(context);
+  rmSync(rewindMark(context));
+  return undefined;
 }
 
 /** Moves the data directory and its tablespaces aside, and returns the new path. @throws AgentError */

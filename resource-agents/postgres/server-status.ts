@@ -6,6 +6,7 @@ import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';
 import { SLOT_STATUS_QUERY, type SlotStatus } from './slot-status.ts';
+import { COMMIT_SETTINGS, type Durability } from './voiding-settings.ts';
 import { walPosition } from './wal-position.ts';
 
 /** A standby as listed in the primary's `pg_stat_replication`. */
@@ -20,7 +21,7 @@ export interface ConnectedStandby {
 }
 
 /** The status of a server that accepts connections. */
-export interface ServerStatus {
+export interface ServerStatus extends Durability {
   readonly recovery: boolean;
   /** End of the server's WAL on disk, in bytes. */
   readonly at: string;
@@ -42,8 +43,6 @@ export interface ServerStatus {
   readonly ageMs: number;
   readonly conninfo: string;
   readonly names: string;
-  /** `synchronous_commit`. With `off` and `local`, commits wait for no standby regardless of `names`. */
-  readonly commits: string;
   readonly standbys: readonly ConnectedStandby[] | null;
   readonly restartSettings: readonly RestartSetting[] | null;
   readonly slots: SlotStatus;
@@ -69,7 +68,8 @@ select json_build_object(
   'ageMs', coalesce(round(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0),
   'conninfo', current_setting('primary_conninfo'),
   'names', current_setting('synchronous_standby_names'),
-  'commits', current_setting('synchronous_commit'),
+  'fsync', current_setting('fsync'),
+  'commits', (${COMMIT_SETTINGS}),
   'restartSettings', (${RESTART_SETTINGS}),
   'slots', (${SLOT_STATUS_QUERY}),
   'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { configurationFile } from '../database/server-paths.ts';
@@ -27,8 +28,17 @@ export async function startServer(context: Context): Promise<void> {
 }
 
 /** Returns the file to which the server writes before its own logging starts. */
-export function logOf({ parameters }: Context): string {
-  return parameters.logfile ?? join(parameters.pgdata, 'startup.log');
+export function logOf(context: Context, debianLogs = '/var/log/postgresql'): string {
+  const { logfile, pgdata } = context.parameters;
+  if (logfile !== undefined) return logfile;
+  // Keep using the file of Debian's package, which is rotated, if the server can write to it.
+  const [, version, name] =
+    /\/postgresql\/([^/]+)\/([^/]+)\/postgresql\.conf$/.exec(configurationFile(context) ?? '') ?? [];
+  const debian = join(debianLogs, `postgresql-${version}-${name}.log`);
+  const ownerOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.uid;
+  return name !== undefined && ownerOf(debian) === (ownerOf(pgdata) ?? -1)
+    ? debian
+    : join(pgdata, 'startup.log');
 }
 
 export async function acceptsQueries(context: Context): Promise<boolean> {

@@ -64,9 +64,12 @@ export async function offerStoppedPrimary(context: Context, view: ClusterView): 
   if (!stopped || verdict === false || score === undefined) return false;
   writeFileSync(waitingFile(context), '');
   // Delay the score after a demotion, because an update would abort the transition in progress.
-  if (verdict === true) await board.setPromotionScore(score, record && own ? SCORE_DELAY_MS : 0);
+  if (verdict === true)
+    await board.setPromotionScore(score, record && own?.cutAt !== undefined ? SCORE_DELAY_MS : 0);
   const cutAt = record?.revision ?? 0;
-  if (own?.cutAt !== cutAt) await board.report({ ...stopped.report, cutAt });
+  // With a record, `mayResume` has matched the data with the recorded shutdown.
+  if (own?.cutAt !== cutAt)
+    await board.report({ ...stopped.report, cutAt, ...(record ? { verified: true } : {}) });
   return true;
 }
 

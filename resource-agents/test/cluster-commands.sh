@@ -17,7 +17,12 @@ valueIn() { sed 's/.*value="\([^"]*\)".*/\1/'; }
 
 name=$(valueOf --name "$@")
 case ${0##*/} in
-  crm_node) case $given in *--partition*) cat "$state/members" ;; *) echo "$FAKE_NODE" ;; esac ;;
+  crm_node)
+    case $given in
+      *--partition*) cat "$state/members" ;;
+      *--list*) cat "$state/nodes" ;;
+      *) echo "$FAKE_NODE" ;;
+    esac ;;
   crm_attribute) cat "$state/record" 2> /dev/null || exit 105 ;;
   attrd_updater)
     mkdir -p "$state/$name"
@@ -33,6 +38,9 @@ case ${0##*/} in
     exec 9> "$state/lock"
     flock 9
     case $given in
+      *--query*crm_config) cat "$state/options" 2> /dev/null; exit 0 ;;
+      *--query*) exit 0 ;;
+      *--delete*) rm -f "$state/options"; exit ;;
       *--create*) [ ! -e "$state/record" ] || exit 108 ;;
       *) [ "$(valueOf --xpath "$@" | valueIn)" = "$(cat "$state/record")" ] || exit 105 ;;
     esac

@@ -22,6 +22,8 @@ export class PostgresNode {
   readonly pgdata: string;
   /** Additional parameters for this node's agent. */
   parameters: Readonly<Record<string, string>> = {};
+  /** Standard output of the last action. */
+  output = '';
 
   constructor(directory: string, name: string, port: number) {
     this.directory = directory;
@@ -52,7 +54,8 @@ export class PostgresNode {
       OCF_RESKEY_CRM_meta_interval: String(intervalMs),
     };
     return new Promise((resolve) => {
-      execFile(`${directory}/dist/ocf/holdfast/postgres`, [action], { env }, (error, _stdout, stderr) => {
+      execFile(`${directory}/dist/ocf/holdfast/postgres`, [action], { env }, (error, stdout, stderr) => {
+        this.output = stdout;
         // Exit code 8 (OCF_RUNNING_PROMOTED) means a healthy primary.
         const isGood = error === null || error.code === 8;
         resolve(`${error?.code ?? 0}${isGood ? '' : `: ${stderr.trim().split('\n').at(-1)}`}`);
@@ -112,6 +115,10 @@ export function prepareNodes(directory: string, machines: readonly [PostgresNode
   for (const name of ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_node'])
     copyFileSync(join(import.meta.dirname, 'cluster-commands.sh'), join(directory, 'commands', name));
   writeFileSync(join(directory, 'cluster/members'), `${names.join(' ')}\n`);
+  writeFileSync(
+    join(directory, 'cluster/nodes'),
+    names.map((name, at) => `${at + 1} ${name} member\n`).join(''),
+  );
   sh(`install -d -o postgres ${directory}/socket ${machines.map(({ pgdata }) => pgdata).join(' ')}`);
   const [{ pgdata }] = machines;
   const initdb = `${PROGRAMS}/initdb -D ${pgdata} -A trust`;

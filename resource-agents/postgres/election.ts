@@ -1,0 +1,67 @@
+import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { acceptedLoss } from './lag-limit.ts';
+import type { Context } from './parameters.ts';
+import { absentMembers } from './slot-names.ts';
+
+/** The choice of a primary, with the replication record and reports that it is based on. */
+export interface Election {
+  readonly record: replication.ReplicationRecord | undefined;
+  readonly reports: readonly replication.CopyReport[];
+  readonly choice: replication.ChosenCopy;
+}
+
+/** Chooses the node to promote from the current replication record and reports. */
+export async function chooseAmong(
+  context: Context,
+  board: ReplicationBoard,
+  preferred: readonly string[] = [],
+): Promise<Election> {
+  const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
+  const choice = replication.chooseCopy({
+    record,
+    reports,
+    // Also expect nodes known only from their slots. If the record was deleted, one may have been the primary.
+    expected: record ? [] : [...(await board.expectedNodes(reports)), ...absentMembers(reports)],
+    acceptsLoss: acceptedLoss(context),
+    preferred,
+  });
+  return { record, reports, choice };
+}
+
+/** Returns true if a standby has not yet reported its final position, which may change the choice. */
+export function hasPendingReports({ record, reports }: Election): boolean {
+  return reports.some(({ role, cutAt }) => role === 'replica' && cutAt !== (record?.revision ?? 0));
+}
+
+/** Explains why no node may be promoted. Returns undefined if one may. */
+export function refusalText({ record, reports, choice }: Election): string | undefined {
+  if (choice.kind === 'chosen') return undefined;
+  const { why, nodes } = choice;
+  const isEmpty = (name: string) =>
+    !record && reports.some(({ node, role }) => node === name && role === 'empty');
+  const names = nodes.filter((name) => !isEmpty(name)).join(', ');
+  const waiting = names ? `; waiting for ${names}` : '';
+  if (!record && why === 'too-few') {
+    const slots = absentMembers(reports).length > 0 ? 'drop their holdfast_ replication slots, ' : '';
+    return (
+      `there is no replication record, and ${names} may have newer commits; start the resource there, or, to give ` +
+      `up the data of those nodes, ${slots}lower clone-max and restart the resource`
+    );
+  }
+  switch (why) {
+    case 'primary-lives':
+      return `cannot promote any standby: ${names} is still accepting writes`;
+    case 'too-few':
+      return `cannot promote any standby: the reachable standbys may be missing the latest commits${waiting}`;
+    case 'lagging':
+      return `cannot promote any standby: none is known to be within maximum_lag_on_failover${waiting}`;
+    case 'diverged':
+      return `cannot promote any standby: the timeline histories of ${names} have diverged`;
+    case 'stalled':
+      return `cannot promote any standby: WAL replay is paused on ${names}`;
+    case 'no-data':
+      return `cannot promote any standby: no reachable instance has data${waiting}`;
+    default:
+      return `cannot promote any standby: ${replication.refusalReason(choice)}`;
+  }
+}
