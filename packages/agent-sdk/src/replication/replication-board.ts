@@ -117,10 +117,14 @@ export class ReplicationBoard {
   /** Returns the nodes that must report before the first promotion: all, until `clone-max` instances have reported. */
   async expectedNodes(reports: readonly CopyReport[]): Promise<string[]> {
     const reporting = reports.map(({ node }) => node);
-    if (reporting.length >= Number(this.#context.meta('clone_max') ?? 0)) return reporting;
+    const instances = Number(this.#context.meta('clone_max') ?? 0);
+    if (reporting.length >= instances) return reporting;
     const { stdout } = await runClusterCommand(this.#context, ['crm_node', '--list']);
     const listed = [...stdout.matchAll(/^\S+ (\S+)/gm)].map(([, node = '']) => node);
-    return [...new Set([...reporting, ...listed])];
+    // A witness is listed too, but has no status. Leave it out only if enough nodes remain to wait for.
+    const status = await this.#context.run('cibadmin', ['--query', '--scope', 'status']);
+    const hosts = listed.filter((node) => status.stdout.includes(` uname="${node}"`));
+    return [...new Set([...reporting, ...(hosts.length >= instances ? hosts : listed)])];
   }
 
   /** Adds a step that has changed or moved this node's data to the cluster's history, by way of a node attribute. */
