@@ -131,16 +131,27 @@ async function elect(context: Context, board: ReplicationBoard, node: string): P
   let election = await chooseAmong(context, board, [node]);
   await context.waitUntil(async () => {
     const { choice, record, reports } = election;
-    if (choice.kind === 'chosen') return true;
-    const isLate = choice.why === 'primary-lives' || hasPendingReports(election);
+    if (isSettled(election)) return true;
+    const isLate =
+      choice.kind === 'refused' && (choice.why === 'primary-lives' || hasPendingReports(election));
     if (!isLate && performance.now() - startMs > REPORT_WAIT_MS) return true;
     // Report again if the record has changed, as the old primary may have done just before it stopped.
     const own = reports.find((each) => each.node === node);
     if (own?.cutAt !== (record?.revision ?? 0)) await stopWalReceiver(context, { board, record });
     election = await chooseAmong(context, board, [node]);
-    return election.choice.kind === 'chosen';
+    return isSettled(election);
   }, LATE_REPORT_WAIT_MS);
   return election;
+}
+
+/**
+ * Returns true if no further report is worth waiting for. A running standby that a lossless promotion does not need may
+ * still be ahead by unacknowledged commits, which would later be taken for lost ones.
+ */
+function isSettled(election: Election): boolean {
+  const { choice, reports } = election;
+  if (choice.kind === 'refused') return false;
+  return choice.mayLose || reports.some(({ verified }) => verified) || !hasPendingReports(election);
 }
 
 /** Streams from the standby that is furthest ahead until caught up. @throws AgentError on timeout */

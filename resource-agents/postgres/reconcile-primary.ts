@@ -36,6 +36,7 @@ const SETTLE_MS = 2000;
 /** Time to wait for standbys to connect to a new primary. After that, later monitors take over. */
 const STANDBY_WAIT_MS = 10_000;
 const CHECKPOINT_WAIT_MS = 200;
+const WAL_PAGE_BYTES = 8192n;
 /** Enough steps for any change of the synchronous standbys, plus a preceding repair of the record. */
 const MAX_STEPS = 6;
 
@@ -62,7 +63,14 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
-  if (record && view.own) await board.advanceRecord(record, [view.own, ...view.reports]);
+  if (record && view.own)
+    await board.advanceRecord(record, [view.own, ...view.reports].map(withoutPartialRecord));
+}
+
+/** Drops a position at a page boundary. It may be inside a record, and then no server reaches it after a crash. */
+function withoutPartialRecord(report: replication.CopyReport): replication.CopyReport {
+  const { position = {}, ...rest } = report;
+  return Object.values(position).some(({ at }) => at % WAL_PAGE_BYTES === 0n) ? rest : report;
 }
 
 /** Forces the first checkpoint after a promotion. A node that rewinds needs it, but may lack the privilege. */

@@ -21,11 +21,11 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, parameter } from '@holdfast/agent-sdk';
 import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { directoryState } from '../database/new-database.ts';
+import { directoryState, makeDatabase } from '../database/new-database.ts';
 import { programDirectory, runAsServerUser } from '../database/server-programs.ts';
 import { setAside } from '../database/set-aside.ts';
 import { stopPostgres } from '../database/stop-postgres.ts';
-import { changeSettings } from '../postgres/auto-conf.ts';
+import { changeSettings, replaceStagingPath } from '../postgres/auto-conf.ts';
 import { pgdataFullReason } from '../postgres/data-files.ts';
 import { withFileLock } from '../postgres/file-lock.ts';
 import { nextTimeline, prepareTimeline, withReserved } from '../postgres/new-timeline.ts';
@@ -34,6 +34,7 @@ import { postgres } from '../postgres/postgres.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo } from '../postgres/rewind.ts';
 import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../postgres/server-log.ts';
 import { becomeStandby } from '../postgres/server-status.ts';
+import { logOf } from '../postgres/start-server.ts';
 import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../postgres/wal-position.ts';
 import { isRoot, sh } from './built-agents.ts';
 
@@ -297,6 +298,36 @@ test('a start failure caused by the environment is not a reason to rebuild the r
   expect(problem('PANIC:  could not locate a valid checkpoint record')).toBeUndefined();
   expect(problem("FATAL:  requested timeline 3 is not a child of this server's history")).toBeUndefined();
   expect(environmentErrorInLog(join(directory, 'none'), 0)).toBeUndefined();
+});
+
+test.skipIf(!isRoot)(
+  'the server can enter a parent directory that was created for a new replica',
+  async () => {
+    chmodSync(directory, 0o755);
+    await makeDatabase(
+      contextOf(join(directory, '18/main'), { user: 'nobody' }),
+      async (_context, staging) => {
+        sh(`setpriv --reuid=nobody --clear-groups --regid=65534 touch ${staging}/PG_VERSION`);
+      },
+    );
+    expect(readdirSync(join(directory, '18/main'))).toEqual(['PG_VERSION']);
+  },
+);
+
+test('restored settings refer to the data directory instead of the staging directory', () => {
+  const staging = join(directory, 'holdfast-initdb');
+  const setting = (path: string) => `restore_command = 'pgbackrest --pg1-path=${path} archive-get %f "%p"'\n`;
+  mkdirSync(staging);
+  writeFileSync(join(staging, 'postgresql.auto.conf'), setting(staging));
+  replaceStagingPath(contextOf(`${directory}/`), staging);
+  expect(readFileSync(join(staging, 'postgresql.auto.conf'), 'utf8')).toBe(setting(directory));
+});
+
+test("a server on Debian's layout keeps its log file", () => {
+  const context = contextOf(directory, { config: '/etc/postgresql/15/main/postgresql.conf' });
+  expect(logOf(context, directory)).toBe(join(directory, 'startup.log'));
+  writeFileSync(join(directory, 'postgresql-15-main.log'), '');
+  expect(logOf(context, directory)).toBe(join(directory, 'postgresql-15-main.log'));
 });
 
 test('names a setting that the server does not recognise, as happens after an upgrade', () => {

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { sh } from './built-agents.ts';
 
 /** The directory of the PostgreSQL programs, as a shell expression. */
-const PROGRAMS = process.env.HOLDFAST_POSTGRES || '$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)';
+export const PROGRAMS = process.env.HOLDFAST_POSTGRES || '$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)';
 
 /** A simulated PostgreSQL node. Several of them share this host and the state of a fake cluster. */
 export class PostgresNode {
