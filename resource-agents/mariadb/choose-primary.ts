@@ -4,36 +4,38 @@ import type { Context } from './parameters.ts';
 /** Promotion scores. A primary with a full disk (`full`) yields to a replica, unless that is low on space (`tight`). */
 export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;
 
-/** Chooses the replica to promote. If no node has any data yet, chooses the first node by name. */
+/**
+ * Chooses the replica to promote. If no node has any data yet, chooses the first node by name.
+ * @param expected the nodes that must report if there is no record
+ */
 export function choosePrimary(
   context: Context,
   record: replication.ReplicationRecord | undefined,
   reports: readonly replication.CopyReport[],
+  expected: readonly string[] = [],
 ): replication.ChosenCopy {
-  const { synchronous } = context.parameters;
-  const names = reports.map(({ node }) => node).sort();
-  const missing = Math.max(0, Number(context.meta('clone_max') ?? 0) - names.length);
-  const expected = [
-    ...names,
-    ...Array.from({ length: missing }, (_, index) => `another instance (${index + 1})`),
-  ];
-  const preferred = context.nodeName === undefined ? [] : [context.nodeName];
-  const acceptsLoss = synchronous === 'off' && record !== undefined;
+  // Servers with the same `server_id`, such as the default, give different transactions the same GTIDs.
+  const originals = record ? [] : reports.flatMap(({ node, verified }) => (verified ? node : [])).sort();
+  if (originals.length > 1) return { kind: 'refused', why: 'unrelated', nodes: originals };
+  const preferred = [...originals, context.nodeName ?? ''];
+  const acceptsLoss = context.parameters.synchronous === 'off';
   const chosen = replication.chooseCopy({ record, reports, expected, acceptsLoss, preferred });
-  const [first] = names;
-  // Without GTIDs, two existing databases cannot be shown to be identical.
-  const withoutGtid = reports.filter(({ position }) => position?.[0]?.branches.length === 0);
-  if (!record && withoutGtid.length > 1)
-    return { kind: 'refused', why: 'diverged', nodes: withoutGtid.map(({ node }) => node) };
-  const isNew = record === undefined && missing === 0 && reports.every(({ role }) => role === 'empty');
-  if (chosen.kind === 'chosen' || !isNew || first === undefined) return chosen;
-  return { kind: 'chosen', node: first, followers: names.slice(1), mayLose: false };
+  if (chosen.kind === 'chosen' || record) return chosen;
+  const empty = reports.flatMap(({ node, role }) => (role === 'empty' ? node : [])).sort();
+  const nodes = chosen.nodes.filter((node) => !empty.includes(node));
+  const [first, ...followers] = empty;
+  if (first === undefined || nodes.length > 0 || empty.length < reports.length) return { ...chosen, nodes };
+  return { kind: 'chosen', node: first, followers, mayLose: false };
 }
 
 /** Explains to the operator why no replica can be promoted. */
-export function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
+export function refusalText(
+  { why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>,
+  record: replication.ReplicationRecord | undefined,
+): string {
   const names = nodes.join(', ');
-  const waiting = names ? `; waiting for ${names}` : '';
+  const remedy = record ? '' : ' (to give up a node, lower clone-max and restart the resource)';
+  const waiting = names ? `; waiting for ${names}${remedy}` : '';
   const texts: Partial<Record<typeof why, string>> = {
     'primary-lives': `${names} is still accepting writes`,
     'too-few': `the reachable replicas may be missing the latest commits${waiting}`,

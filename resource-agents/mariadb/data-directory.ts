@@ -49,6 +49,11 @@ export function markPopulated(context: Context): void {
   for (const mark of [unfinishedMark(context), emptyMark(context)]) rmSync(mark, { force: true });
 }
 
+/** Treats an empty database as real data once an administrator has written to it, so that seeding cannot erase that. */
+export function keepIfWritten(context: Context, gtid: string): void {
+  if (gtid !== '' && isEmpty(context) && !isUnfinished(context)) markPopulated(context);
+}
+
 /** Marks the data directory as being seeded. Its contents are disposable until that completes. */
 export function markSeeding(context: Context): void {
   writeFileSync(unfinishedMark(context), '');

@@ -3,10 +3,12 @@ import type { replication } from '@holdfast/agent-sdk';
 type DataPosition = replication.DataPosition;
 type HistoryBranch = DataPosition[string]['branches'][number];
 
-/** The `server_id` of the first primary. Each later promotion has a higher one. */
-export const FIRST_SERVER_ID = 1_000_001;
+/** The lowest `server_id` of a primary. Each promotion uses the next higher one than the promotion before. */
+const FIRST_SERVER_ID = 1_000_001;
 /** Upper bound of the server IDs of primaries. It leaves a gap below the IDs of replicas. */
 const END_SERVER_ID = 2 ** 30;
+/** The first primary draws its server ID from this many, so that two databases do not share a history. */
+const FIRST_IDS = 2 ** 29;
 /** If the replication record was lost, the next primary skips between one and two times this many server IDs. */
 const SKIPPED_IDS = 500_000;
 
@@ -23,11 +25,12 @@ interface Gtid {
  *
  * @param state the last GTID of each server in each domain, as in `gtid_binlog_state`
  * @param newest the last GTID of each domain
+ * @param ownDomain the domain in which the server would write
  */
-export function positionOf(state: string, newest: string): DataPosition {
+export function positionOf(state: string, newest: string, ownDomain = '0'): DataPosition {
   const last = readGtids(newest);
   // Without any GTID, the data was written before GTIDs were in use, and has no history.
-  if (last.length === 0) return { 0: { at: 0n, branches: [] } };
+  if (last.length === 0) return { [ownDomain]: { at: 0n, branches: [] } };
   const written = readGtids(state);
   return Object.fromEntries(
     last.map((end) => {
@@ -65,18 +68,40 @@ export function primaryServerId(
   positions: readonly (DataPosition | undefined)[],
   random: number,
 ): number {
-  const used = [record?.since, ...positions]
-    .flatMap((position) => Object.values(position ?? {}))
-    .flatMap(({ branches }) => branches.map(({ name }) => Number(name)))
-    .filter((id) => id >= FIRST_SERVER_ID && id < END_SERVER_ID);
+  const used = [record?.since, ...positions].flatMap(primaryIdsIn);
+  if (!record && used.length === 0) return FIRST_SERVER_ID + Math.floor(FIRST_IDS * random);
   const skipped = record ? 0 : Math.floor(SKIPPED_IDS * (1 + random));
   return Math.max(FIRST_SERVER_ID + (record?.term ?? 0), ...used.map((id) => id + 1 + skipped));
 }
 
-/** Returns the position after the first transaction that a new primary writes in domain 0. */
-export function positionAfterPromotion(position: DataPosition, server: number): DataPosition {
-  const { at, branches } = position[0] ?? { at: 0n, branches: [] };
-  return { ...position, 0: { at: at + 1n, branches: [...branches, { name: String(server), from: at }] } };
+/** Returns the server IDs in a history that belong to primaries which this agent has promoted. */
+export function primaryIdsIn(position: DataPosition = {}): number[] {
+  return Object.values(position)
+    .flatMap(({ branches }) => branches.map(({ name }) => Number(name)))
+    .filter((id) => id >= FIRST_SERVER_ID && id < END_SERVER_ID);
+}
+
+/** Returns the position after the first transaction that a new primary writes in its domain. */
+export function positionAfterPromotion(position: DataPosition, server: number, domain = '0'): DataPosition {
+  const { at, branches } = position[domain] ?? { at: 0n, branches: [] };
+  const branch = { name: String(server), from: at };
+  return { ...position, [domain]: { at: at + 1n, branches: [...branches, branch] } };
+}
+
+/**
+ * Version 0.10.0 recorded each promotion in domain 0. Returns the corrected position if `data` shows that the primary
+ * wrote in another domain instead.
+ */
+export function withActualDomain(since: DataPosition, data: DataPosition): DataPosition | undefined {
+  const branches = since[0]?.branches ?? [];
+  const last = branches.at(-1);
+  const domainsIn = (position: DataPosition) =>
+    Object.keys(position).filter((each) => position[each]?.branches.some(({ name }) => name === last?.name));
+  const [domain] = domainsIn(data);
+  if (!last || domain === undefined || domain === '0' || domainsIn(since).length > 1) return undefined;
+  if (Number(last.name) !== Math.max(...primaryIdsIn(since))) return undefined;
+  const before = { ...since, 0: { at: last.from, branches: branches.slice(0, -1) } };
+  return positionAfterPromotion(before, Number(last.name), domain);
 }
 
 /** Derives `gtid_binlog_state` for a backup taken at `position` from the source's later `state`. */

@@ -61,8 +61,11 @@ export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostRep
 function isNext(context: Context, reports: readonly replication.CopyReport[]): boolean {
   const self = context.nodeName ?? '';
   const path = attemptFile(context);
-  const goesFirst = ({ node, role, trouble }: replication.CopyReport) =>
-    role === 'building' || (node < self && trouble?.startsWith(LOST_POSITION));
+  const goesFirst = ({ node, role, trouble, recovering, hasLostCommits }: replication.CopyReport) =>
+    role === 'building' ||
+    recovering ||
+    hasLostCommits ||
+    (node < self && trouble?.startsWith(LOST_POSITION));
   if (reports.some((each) => each.node !== self && goesFirst(each))) {
     utimesSync(path, new Date(), new Date());
     return false;

@@ -1,21 +1,23 @@
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
 import { failWhileRunning } from '../database/server-processes.ts';
-import { setAside } from '../database/set-aside.ts';
 import { Addresses } from './addresses.ts';
 import { startSenders, stopSenders } from './backup-sender.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { consumeSavedProof, hasProof, proofOf, saveProofForRestart } from './completeness.ts';
 import { clearRestoreIfCaughtUp } from './create-replica.ts';
-import { isEmpty, makeEmptyDatabase } from './data-directory.ts';
+import { isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import { clearDeferredStart, deferStart, hasDeferralExpired, isStartDeferred } from './deferred-start.ts';
 import { ensureReplicating } from './ensure-replicating.ts';
+import { filterFlags, filterReason } from './filters.ts';
+import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
+import { isOriginal, isVerified, lostCommits, readRecordFor, seedBinlogState } from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
 import type { Context } from './parameters.ts';
 import { pendingOptions } from './pending-restart.ts';
+import { discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
 import {
   drainRelayLog,
   hasLostPosition,
@@ -34,7 +36,7 @@ import {
   markRecovered,
   RECOVER_AS_REPLICA,
   readConfigOptions,
-  refuseForeignServer,
+  recoveringForMs,
   serverProcess,
   startServer,
   stopServer,
@@ -48,6 +50,10 @@ const STOP_DELAY_MS = 5000;
 const MONITOR_APPLY_MS = 6000;
 /** Milliseconds of the stop timeout reserved for the shutdown, after the relay log is applied. */
 const SHUTDOWN_MS = 30_000;
+/** Milliseconds for which a server in crash recovery can hold up the promotion of a last primary that has crashed. */
+const RECOVERY_MS = 300_000;
+
+const REFUSAL = 'cannot promote any replica: ';
 
 /** A failure that only a restart of the resource can fix, such as data that has diverged from the primary. */
 class NeedsRestartError extends AgentError {}
@@ -87,7 +93,11 @@ export class MariadbInstance {
     }
     if (isRecovering(context)) {
       // Report `running` during crash recovery, so that others can be promoted. If recovery fails, the server exits.
-      if (!isRecurring || !(await isServing(context))) return 'running';
+      if (!isRecurring) return 'running';
+      if (!(await isServing(context))) {
+        await this.#reportRecovering(recoveringForMs(context) < RECOVERY_MS);
+        return 'running';
+      }
       markRecovered(context);
       await this.#join();
     }
@@ -125,7 +135,8 @@ export class MariadbInstance {
 
   /** Starts the server as a replica, replicating from the primary if there is one. */
   async start(): Promise<void> {
-    if (await this.board.takeReinitRequest()) this.#discard();
+    await checkBeforeStart(this.#context, this.board);
+    if (await this.board.takeReinitRequest()) await discardData(this.#context, this.board);
     if (!hasSpaceToStart(this.#context))
       this.#context.log('warn', 'the start is deferred until there is enough disk space');
     else if (await this.#canReplicaTakeOver())
@@ -134,20 +145,25 @@ export class MariadbInstance {
     deferStart(this.#context);
   }
 
-  /** Moves the data aside without reading it, since it may be too damaged for the server to start. */
-  #discard(): void {
+  /** Follows a new primary before clients reach it. A commit that precedes the replicas waits for two monitors. */
+  async notify(): Promise<void> {
     const context = this.#context;
-    const { datadir } = context.parameters;
-    if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
-    refuseForeignServer(datadir);
-    context.log('warn', `rebuilding the replica; the old data was moved to ${setAside(datadir)}`);
+    if (context.meta('notify_type') !== 'post' || context.meta('notify_operation') !== 'promote') return;
+    if (isStartDeferred(context) || isRecovering(context) || isEmpty(context) || wasWritable(context)) return;
+    await this.#bestEffort(async () => {
+      const state = await readReplicationState(this.sql);
+      if (!state.isWritable) await this.#reconcileReplica(state);
+    });
   }
 
   async #bringUp(): Promise<void> {
     const context = this.#context;
     await makeEmptyDatabase(context);
-    const hasOtherPrimary = (await this.#primaryAddress()) !== undefined;
-    if (await startServer(context, hasOtherPrimary ? RECOVER_AS_REPLICA : [])) await this.#join();
+    // Without semi-synchronous replication, the transactions that this recovery rolls back may have been acknowledged.
+    const mayRollBack =
+      context.parameters.synchronous !== 'off' && (await this.#primaryAddress()) !== undefined;
+    await this.#reportRecovering(true);
+    if (await startServer(context, mayRollBack ? RECOVER_AS_REPLICA : [])) await this.#join();
     else {
       context.log('warn', 'the server is still in crash recovery: another instance may be promoted');
       await this.board.setPromotionScore(undefined);
@@ -213,21 +229,24 @@ export class MariadbInstance {
   /** Joins replication once the server accepts connections. */
   async #join(): Promise<void> {
     const context = this.#context;
-    consumeSavedProof(context, await readReplicationState(this.sql));
+    const state = await readReplicationState(this.sql);
+    consumeSavedProof(context, state);
+    if (!isEmpty(context)) await seedBinlogState(this.sql, state);
     await this.addresses.publish();
     const source = await this.#primaryAddress();
     // If the data directory is empty, a requested rebuild has already moved the data aside, so clear the request.
     if (isEmpty(context)) rmSync(rebuildMarker(context), { force: true });
     else if (source !== undefined) {
-      if (await this.#needsRebuild(source)) await this.#resetData(source);
-      else await this.#recordLoss(0n);
+      const needs = await needsRebuild(context, this.board, source);
+      if (needs === 'yes') await resetData(context, this.board, source);
+      else if (needs === 'no') await recordLoss(context, this.board, 0n);
     }
     await this.#reconcileReplica(await readReplicationState(this.sql));
   }
 
   /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
   async #reconcilePrimary(state: ReplicationState): Promise<void> {
-    const record = await this.board.readRecord();
+    const record = await readRecordFor(this.board, state.position, { mayAdopt: false });
     // Only a promotion creates the record, and replicas acknowledge only while it lists them, so force a restart.
     if (!record) throw new NeedsRestartError('the server is writable, but there is no replication record');
     if (record.primary !== this.#context.nodeName) {
@@ -238,33 +257,65 @@ export class MariadbInstance {
     await this.#report(state, 'primary');
     // Lower the score before clients hang: on a full disk the server blocks until there is space.
     await this.board.setPromotionScore(this.#hasDiskSpace() ? SCORE.promoted : SCORE.full);
-    await reconcileSemiSync(this.#context, this, state);
+    const reports = await this.board.reports();
+    // Listing another replica that has not applied the recorded position yet would make the primary unsafe to lose.
+    const { count, among } = record.acknowledgement;
+    const mayBeListed = ({ node, position = {} }: replication.CopyReport) =>
+      count === 0 || among.includes(node) || !replication.isOutdated(position, record);
+    await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
     await startSenders(this.#context);
+    await this.board.advanceRecord(record, reports);
   }
 
   /** Makes a replica replicate from the primary, or seeds it. Without a primary, reports its position. */
   async #reconcileReplica(state: ReplicationState): Promise<void> {
     const context = this.#context;
-    const source = await this.#primaryAddress();
+    keepIfWritten(context, state.gtid);
+    const primary = await this.#primaryReport();
+    const source = primary && (await this.addresses.of(primary.node));
     const term = isEmpty(context) ? (await this.board.readRecord())?.term : undefined;
     const isOutdated = source !== undefined && term !== undefined && !isSeededInTerm(context, term);
     if (isOutdated && isSeeding(context)) await cancelSeeding(context);
     if (isSeeding(context)) {
       await this.#reportBuilding();
     } else if (source === undefined) {
-      await this.#awaitPromotion();
+      await this.#awaitPromotion(state);
     } else if (isEmpty(context)) {
       await this.board.setPromotionScore(undefined);
       await this.#reportBuilding();
       if (await continueSeeding(context, { address: source, term }))
-        await this.#follow(await readReplicationState(this.sql), source);
-    } else await this.#follow(state, source);
+        await this.#follow(await readReplicationState(this.sql), source, primary);
+    } else await this.#follow(state, source, primary);
   }
 
-  async #follow(state: ReplicationState, source: string): Promise<void> {
+  /** Returns true, and reports why, if this server's data must not be mixed with that of the primary. */
+  async #refuseToFollow(
+    state: ReplicationState,
+    source: string,
+    record: replication.ReplicationRecord | undefined,
+  ): Promise<boolean> {
+    const context = this.#context;
+    const lost = lostCommits(context.nodeName ?? '', state.position, record);
+    if (lost === 0n && !isOriginal(state)) return false;
+    const trouble =
+      lost === 0n
+        ? 'its data is not a copy of the primary'
+        : `it has ${lost} transactions that the primary lacks, although the promotion was recorded as lossless: ` +
+          `save them, then run "holdfast db reinit ${context.nodeName}"`;
+    const flag = lost === 0n ? {} : ({ hasLostCommits: true } as const);
+    await this.#report(state, 'replica', { incomplete: true, stalled: true, trouble, ...flag });
+    await this.board.setPromotionScore(undefined);
+    if (context.operation === 'monitor' && (await needsRebuild(context, this.board, source)) === 'yes')
+      throw new NeedsRestartError(`rebuilding the replica: ${trouble}`);
+    return true;
+  }
+
+  async #follow(state: ReplicationState, source: string, primary?: replication.CopyReport): Promise<void> {
     const context = this.#context;
     const { upstream } = state;
     const record = await this.board.readRecord();
+    if (await this.#refuseToFollow(state, source, record)) return;
+    const isFiltered = filterReason(context, state, primary) !== undefined;
     const isNamed = record?.acknowledgement.among.includes(context.nodeName ?? '') ?? false;
     if (upstream?.address === source && hasLostPosition(upstream) && this.#hasDiskSpace()) {
       const warning = `${LOST_POSITION}: ${upstream.problem}`;
@@ -282,12 +333,13 @@ export class MariadbInstance {
     const now = await ensureReplicating(context, this.sql, {
       state,
       source,
-      mayAcknowledge: isNamed && !isAsync,
+      mayAcknowledge: isNamed && !isAsync && !isFiltered,
     });
     // Clear the marker, so that a cancelled rebuild does not wipe a healthy replica at a later start.
     if (hasProof(context, now)) rmSync(rebuildMarker(context), { force: true });
     await this.#report(now, 'replica');
-    if (!now.upstream?.isApplying) await this.board.setPromotionScore(undefined);
+    if (!now.upstream?.isApplying || filterReason(context, now))
+      await this.board.setPromotionScore(undefined);
     // Leave the score unchanged while disconnected: the primary may be down, and failover needs the score.
     else if (now.upstream.isConnected)
       await this.board.setPromotionScore(
@@ -298,37 +350,39 @@ export class MariadbInstance {
   }
 
   /** Runs while there is no primary. Stops receiving, and sets a promotion score if this replica is chosen. */
-  async #awaitPromotion(): Promise<void> {
+  async #awaitPromotion({ position }: ReplicationState): Promise<void> {
     const context = this.#context;
     const { board } = this;
-    const record = await board.readRecord();
+    const record = await readRecordFor(board, position, { mayAdopt: !isEmpty(context) });
     const cutAt = record?.revision ?? 0;
     const state = isEmpty(context) ? undefined : await drainRelayLog(this.sql, MONITOR_APPLY_MS);
-    if (state && hasUnapplied(state)) {
+    if (state && (hasUnapplied(state) || filterReason(context, state))) {
       await this.#report(state, 'replica');
       // Withdraw the score: a promotion would fail, and the restart that follows would delete the relay log.
       await board.setPromotionScore(undefined);
       return;
     }
-    if (state) await this.#report(state, 'replica', { cutAt });
+    const last = (await board.reports()).find(({ node }) => node === context.nodeName);
+    const cut = state && isVerified(state, record, last) ? ({ cutAt, verified: true } as const) : { cutAt };
+    // Keep the last refusal until it is known to be outdated, or the status would show it only intermittently.
+    const kept = last?.trouble?.startsWith(REFUSAL) ? { trouble: last.trouble } : {};
+    if (state) await this.#report(state, 'replica', { ...cut, ...kept });
     else await board.report({ role: 'empty', atMs: Date.now(), cutAt });
     const reports = await board.reports();
-    const chosen = choosePrimary(context, record, reports);
+    const chosen = choosePrimary(context, record, reports, record ? [] : await board.expectedNodes(reports));
     // A stale score is harmless, because a promotion queries all other replicas again.
     if (chosen.kind === 'chosen' && chosen.node === context.nodeName)
       await board.setPromotionScore(this.#score());
     const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
-    if (chosen.kind === 'refused' && state && isFinal)
-      await this.#report(state, 'replica', {
-        cutAt,
-        trouble: `cannot promote any replica: ${refusalText(chosen)}`,
-      });
+    const trouble = chosen.kind === 'refused' && isFinal ? REFUSAL + refusalText(chosen, record) : undefined;
+    if (state && trouble !== kept.trouble)
+      await this.#report(state, 'replica', trouble === undefined ? cut : { ...cut, trouble });
   }
 
   async #report(
     state: ReplicationState,
     role: 'primary' | 'replica',
-    more: Pick<replication.CopyReport, 'cutAt' | 'trouble'> = {},
+    more: Partial<replication.CopyReport> = {},
   ): Promise<void> {
     const context = this.#context;
     const { upstream, position, gtid, acknowledges } = state;
@@ -355,9 +409,16 @@ export class MariadbInstance {
       ...(role === 'replica' && (session === undefined || isStalled) ? { incomplete: true } : {}),
       ...(role === 'replica' && isStalled ? { stalled: true } : {}),
       ...(pendingRestart.length === 0 ? {} : { pendingRestart }),
+      ...filterFlags(context, state, role),
       ...(warning === undefined ? {} : { trouble: warning }),
       ...more,
     });
+  }
+
+  async #reportRecovering(isAwaited: boolean): Promise<void> {
+    if (isEmpty(this.#context)) return;
+    const flags = isAwaited ? ({ recovering: true } as const) : { trouble: 'the server is still starting' };
+    await this.#bestEffort(() => this.board.report({ role: 'stopped', atMs: Date.now(), ...flags }));
   }
 
   async #reportNoSpace(): Promise<void> {
@@ -404,52 +465,12 @@ export class MariadbInstance {
 
   /** Returns the primary's address, unless this node is the primary. */
   async #primaryAddress(): Promise<string | undefined> {
-    const reports = await this.board.reports();
-    const primary = reports.find(({ node, role }) => role === 'primary' && node !== this.#context.nodeName);
+    const primary = await this.#primaryReport();
     return primary && this.addresses.of(primary.node);
   }
 
-  /** Returns true if this server's data can no longer be used to replicate from the primary. */
-  async #needsRebuild(source: string): Promise<boolean> {
-    const own = await readReplicationState(this.sql);
-    // If the primary is unreachable, do not rebuild. Replication will reveal any divergence later.
-    const other = await readReplicationState(new Sql(this.#context, source)).catch(() => undefined);
-    if (!other) return false;
-    const relation = replication.compareData(own.position, other.position);
-    // Data without any GTID does not come from this cluster.
-    const isForeign = own.gtid === '' || relation === 'ahead' || relation === 'diverged';
-    return isForeign || existsSync(rebuildMarker(this.#context));
+  async #primaryReport(): Promise<replication.CopyReport | undefined> {
+    const reports = await this.board.reports();
+    return reports.find(({ node, role }) => role === 'primary' && node !== this.#context.nodeName);
   }
-
-  /** Moves the data aside and restarts the server with an empty database. */
-  async #resetData(source: string): Promise<void> {
-    const context = this.#context;
-    const { position } = await readReplicationState(this.sql);
-    const other = await readReplicationState(new Sql(context, source));
-    const lost = replication.dataBeyond(position, other.position);
-    await stopServer(context);
-    const asidePath = setAside(context.parameters.datadir);
-    context.log('warn', `moved the old data to ${asidePath}; transactions missing on the primary: ${lost}`);
-    await makeEmptyDatabase(context);
-    await startServer(context);
-    rmSync(rebuildMarker(context), { force: true });
-    await this.#recordLoss(lost, `${context.nodeName}:${asidePath}`);
-  }
-
-  /** Records how many transactions were lost in the failover that replaced this node as primary. */
-  async #recordLoss(lost: bigint, keptIn?: string): Promise<void> {
-    const record = await this.board.readRecord();
-    const [before, last] = record?.promotions.slice(-2) ?? [];
-    if (!record || !last || before?.node !== this.#context.nodeName || last.lost !== undefined) return;
-    const note = { ...last, lost, ...(keptIn === undefined ? {} : { keptIn }) };
-    const promotions = [...record.promotions.slice(0, -1), note];
-    // The loss is informational, so neither a concurrent write nor a leader change may fail the start.
-    await this.#bestEffort(async () => {
-      await this.board.writeRecord(record, { ...record, revision: record.revision + 1, promotions });
-    });
-  }
-}
-
-function rebuildMarker({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.renew`);
 }

@@ -1,5 +1,6 @@
 import { defineAgent, NotConfiguredError } from '@holdfast/agent-sdk';
 import { findProgram, rejectMysqlData } from './data-directory.ts';
+import { inspect } from './inspect.ts';
 import { MariadbInstance } from './mariadb-instance.ts';
 import { PARAMETERS } from './parameters.ts';
 import { demote, promote } from './promotion.ts';
@@ -13,14 +14,16 @@ export const mariadb = defineAgent({
     'Manages one MariaDB server on each node as a promotable clone. The promoted instance is the primary and ' +
     'accepts writes; the others replicate from it. An instance without data is initialized from the primary. ' +
     'A replica is promoted only if it has every commit that was acknowledged to a client. Diverged data is ' +
-    'moved aside, never deleted.',
+    'moved aside, never deleted. With notify=true, the replicas follow a new primary without waiting for a monitor.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/mariadb-${OCF_RESOURCE_INSTANCE}.pid',
+  prestarted: true,
   times: {
     start: { timeoutMs: 120_000 },
     stop: { timeoutMs: 120_000 },
     promote: { timeoutMs: 60_000 },
     demote: { timeoutMs: 60_000 },
+    notify: { timeoutMs: 30_000 },
     monitor: { timeoutMs: 30_000, intervalMs: 5000 },
   },
 
@@ -42,4 +45,6 @@ export const mariadb = defineAgent({
   stop: (context) => new MariadbInstance(context).stop(),
   promote: (context) => promote(context, new MariadbInstance(context)),
   demote: (context) => demote(context, new MariadbInstance(context)),
+  notify: (context) => new MariadbInstance(context).notify(),
+  inspect,
 });

@@ -11,6 +11,11 @@ export function rememberOptions(context: Context, options: string): void {
   writeFileSync(optionsFile(context), options, { mode: 0o600 });
 }
 
+/** Returns the configuration file's options that the server was started with. */
+export function startedOptions(context: Context): string {
+  return existsSync(optionsFile(context)) ? readFileSync(optionsFile(context), 'utf8') : '';
+}
+
 /** Returns the options that have changed since the server started. MariaDB itself does not track this. */
 export function pendingOptions(context: Context, options: string): string[] {
   const path = optionsFile(context);

@@ -4,8 +4,10 @@ import { startSenders, stopSenders } from './backup-sender.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, isProofValid, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
-import { FIRST_SERVER_ID, positionAfterPromotion, primaryServerId } from './gtid.ts';
+import { filterFlags, filterReason, isReportedFiltered, logFilters } from './filters.ts';
+import { positionAfterPromotion, primaryIdsIn, primaryServerId } from './gtid.ts';
 import { rememberWritable } from './last-role.ts';
+import { isVerified } from './lineage.ts';
 import type { MariadbInstance } from './mariadb-instance.ts';
 import type { Context } from './parameters.ts';
 import {
@@ -32,7 +34,7 @@ const RESERVE_MS = 15_000;
 const REPORT_MS = 15_000;
 /** Milliseconds after a promotion during which a demotion waits for replicas that are still being seeded. */
 const SEEDING_WINDOW_MS = 60_000;
-/** Privileges needed to replicate, take backups and dumps, and let a new primary reconfigure a replica. */
+/** Privileges needed to replicate, take backups and dumps, and let a new primary stop a replica's replication. */
 const PRIVILEGES = [
   ...['replication slave', 'replication slave admin', 'slave monitor', 'binlog monitor', 'process', 'reload'],
   ...['select', 'show databases', 'show view', 'lock tables', 'trigger', 'event'],
@@ -40,7 +42,7 @@ const PRIVILEGES = [
 
 /** Makes this server the primary, once it has every commit that was confirmed to a client. */
 export async function promote(context: Context, instance: MariadbInstance): Promise<void> {
-  const { board, sql, addresses } = instance;
+  const { board, sql } = instance;
   const { synchronous } = context.parameters;
   const self = context.nodeName ?? '';
   const diskError = diskFullReason(context.parameters.datadir);
@@ -51,27 +53,18 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   await instance.startIfDeferred();
   const before = await board.readRecord();
   const states = new Map<string, ReplicationState>();
-  const reports = await collectFinalPositions(context, instance, before?.revision ?? 0, states);
-  const chosen = choosePrimary(context, before, reports);
-  if (chosen.kind === 'refused') {
-    await board.setPromotionScore(undefined);
-    throw new AgentError(refusalText(chosen));
-  }
-  if (chosen.node !== self && !chosen.followers.includes(self) && !isEmpty(context)) {
-    await board.setPromotionScore(undefined);
-    throw new AgentError(`this replica cannot apply its relay log, or has diverged from ${chosen.node}`);
-  }
-  if (chosen.node !== self) await catchUp(context, instance, chosen.node, states);
-  const followers = reports.flatMap(({ node, role }) => (role === 'replica' && node !== self ? [node] : []));
-  const { position } = (chosen.node === self && states.get(self)) || (await readReplicationState(sql));
-  const serverId = primaryServerId(
-    before,
-    [position, ...reports.map((each) => each.position)],
-    Math.random(),
+  const { reports, chosen } = await chooseAndCatchUp(context, instance, before, states);
+  const followers = reports.flatMap(({ node, role, stalled }) =>
+    role === 'replica' && node !== self && !stalled && logFilters(context).length === 0 ? [node] : [],
   );
-  const since = positionAfterPromotion(position, serverId);
-  // No commit is lost if the previous primary was reachable, since it was demoted or is this server.
-  const isKnown = before === undefined ? serverId === FIRST_SERVER_ID : states.has(before.primary);
+  const state = (chosen.node === self && states.get(self)) || (await readReplicationState(sql));
+  const positions = [state.position, ...reports.map((each) => each.position)];
+  const serverId = primaryServerId(before, positions, Math.random());
+  const since = positionAfterPromotion(state.position, serverId, state.domain);
+  // No commit is lost if the previous primary was reachable with its data, since it was demoted or is this server.
+  const isKnown = before
+    ? states.has(before.primary) && !chosen.mayLose
+    : positions.flatMap(primaryIdsIn).length === 0;
   const loss = isKnown ? { lost: 0n } : {};
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
@@ -94,22 +87,43 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   await sql.query(
     `set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`,
   );
-  const own = await addresses.of(self);
-  const repoint = async (node: string) => {
-    const address = await addresses.of(node);
-    if (!address || !own) return;
-    await replicateFrom(context, new Sql(context, address), {
-      address: own,
-      acknowledges: synchronous !== 'off',
-    });
-  };
-  // A replica that cannot be reconfigured here is reconfigured by its next monitor.
+  // Each replica repoints itself, because only it can record the proof that it needs before it may acknowledge.
+  const flags = filterFlags(context, state, 'primary');
   await Promise.all([
-    board.report({ role: 'primary', position: since, unit: 'transactions', atMs: Date.now() }),
+    board.report({ role: 'primary', position: since, unit: 'transactions', atMs: Date.now(), ...flags }),
     board.setPromotionScore(SCORE.promoted),
-    ...followers.map((node) => repoint(node).catch(() => undefined)),
   ]);
   await startScheduler(context, sql);
+}
+
+/** Fetches the missing commits from the most advanced replica. @throws AgentError if this one may not be promoted */
+async function chooseAndCatchUp(
+  context: Context,
+  instance: MariadbInstance,
+  record: replication.ReplicationRecord | undefined,
+  states: Map<string, ReplicationState>,
+): Promise<{ reports: CopyReport[]; chosen: Extract<replication.ChosenCopy, { kind: 'chosen' }> }> {
+  const { board } = instance;
+  const self = context.nodeName ?? '';
+  const reports = await collectFinalPositions(context, instance, record, states);
+  const chosen = choosePrimary(context, record, reports, record ? [] : await board.expectedNodes(reports));
+  if (chosen.kind === 'refused') {
+    // An instance may have begun to start since this one was chosen. Failing would restart this server.
+    const hasStarted = async () => !(await board.reports()).some(({ recovering }) => recovering);
+    if (
+      chosen.why === 'recovering' &&
+      (await context.waitUntil(hasStarted, context.remainingMs - 2 * RESERVE_MS))
+    )
+      return chooseAndCatchUp(context, instance, record, states);
+    await board.setPromotionScore(undefined);
+    throw new AgentError(refusalText(chosen, record));
+  }
+  if (chosen.node !== self && !chosen.followers.includes(self) && !isEmpty(context)) {
+    await board.setPromotionScore(undefined);
+    throw new AgentError(`this replica cannot apply its relay log, or has diverged from ${chosen.node}`);
+  }
+  if (chosen.node !== self) await catchUp(context, instance, chosen.node, states);
+  return { reports, chosen };
 }
 
 /** Stops all writes on this server and lets the replicas catch up. */
@@ -141,7 +155,7 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
   await sql.query(`set global rpl_semi_sync_master_enabled=off; set global server_id=${serverId}`);
   const cutAt = record?.revision ?? 0;
   // A former primary has every commit, so it gets a completeness proof.
-  const session = isOwn ? { session: recordProof(context, state) } : {};
+  const session = isOwn ? ({ session: recordProof(context, state), verified: true } as const) : {};
   await board.report({
     role: 'replica',
     ...session,
@@ -249,7 +263,8 @@ async function waitForReplicas(
 
 /**
  * Lets the replicas catch up and lists those that did in the replication record, so that any of them can be promoted
- * even if this node and the other replicas stop. Returns the current record.
+ * even if this node and the other replicas stop. Also records the final GTID position, which no old copy of this
+ * server's data has. Returns the current record.
  */
 async function recordCaughtUpReplicas(
   context: Context,
@@ -260,19 +275,25 @@ async function recordCaughtUpReplicas(
   const caughtUp = await waitForReplicas(context, instance, own, record);
   const { count, among } = record.acknowledgement;
   const isKnown = context.parameters.synchronous === 'off' || (count > 0 && count === among.length);
-  if (isKnown || caughtUp.length === 0) return record;
-  const acknowledgement = { count: caughtUp.length, among: caughtUp };
-  const named = { ...record, revision: record.revision + 1, acknowledgement };
-  return (await instance.board.writeRecord(record, named)) ? named : instance.board.readRecord();
+  const isListed = !isKnown && caughtUp.length > 0 && logFilters(context).length === 0;
+  const acknowledgement = isListed ? { count: caughtUp.length, among: caughtUp } : record.acknowledgement;
+  const named = { ...record, revision: record.revision + 1, acknowledgement, shutdown: own.gtid };
+  // Writes have stopped, so the demotion has succeeded even if the cluster has no quorum to record this.
+  const isWritten = await instance.board.writeRecord(record, named).catch((error: Error) => {
+    context.log('warn', error.message);
+    return false;
+  });
+  return isWritten ? named : instance.board.readRecord();
 }
 
 /** Stops replication on all reachable replicas and returns their final positions. */
 async function collectFinalPositions(
   context: Context,
   { board, sql, addresses }: MariadbInstance,
-  cutAt: number,
+  record: replication.ReplicationRecord | undefined,
   states: Map<string, ReplicationState>,
 ): Promise<CopyReport[]> {
+  const cutAt = record?.revision ?? 0;
   const results = (await board.reports()).map(async (report): Promise<CopyReport> => {
     const { node, role } = report;
     const isOwn = node === context.nodeName;
@@ -288,6 +309,10 @@ async function collectFinalPositions(
       );
       if (hasUnapplied(state))
         throw new AgentError(`the replica has not applied its relay log: ${state.upstream?.problem}`);
+      const isFiltered = isOwn
+        ? filterReason(context, state) !== undefined
+        : isReportedFiltered(report) || (state.upstream !== undefined && state.filters.length > 0);
+      if (isFiltered) return { node, role, atMs: report.atMs, stalled: true };
       states.set(node, state);
       const isComplete = isOwn ? hasProof(context, state) : isProofValid(report.session, state);
       const { position } = state;
@@ -298,6 +323,7 @@ async function collectFinalPositions(
         atMs: Date.now(),
         cutAt,
         ...(isComplete ? {} : { incomplete: true }),
+        ...(isVerified(state, record, report) ? { verified: true } : {}),
       };
     } catch (error) {
       const own = !isOwn && error instanceof RefusedError && (await nextReport(context, board, node, cutAt));

@@ -11,6 +11,16 @@ export interface ReplicationState {
   /** The last GTID of each replication domain, in the server's format. */
   readonly gtid: string;
   readonly binlogState: string;
+  /** The last GTID of each domain that arrived by replication (`gtid_slave_pos`). */
+  readonly applied: string;
+  /** The domain in which the server writes (`gtid_domain_id`). */
+  readonly domain: string;
+  /** Names of the settings with which this replica skips changes. */
+  readonly filters: readonly string[];
+  /** Names of the settings with which a commit stops waiting for a replica without the agent's knowledge. */
+  readonly fallbacks: readonly string[];
+  /** Names of the settings with which a power loss undoes commits on this server. */
+  readonly unsynced: readonly string[];
   /** Whether commits wait for a replica (`rpl_semi_sync_master_enabled`). */
   readonly waits: boolean;
   /** Number of connected semi-synchronous replicas. */
@@ -42,6 +52,23 @@ export interface Upstream {
   readonly lagMs: number | undefined;
 }
 
+/** Semi-sync timeout in milliseconds, effectively infinite: only the agent may fall back to asynchronous. */
+export const SEMI_SYNC_TIMEOUT_MS = 2_147_483_647;
+/** Conditions for the safe values of server variables. SHOW SLAVE STATUS lists the other filters. */
+const SAFE_VALUES = {
+  filters: { slave_skip_errors: "in ('OFF', '')", replicate_events_marked_for_skip: "= 'REPLICATE'" },
+  fallbacks: {
+    rpl_semi_sync_master_timeout: `>= ${SEMI_SYNC_TIMEOUT_MS}`,
+    rpl_semi_sync_master_wait_no_slave: '= 1',
+  },
+  unsynced: { sync_binlog: '= 1', innodb_flush_log_at_trx_commit: 'in (1, 3)' },
+};
+const UNSAFE_COLUMNS = Object.entries(SAFE_VALUES).map(([column, conditions]) => {
+  const names = Object.entries(conditions).map(
+    ([name, safe]) => `if(@@global.${name} ${safe}, null, '${name}')`,
+  );
+  return `concat_ws(' ', ${names.join(', ')}) as ${column}`;
+});
 const STATE_QUERY = `
 select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_state,
   @@global.gtid_binlog_pos as binlog_end, @@global.gtid_slave_pos as applied,
@@ -50,6 +77,7 @@ select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_
     where variable_name = 'RPL_SEMI_SYNC_MASTER_CLIENTS') as acknowledging,
   (select variable_value from information_schema.global_status
     where variable_name = 'RPL_SEMI_SYNC_MASTER_WAIT_SESSIONS') as waiting,
+  @@global.gtid_domain_id as domain, ${UNSAFE_COLUMNS.join(', ')},
   exists (select 1 from mysql.event) as has_events,
   (select max(id) from information_schema.processlist where command = 'Slave_IO') as io_thread,
   (select max(id) from information_schema.processlist where command = 'Slave_SQL') as sql_thread;
@@ -79,14 +107,21 @@ export async function readReplicationState(sql: Sql): Promise<ReplicationState> 
 function parseState(row: Readonly<Record<string, string>>): ReplicationState {
   if (row.is_read_only !== '0' && row.is_read_only !== '1')
     throw new AgentError('the server did not report whether it is read-only');
-  const { binlog_state: binlogState = '', binlog_end = '', applied = '' } = row;
+  const { binlog_state: binlogState = '', binlog_end = '', applied = '', domain = '0' } = row;
+  const names = (list = '') => list.match(/\w+/g) ?? [];
+  const filters = Object.keys(row).filter((name) => name.startsWith('Replicate_') && row[name]);
   const gtid = newestOf(binlog_end, applied);
   const { io_thread: io = 'NULL', sql_thread: sql = 'NULL' } = row;
   return {
     isWritable: row.is_read_only === '0',
-    position: positionOf(binlogState, gtid),
+    position: positionOf(binlogState, gtid, domain),
     gtid,
     binlogState,
+    applied,
+    domain,
+    filters: [...names(row.filters), ...filters.map((name) => name.toLowerCase())],
+    fallbacks: names(row.fallbacks),
+    unsynced: names(row.unsynced),
     waits: row.waits === '1',
     acknowledging: Number(row.acknowledging ?? 0),
     waiting: Number(row.waiting ?? 0),
@@ -164,8 +199,7 @@ export async function waitForGtid(sql: Sql, gtid: string, seconds: number): Prom
 }
 
 /**
- * Makes a server replicate from `address`, starting at its own last GTID. That position is read after replication has
- * stopped, because both the server's monitor and the new primary may call this.
+ * Makes a server replicate from `address`, starting at its own last GTID. Only the administrator may do this.
  *
  * This deletes the relay log, so the source must have every transaction in it that may have been confirmed to a client.
  */

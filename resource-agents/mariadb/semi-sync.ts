@@ -31,10 +31,10 @@ export async function reconcileSemiSync(
   context: Context,
   parts: PrimaryParts,
   own: ReplicationState,
+  reports: readonly replication.CopyReport[],
 ): Promise<void> {
   const { board, sql } = parts;
   const self = context.nodeName;
-  const reports = await board.reports();
   // Skip replicas without a completeness proof, which would block every failover while the record lists them.
   const running = reports.filter(
     ({ node, role, incomplete, sync }) =>
@@ -56,6 +56,12 @@ export async function reconcileSemiSync(
     const write = (acknowledgement: replication.Acknowledgement) =>
       board.writeRecord(record, { ...record, revision: record.revision + 1, acknowledgement });
     const isNamed = (node: string) => recorded.among.includes(node);
+    // If commits can stop waiting unnoticed, only the primary is certain to have them.
+    const isCertain = state.fallbacks.length === 0;
+    if (!isCertain && recorded.count > 0) {
+      if (!(await write({ ...recorded, count: 0 }))) return;
+      continue;
+    }
     if (mode !== 'off' && recorded.count === 0 && !replicas.every(isNamed)) {
       // List the replicas so that they start to acknowledge. Until one does, no commit depends on them.
       if (!(await write({ count: 0, among: replicas }))) return;
@@ -65,7 +71,7 @@ export async function reconcileSemiSync(
     const wanted = replication.wantedAcknowledgement({ mode, count: 1, following, present: database });
     const situation = { record: recorded, database, wanted };
     let next = replication.nextAcknowledgementStep({ ...situation, isSettled: false });
-    if (next.kind === 'wait' && (await isSettled(parts, context, wanted.among)))
+    if (next.kind === 'wait' && isCertain && (await isSettled(parts, context, wanted.among)))
       next = replication.nextAcknowledgementStep({ ...situation, isSettled: true });
     if (next.kind === 'done' || next.kind === 'wait') return;
     if (next.kind === 'record') {

@@ -8,11 +8,10 @@ import { findProgram, identityOf, logFile, makeDirectory } from './data-director
 import { rememberWritable } from './last-role.ts';
 import type { Context } from './parameters.ts';
 import { rememberOptions } from './pending-restart.ts';
+import { SEMI_SYNC_TIMEOUT_MS } from './replication-state.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 const CONFIGURATIONS = ['/etc/mysql/my.cnf', '/etc/my.cnf'];
-/** Semi-sync timeout in milliseconds, effectively infinite: only the agent may fall back to asynchronous. */
-const SEMI_SYNC_TIMEOUT_MS = 2_147_483_647;
 /** Seconds of silence after which a replication connection is considered lost. */
 const NET_TIMEOUT_SECONDS = 6;
 /** Options for a superseded primary: recovery rolls back unacknowledged transactions (MariaDB 10.6.19). */
@@ -99,6 +98,11 @@ export function serverOn(datadir: string): number | undefined {
 /** Returns true from the start of the server until it is first seen accepting connections. */
 export function isRecovering(context: Context): boolean {
   return existsSync(recoveryMarker(context));
+}
+
+/** Returns the milliseconds since the start of a server that is still recovering. */
+export function recoveringForMs(context: Context): number {
+  return Date.now() - statSync(recoveryMarker(context)).mtimeMs;
 }
 
 /** Records that the server has finished recovery and accepts connections. */
@@ -196,12 +200,16 @@ function defaultsOption({ parameters }: Context): string {
   return config === undefined ? '--no-defaults' : `--defaults-file=${config}`;
 }
 
-/** Returns the options in the configuration file, one per line. @throws AgentError */
+/** Returns the options in the configuration file, one per line, with hyphens for underscores. @throws AgentError */
 export async function readConfigOptions(context: Context): Promise<string> {
+  return (await readVerbatimOptions(context)).replaceAll('_', '-');
+}
+
+/** Returns the options in the configuration file as they are written. @throws AgentError */
+export async function readVerbatimOptions(context: Context): Promise<string> {
   const defaults = defaultsOption(context);
   if (defaults === '--no-defaults') return '';
-  const stdout = await context.runChecked(findProgram(context, 'my_print_defaults'), [defaults, '--mysqld']);
-  return stdout.replaceAll('_', '-');
+  return context.runChecked(findProgram(context, 'my_print_defaults'), [defaults, '--mysqld']);
 }
 
 /** Returns true if the configuration file or the parameter `options` enables the event scheduler. */

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { choosePrimary } from '../mariadb/choose-primary.ts';
+import { choosePrimary, refusalText } from '../mariadb/choose-primary.ts';
 import { isProofValid } from '../mariadb/completeness.ts';
 import { findProgram } from '../mariadb/data-directory.ts';
 import {
@@ -80,7 +80,7 @@ describe('the first replica to be promoted', () => {
     position: positionOf(gtid, gtid),
   });
   const chosen = (...reports: replication.CopyReport[]) => {
-    const choice = choosePrimary(context, undefined, reports);
+    const choice = choosePrimary(context, undefined, reports, ['n1', 'n2', 'n3']);
     return choice.kind === 'chosen' ? choice.node : choice.why;
   };
 
@@ -103,8 +103,22 @@ describe('the first replica to be promoted', () => {
   });
 
   test('is neither of two replicas whose data may be unrelated', () => {
-    expect(chosen(withData('n1', ''), empty('n2'), withData('n3', ''))).toBe('diverged');
-    expect(chosen(withData('n1', '0-1-5'), empty('n2'), withData('n3', '0-2-7'))).toBe('diverged');
+    expect(chosen(withData('n1', ''), empty('n2'), withData('n3', ''))).toBe('unrelated');
+    expect(chosen(withData('n1', ''), empty('n2'), withData('n3', '0-1-1'))).toBe('unrelated');
+    expect(chosen(withData('n1', '0-1-5'), empty('n2'), withData('n3', '0-2-7'))).toBe('unrelated');
+  });
+
+  test('is the server that wrote the data, and neither of two that wrote under the same server ID', () => {
+    const original = (node: string, gtid: string) => ({ ...withData(node, gtid), verified: true as const });
+    expect(chosen(empty('n1'), withData('n2', '0-1-5'), original('n3', '0-1-5'))).toBe('n3');
+    expect(chosen(empty('n1'), original('n2', '0-1-7'), original('n3', '0-1-5'))).toBe('unrelated');
+  });
+
+  test('waits only for the nodes that have not reported', () => {
+    const choice = choosePrimary(context, undefined, [empty('n1'), withData('n3', '')], ['n1', 'n2', 'n3']);
+    expect(choice.kind === 'refused' && refusalText(choice, undefined)).toMatch(
+      /waiting for n2 .*lower clone-max/,
+    );
   });
 });
 
@@ -235,7 +249,9 @@ describe('the evidence that a replica has kept its relay log', () => {
 test('a primary never gets a server ID that was used before, even without the replication record', () => {
   const adopted = positionOf('0-1-9', '0-1-9');
   const used = positionOf('0-1-9,0-1000001-20,0-1000002-30', '0-1000002-30');
-  expect(primaryServerId(undefined, [adopted, undefined], 0.5)).toBe(1_000_001);
+  expect(primaryServerId(undefined, [adopted, undefined], 0)).toBe(1_000_001);
+  // Two new databases get different histories.
+  expect(primaryServerId(undefined, [adopted], 0.5)).not.toBe(primaryServerId(undefined, [adopted], 0.6));
   expect(primaryServerId({ term: 2, since: used }, [used], 0.5)).toBe(1_000_003);
   const first = primaryServerId(undefined, [used], 0.25);
   expect(first).toBeGreaterThan(1_500_000);

@@ -1,0 +1,80 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { setAside } from '../database/set-aside.ts';
+import { makeEmptyDatabase } from './data-directory.ts';
+import { isOriginal, lostCommits } from './lineage.ts';
+import type { Context } from './parameters.ts';
+import { readReplicationState } from './replication-state.ts';
+import { refuseForeignServer, startServer, stopServer } from './server.ts';
+import { Sql } from './sql.ts';
+
+/** Returns the path of the file with which a monitor asks the next start to rebuild the replica. */
+export function rebuildMarker({ runFolder, instance }: Context): string {
+  return join(runFolder, `mariadb-${instance}.renew`);
+}
+
+/** Returns whether this server's data must be replaced before it can replicate from the primary. */
+export async function needsRebuild(
+  context: Context,
+  board: ReplicationBoard,
+  source: string,
+): Promise<'yes' | 'no' | 'undecided'> {
+  const own = await readReplicationState(new Sql(context));
+  // If the primary is unreachable, do not rebuild. Replication will reveal any divergence later.
+  const other = await readReplicationState(new Sql(context, source)).catch(() => undefined);
+  if (!other) return 'undecided';
+  const relation = replication.compareData(own.position, other.position);
+  const isForeign = isOriginal(own) || relation === 'ahead' || relation === 'diverged';
+  if (!isForeign && !existsSync(rebuildMarker(context))) return 'no';
+  // Lost commits suggest that the primary has the wrong data, so the operator decides.
+  const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
+  const hasLost = lostCommits(context.nodeName ?? '', own.position, record) > 0n;
+  return hasLost || reports.some(({ hasLostCommits }) => hasLostCommits) ? 'undecided' : 'yes';
+}
+
+/** Moves the data aside without reading it, since it may be too damaged for the server to start. */
+export async function discardData(context: Context, board: ReplicationBoard): Promise<void> {
+  const { datadir } = context.parameters;
+  if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
+  refuseForeignServer(datadir);
+  const text = `rebuilding the replica; the old data was moved to ${setAside(datadir)}`;
+  await board.noteInHistory(text).catch(logFailure(context));
+}
+
+/** Moves the data aside and restarts the server with an empty database. */
+export async function resetData(context: Context, board: ReplicationBoard, source: string): Promise<void> {
+  const { position } = await readReplicationState(new Sql(context));
+  const other = await readReplicationState(new Sql(context, source));
+  const lost = replication.dataBeyond(position, other.position);
+  await stopServer(context);
+  const asidePath = setAside(context.parameters.datadir);
+  const text = `moved the old data to ${asidePath}; transactions missing on the primary: ${lost}`;
+  await board.noteInHistory(text).catch(logFailure(context));
+  await makeEmptyDatabase(context);
+  await startServer(context);
+  rmSync(rebuildMarker(context), { force: true });
+  await recordLoss(context, board, lost, `${context.nodeName}:${asidePath}`);
+}
+
+/** Records how many transactions were lost in the failover that replaced this node as primary. */
+export async function recordLoss(
+  context: Context,
+  board: ReplicationBoard,
+  lost: bigint,
+  keptIn?: string,
+): Promise<void> {
+  const record = await board.readRecord();
+  const [before, last] = record?.promotions.slice(-2) ?? [];
+  if (!record || !last || before?.node !== context.nodeName || last.lost !== undefined) return;
+  const note = { ...last, lost, ...(keptIn === undefined ? {} : { keptIn }) };
+  const promotions = [...record.promotions.slice(0, -1), note];
+  await board
+    .writeRecord(record, { ...record, revision: record.revision + 1, promotions })
+    .catch(logFailure(context));
+}
+
+/** These notes are informational, so an unavailable cluster must not fail the start. */
+function logFailure(context: Context): (error: Error) => void {
+  return ({ message }) => context.log('warn', message);
+}

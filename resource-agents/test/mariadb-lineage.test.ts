@@ -1,0 +1,70 @@
+import { replication } from '@holdfast/agent-sdk';
+import { expect, test } from 'vitest';
+import { configuredFilters } from '../mariadb/filters.ts';
+import { newestOf, positionAfterPromotion, positionOf, withActualDomain } from '../mariadb/gtid.ts';
+import { isOriginal, isVerified, lostCommits } from '../mariadb/lineage.ts';
+import type { Context } from '../mariadb/parameters.ts';
+import type { ReplicationState } from '../mariadb/replication-state.ts';
+import { replicaServerId } from '../mariadb/server.ts';
+
+const at = (state: string) => positionOf(state, newestOf(state, ''));
+const stateOf = (gtid: string, applied = '') => ({ position: at(gtid), gtid, applied }) as ReplicationState;
+const FIRST = replication.promotedRecord(undefined, {
+  node: 'n1',
+  atMs: 0,
+  since: positionAfterPromotion(at('0-1-10'), 5_000_000),
+  lost: 0n,
+});
+const second = (loss: { lost?: bigint }) =>
+  replication.promotedRecord(FIRST, {
+    node: 'n2',
+    atMs: 0,
+    since: positionAfterPromotion(at('0-1-10,0-5000000-20'), 5_000_001),
+    ...loss,
+  });
+
+test('data that a server wrote outside the cluster is not a copy of any other', () => {
+  expect([stateOf(''), stateOf('0-1-5'), stateOf('0-1-5', '0-1-4')].map(isOriginal)).not.toContain(false);
+  expect([stateOf('0-1-5', '0-1-5'), stateOf('0-5000000-6')].map(isOriginal)).not.toContain(true);
+});
+
+test('a last primary is verified only at the position at which it was demoted', () => {
+  const state = stateOf('0-5000000-20');
+  expect(isVerified(state, FIRST, undefined)).toBe(false);
+  expect(isVerified(state, { ...FIRST, shutdown: '0-5000000-20' }, undefined)).toBe(true);
+  expect(isVerified(state, { ...FIRST, shutdown: '0-5000000-30' }, undefined)).toBe(false);
+  const last = { node: 'n1', role: 'replica', atMs: 0, shown: state.gtid, verified: true } as const;
+  expect(isVerified(state, FIRST, { ...last, cutAt: 1 })).toBe(true);
+  expect(isVerified(state, FIRST, { ...last, cutAt: 0 })).toBe(false);
+});
+
+test('commits count as lost if a lossless promotion lacks them, except on the primary that it replaced', () => {
+  const ahead = at('0-1-10,0-5000000-23');
+  expect(lostCommits('n3', ahead, second({ lost: 0n }))).toBe(3n);
+  expect(lostCommits('n1', ahead, second({ lost: 0n }))).toBe(0n);
+  expect(lostCommits('n3', ahead, second({}))).toBe(0n);
+  expect(lostCommits('n1', at('0-1-12'), FIRST)).toBe(2n);
+  const harmless = ['0-1-10,0-5000000-19', '0-1-10,0-5000000-20,0-5000001-90', '0-7-90', ''];
+  for (const each of [...harmless, `0-1-10,0-5000000-20,0-${replicaServerId('n3')}-21`])
+    expect(lostCommits('n3', at(each), second({ lost: 0n })), each).toBe(0n);
+});
+
+test('a promotion is recorded in the domain of the server, and a record of 0.10.0 is corrected', () => {
+  const data = at('1-1-200,1-1000001-900');
+  const since = positionAfterPromotion(at('1-1-200'), 1_000_001, '1');
+  expect(replication.compareData(data, since)).toBe('ahead');
+  expect(withActualDomain(since, data)).toBeUndefined();
+  const old = positionAfterPromotion(at('1-1-200'), 1_000_001);
+  expect(replication.compareData(data, old)).toBe('diverged');
+  const corrected = withActualDomain(old, data) ?? {};
+  expect(replication.compareData(corrected, since)).toBe('same');
+  expect(withActualDomain(corrected, data)).toBeUndefined();
+  expect(withActualDomain(old, at('0-1000001-1,1-1-200,1-1000001-900'))).toBeUndefined();
+});
+
+test('filters are found in the configuration file and in the parameter options', () => {
+  const context = { parameters: { options: '--loose-replicate_wild_do_table=a.%' } } as Context;
+  const options = '--binlog_do_db=a\n--binlog-format=row\n--slave-skip-errors=OFF\n--replicate-do-db=\n';
+  expect(configuredFilters(context, options)).toEqual(['binlog_do_db', 'replicate_wild_do_table']);
+  expect(configuredFilters(context, '--slave_skip_errors=1062')).toContain('slave_skip_errors');
+});
