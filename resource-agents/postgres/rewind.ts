@@ -89,7 +89,8 @@ async function recover(context: Context): Promise<void> {
 export async function rewindTo(context: Context, connection: string): Promise<boolean> {
   const { pgdata } = context.parameters;
   const wasPrimary = !isStandby(context);
-  if (!(await wasShutDownCleanly(context))) await recover(context);
+  const hasCrashed = !(await wasShutDownCleanly(context));
+  if (hasCrashed) await recover(context);
   const kept = LOCAL_CONFIG_FILES.filter((name) => pathExists(join(pgdata, name)));
   for (const name of kept) copyOver(join(pgdata, name), siblingPath(pgdata, name));
   const config = configurationFile(context);
@@ -110,6 +111,9 @@ export async function rewindTo(context: Context, connection: string): Promise<bo
   // Each promotion starts a timeline, so a former primary has diverged even if both timelines have the same ID.
   if (wasPrimary && /on the same timeline/.test(output))
     throw new AgentError('this instance and the primary each started a different timeline with the same ID');
+  // The recovery has written a checkpoint. If that lies before the fork, pg_rewind overlooks it.
+  if (hasCrashed && /no rewind required/.test(output))
+    throw new AgentError('the data is an old copy from before the last promotion');
   // Create standby.signal before removing the marker, or the data could be started as a primary.
   becomeStandby(pgdata);
   rmSync(rewindMark(context));
