@@ -43,6 +43,11 @@ export async function readControl(
   };
 }
 
+/** Returns an identifier for one shutdown of one database, for the replication record. */
+export function shutdownId({ system, timeline, checkpoint }: ControlData): string {
+  return `${system}:${timeline}:${checkpoint}`;
+}
+
 /**
  * Scans a stopped server's WAL from an LSN for its end and its number of commits, which is undefined if `pg_waldump`
  * is missing or was killed before it found one. @throws AgentError on timeout

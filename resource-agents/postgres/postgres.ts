@@ -14,7 +14,7 @@ import { stopPostgres } from '../database/stop-postgres.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, readClusterView, standbyName } from './cluster-view.ts';
-import { readControl } from './data-files.ts';
+import { readControl, shutdownId } from './data-files.ts';
 import { hazardsOf, inspect } from './inspect.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
@@ -23,7 +23,7 @@ import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { honorReinitRequest } from './reinit.ts';
 import { becomeStandby, isStandby, readServerStatus, type ServerStatus } from './server-status.ts';
 import { stopPrimary } from './stop-primary.ts';
-import { cleanShutdownOf, shutdownId, wakeStoppedPrimary } from './stopped-primary.ts';
+import { cleanShutdownOf, wakeStoppedPrimary } from './stopped-primary.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
 const MAX_NAME_LENGTH = 63;

@@ -11,7 +11,7 @@ import {
   reportOf,
   streamSettings,
 } from './cluster-view.ts';
-import { hasSpaceToTakeOver, pgdataFullReason } from './data-files.ts';
+import { hasSpaceToTakeOver, pgdataFullReason, readControl, shutdownId } from './data-files.ts';
 import { chooseAmong, hasPendingReports, refusalText } from './election.ts';
 import { withFileLock } from './file-lock.ts';
 import { higherValuesNeeded } from './hot-standby-limits.ts';
@@ -147,8 +147,19 @@ async function stopWalReceiverLocked(
     facts = await readServerStatus(context);
     return isStopped();
   }, 5000);
+  // A demoted primary keeps its shutdown checkpoint until it follows another primary.
+  const wasDemoted = record?.shutdown !== undefined && record.primary === context.nodeName;
+  const verified =
+    wasDemoted && record.shutdown === shutdownId(await readControl(context))
+      ? { verified: true as const }
+      : {};
   if (isStopped())
-    await board.report({ ...warning, ...reportOf(context, facts), cutAt: record?.revision ?? 0 });
+    await board.report({
+      ...warning,
+      ...reportOf(context, facts),
+      cutAt: record?.revision ?? 0,
+      ...verified,
+    });
   // The end of the local WAL is unknown until the server has replayed it.
   else if (!facts.complete) await board.report({ role: 'replica', atMs: Date.now(), ...recoveryOf(context) });
   return facts;

@@ -4,7 +4,7 @@ import { AgentError, replication } from '@holdfast/agent-sdk';
 import { postmasterPid } from '../database/server-processes.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
-import { type ControlData, readControl, scanWal } from './data-files.ts';
+import { type ControlData, readControl, scanWal, shutdownId } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { initialStandbyNames } from './reconcile-primary.ts';
 import { SCORE, SCORE_DELAY_MS, scoreForDiskSpace } from './reconcile-standby.ts';
@@ -37,11 +37,6 @@ export async function cleanShutdownOf(
   const shown = formatPosition(position);
   const where = position && shown ? { position, shown } : {};
   return { control, report: { role: 'replica', atMs: Date.now(), ...where, ...slotsOf(context) } };
-}
-
-/** Returns an identifier for one shutdown of one database, for the replication record. */
-export function shutdownId({ system, timeline, checkpoint }: ControlData): string {
-  return `${system}:${timeline}:${checkpoint}`;
 }
 
 /** Decides whether a stopped primary may resume. Returns `later` until every instance has reported. */

@@ -158,7 +158,12 @@ describe.skipIf(isMissing(needs, 'adopting PostgreSQL'))(
         consumer.kill('SIGKILL');
       }
       expect(reportOf(n2)).toMatchObject({ verified: true });
+      // The switchover fails after n2 has started as a standby, so n2 must take over again without any other report.
+      writeFileSync(cluster('members'), 'n2\n');
+      writeFileSync(join(directory, 'n2/run/postgres-pg.wake'), '');
+      await reported(n2).toMatchObject({ verified: true, address: expect.any(String) });
       await run(n2, 'promote');
+      writeFileSync(cluster('members'), 'n1 n2\n');
       await becomesSynchronous(n1, n2);
     });
 
@@ -175,7 +180,7 @@ describe.skipIf(isMissing(needs, 'adopting PostgreSQL'))(
       await reported(n2).toMatchObject({ trouble: expect.stringContaining('n3 has commits') });
       rmSync(cluster('replication-of-pg/n3'));
       await becomesSynchronous(n2, n1);
-      expect(beside(n2)).toEqual([expect.stringMatching(/^data.unacknowledged-2-/)]);
+      expect(beside(n2)).toEqual([expect.stringMatching(/^data.unacknowledged-/)]);
       expect(sh(`cat ${directory}/n2/data.unacknowledged-*/* | grep -ac unacknowledged`)).toBe('1\n');
       expect(n2.attribute('repair-of-pg')).toContain('rewound');
       expect(replicationRecordFromText(n1.record())?.promotions.at(-1)?.lost).toBe(0n);
