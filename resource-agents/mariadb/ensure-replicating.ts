@@ -1,4 +1,4 @@
-import { hasProof, recordProof } from './completeness.ts';
+import { deleteProof, hasProof, recordProof } from './completeness.ts';
 import { includes, newestOf } from './gtid.ts';
 import type { Context } from './parameters.ts';
 import {
@@ -38,7 +38,9 @@ export async function ensureReplicating(
   // If one replication thread still keeps the completeness proof valid, record it again to cover both threads.
   if (hasProof(context, state)) recordProof(context, state);
   const { upstream } = state;
-  if (upstream?.address !== source)
+  const isDrained = hasProof(context, state) && !upstream?.isReceiving && !hasUnapplied(state);
+  if (isDrained && mayAcknowledge) await followWithProof(context, sql, source);
+  else if (upstream?.address !== source)
     await replicateFrom(context, sql, { address: source, acknowledges: false });
   else if (!upstream.isApplying) await resumeApplying(context, sql, target);
   else if (!upstream.isReceiving) await reconnect(sql, false);
@@ -51,6 +53,17 @@ export async function ensureReplicating(
   if (state.acknowledges === acknowledges) return state;
   await reconnect(sql, acknowledges);
   return readReplicationState(sql);
+}
+
+/**
+ * Repoints a complete replica that has applied its whole relay log, and so loses nothing with it. It acknowledges from
+ * the start, because it would never acknowledge a commit that it had received before.
+ */
+async function followWithProof(context: Context, sql: Sql, source: string): Promise<void> {
+  deleteProof(context);
+  await replicateFrom(context, sql, { address: source, acknowledges: true });
+  const state = await readReplicationState(sql);
+  if (state.threads.io && state.threads.sql) recordProof(context, state);
 }
 
 /** Restarts an SQL thread that has stopped. A replica that still cannot apply stops acknowledging. */

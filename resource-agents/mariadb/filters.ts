@@ -38,7 +38,10 @@ export function filterReason(
 ): string | undefined {
   const path = join(context.parameters.datadir, FILTERED);
   if (existsSync(path)) return readFileSync(path, 'utf8') || 'a filter';
-  const own = upstream || primary ? [...filters, ...logFilters(context)] : [];
+  const own =
+    upstream || primary
+      ? [...new Set([...filters, ...configuredFilters(context, startedOptions(context))])]
+      : [];
   const names = primary?.incomplete ? [`a binary log filter on ${primary.node}`] : own;
   if (names.length === 0) return undefined;
   writeFileSync(path, names.join(', '), { flush: true });

@@ -71,11 +71,14 @@ export async function readRecordFor(
 }
 
 /**
- * Restarts the binary log of an adopted replica that did not log what it replicated. The log would otherwise have a
- * gap, and show another history than that of the primary.
+ * Prepares data from outside the cluster. A restored backup, or a replica that did not log what it replicated, gets a
+ * new binary log. Its own has a gap, and shows another history than the server's position.
  */
-export async function seedBinlogState(sql: Sql, state: ReplicationState): Promise<void> {
+export async function prepareAdoptedData(sql: Sql, state: ReplicationState): Promise<void> {
   const { position, binlogState, gtid } = state;
-  if (primaryIdsIn(position).length > 0 || includes(binlogState, gtid)) return;
+  // The server cannot replicate while it remembers a relay log with another name than the agent's.
+  if (primaryIdsIn(position).length === 0) await sql.query('reset slave');
+  const isLogNeeded = binlogState !== '' && (primaryIdsIn(position).length > 0 || isOriginal(state));
+  if (isLogNeeded || includes(binlogState, gtid)) return;
   await sql.query(`reset master; set global gtid_binlog_state=${quoted(binlogStateAt(binlogState, gtid))}`);
 }

@@ -13,7 +13,7 @@ import { ensureReplicating } from './ensure-replicating.ts';
 import { filterFlags, filterReason } from './filters.ts';
 import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
-import { isOriginal, isVerified, lostCommits, readRecordFor, seedBinlogState } from './lineage.ts';
+import { isOriginal, isVerified, lostCommits, prepareAdoptedData, readRecordFor } from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
 import type { Context } from './parameters.ts';
 import { pendingOptions } from './pending-restart.ts';
@@ -145,7 +145,7 @@ export class MariadbInstance {
     deferStart(this.#context);
   }
 
-  /** Follows a new primary before clients reach it. A commit that precedes the replicas waits for two monitors. */
+  /** Follows a new primary at once, because its commits would otherwise wait for this replica's next monitor. */
   async notify(): Promise<void> {
     const context = this.#context;
     if (context.meta('notify_type') !== 'post' || context.meta('notify_operation') !== 'promote') return;
@@ -231,7 +231,7 @@ export class MariadbInstance {
     const context = this.#context;
     const state = await readReplicationState(this.sql);
     consumeSavedProof(context, state);
-    if (!isEmpty(context)) await seedBinlogState(this.sql, state);
+    if (!isEmpty(context)) await prepareAdoptedData(this.sql, state);
     await this.addresses.publish();
     const source = await this.#primaryAddress();
     // If the data directory is empty, a requested rebuild has already moved the data aside, so clear the request.
@@ -260,8 +260,8 @@ export class MariadbInstance {
     const reports = await this.board.reports();
     // Listing another replica that has not applied the recorded position yet would make the primary unsafe to lose.
     const { count, among } = record.acknowledgement;
-    const mayBeListed = ({ node, position = {} }: replication.CopyReport) =>
-      count === 0 || among.includes(node) || !replication.isOutdated(position, record);
+    const mayBeListed = ({ node, sync, position = {} }: replication.CopyReport) =>
+      count === 0 || sync === 'waits' || among.includes(node) || !replication.isOutdated(position, record);
     await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
     await startSenders(this.#context);
     await this.board.advanceRecord(record, reports);
@@ -303,7 +303,8 @@ export class MariadbInstance {
         : `it has ${lost} transactions that the primary lacks, although the promotion was recorded as lossless: ` +
           `save them, then run "holdfast db reinit ${context.nodeName}"`;
     const flag = lost === 0n ? {} : ({ hasLostCommits: true } as const);
-    await this.#report(state, 'replica', { incomplete: true, stalled: true, trouble, ...flag });
+    const cut = await drainRelayLog(this.sql, 0);
+    await this.#report(cut, 'replica', { incomplete: true, stalled: true, trouble, ...flag });
     await this.board.setPromotionScore(undefined);
     if (context.operation === 'monitor' && (await needsRebuild(context, this.board, source)) === 'yes')
       throw new NeedsRestartError(`rebuilding the replica: ${trouble}`);

@@ -6,7 +6,8 @@ export const PARAMETERS = {
     text: 'Data directory',
     longText:
       'Data directory of the local instance, with the same path on every node. If it contains no database, the ' +
-      'data is copied from the primary. The very first instance is initialized with an empty database.',
+      'data is copied from the primary. The very first instance is initialized with an empty database. ' +
+      'It must be set if the configuration file names another directory than the default.',
     default: '/var/lib/mysql',
     uniqueGroup: 'datadir',
   }),

@@ -82,7 +82,9 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   await sql.query(`${detach}; ${userStatements(context)}`);
   // Close existing connections, which would keep writing under the server ID that they started with.
   await closeClients(context, sql);
-  const waits = synchronous === 'strict' || (synchronous === 'on' && followers.length > 0);
+  // An incomplete replica would not acknowledge the first commits, and a waiting GRANT blocks the whole server.
+  const hasComplete = reports.some(({ node, incomplete }) => followers.includes(node) && !incomplete);
+  const waits = synchronous === 'strict' || (synchronous === 'on' && hasComplete);
   rememberWritable(context, true);
   await sql.query(
     `set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`,

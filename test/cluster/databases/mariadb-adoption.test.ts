@@ -17,11 +17,14 @@ const SOCKET = '-S/run/mysqld/mysqld.sock';
 /** Creates and starts a server outside the cluster, with the server ID `$0`. */
 const PLAIN_SERVER = `
 install -d -o mysql /run/mysqld /srv/mysql &&
-mariadb-install-db --no-defaults --tmpdir=/run/mysqld --user=mysql --datadir=/srv/mysql > /srv/plain.log 2>&1 &&
+mariadb-install-db --no-defaults --tmpdir=/run/mysqld --user=mysql --datadir=/srv/mysql --skip-test-db \
+  > /srv/plain.log 2>&1 &&
 { setsid mariadbd --defaults-file=/srv/my.cnf --user=mysql --datadir=/srv/mysql --socket=/run/mysqld/mysqld.sock \
   --server-id=$0 >> /srv/plain.log 2>&1 & } &&
 for second in $(seq 300); do mariadb ${SOCKET} -e 'select 1' > /dev/null 2>&1 && break; sleep 0.2; done`;
 const SHUT_DOWN = `mariadb-admin ${SOCKET} shutdown && while pidof -q mariadbd; do sleep 0.2; done`;
+const BACK_UP = `mariadb-backup --no-defaults --backup ${SOCKET} -uroot --target-dir=/srv/backup 2> /srv/backup.log &&
+  mariadb-backup --prepare --target-dir=/srv/backup 2>> /srv/backup.log`;
 const OLD_DATA = `create user old identified by 'old'; grant replication slave on *.* to old;
   create database old; create table old.kept (value int); insert into old.kept values (7)`;
 const FOLLOW = `change master to master_host='10.77.0.1', master_user='old', master_password='old',
@@ -90,7 +93,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
     await stopped(room.machine('m3'));
     await prints('db status', /waiting for m3 .*lower clone-max/);
     await room.machine('m3').script('mv /srv/mysql /srv/mysql.new');
-    await holdfast('node online m3 --wait 0');
+    await holdfast('node online m3');
     expect((await awaitHealthy()).primary.name).toBe('m1');
     for (const each of room.machines) expect(await sql(each, 'select value from old.kept')).toBe('7');
     expect(room.machines.filter(isSetAside)).toEqual([]);
@@ -205,8 +208,27 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await holdfast(`node standby ${primary.name} --wait 0`);
       await stopped(primary);
       restore();
-      await holdfast(`node online ${primary.name} --wait 0`);
+      await holdfast(`node online ${primary.name}`);
       expect(await until('a primary', 90_000, () => databases.promoted())).toBe(primary.name);
     });
+
+    test.skipIf(!existsSync('/usr/bin/mariadb-backup'))(
+      'is restored from a backup as the manual says',
+      async () => {
+        const primary = room.machine((await databases.promoted()) ?? '');
+        await primary.script(BACK_UP);
+        await sql(primary, 'drop database old');
+        await holdfast('resource stop db');
+        await stopped(...room.machines);
+        for (const each of room.machines) await each.script('mv /srv/mysql /srv/mysql.damaged');
+        const manual = readFileSync(new URL('../../../docs/mariadb.md', import.meta.url), 'utf8');
+        const commands = /^ {4}mariadb-backup --copy-back.*?\n\n/ms.exec(manual)?.[0].trim() ?? 'false';
+        for (const line of commands.replaceAll('/var/lib/mysql', '/srv/mysql').split(/\n */))
+          await (line.startsWith('holdfast ') ? holdfast(line.slice(9)) : primary.script(line));
+        const { replica } = await awaitHealthy();
+        await holdfast(`db switchover --to ${replica.name}`);
+        expect(await sql(replica, 'select min(value) from old.kept')).toBe('7');
+      },
+    );
   });
 });
