@@ -49,7 +49,8 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
     const settings = `[main]\npg1-path=${DEBIAN_DATA}\n[global]\nrepo1-path=${repository}\nlock-path=/run/postgresql\nlog-level-file=off\nstart-fast=y\n`;
     // pgBackRest reads /etc/pgbackrest.conf, so give each host its own /etc.
     const configure = `set -e; cp -a /etc /run/etc; printf %s "$0" > /run/etc/pgbackrest.conf
-      mount --bind /etc/postgresql /run/etc/postgresql; mount --rbind /run/etc /etc; install -d -o postgres ${repository}
+      mount --bind /etc/postgresql /run/etc/postgresql; mount --rbind /run/etc /etc
+      install -d -o postgres ${repository}
       printf '%s\\n' archive_mode=on "archive_command='pgbackrest --stanza=main archive-push %p'" >> /etc/postgresql/15/main/postgresql.conf`;
     for (const each of databases.nodes) await each.script(configure, settings);
     await databases.follow('Create replicas with a backup tool', room.machine('m1'));
