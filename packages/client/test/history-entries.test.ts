@@ -297,3 +297,13 @@ test('a post-mortem folds repeated failures and their output, and omits other re
   expect(timeline).toMatchObject([{ isFault: true, repeats: 3, atMs: 900, endMs: 120_900 }]);
   expect(outputs).toMatchObject([{ operation: 'start of web', output: 'bad web.conf', repeats: 3 }]);
 });
+
+test('the repair of a database is listed, although it happens during a transition', () => {
+  const stories = storiesOf([
+    begins(10, '1.1', ['the configuration changed']),
+    event(500, 'attributes', { node: 'n1', changes: { 'repair-of-db': 'moved the old data' } }),
+    done(900, 'start', 'n1', 'db'),
+    ends(901, '1.1'),
+  ]);
+  expect(stories.flatMap(({ causes }) => causes).join()).toContain('moved the old data');
+});

@@ -58,6 +58,11 @@ export function groupEvents(events: readonly HistoryEvent[], quorum: QuorumLosse
   return new EventGrouper(events, quorum).groups.map((group) => group.events);
 }
 
+/** Whether a database agent reports that it has moved or rewound data, which must not be hidden in another entry. */
+function isRepair({ changes }: EventFields['attributes']): boolean {
+  return Object.entries(changes).some(([name, value]) => name.startsWith('repair-of-') && value !== null);
+}
+
 class EventGrouper {
   readonly groups: Group[] = [];
   readonly #quorum: QuorumLosses;
@@ -99,6 +104,7 @@ class EventGrouper {
     else if (typed?.event === 'transition') this.#begin(event, typed.fields);
     else if (typed?.event === 'transition-ended') this.#end(event, typed.fields);
     else if (typed?.event === 'operation-ended') this.#takeOperation(event, typed.fields);
+    else if (typed?.event === 'attributes' && isRepair(typed.fields)) this.#add(this.#create('note'), event);
     else if (typed?.event === 'attributes') this.#takeSideEffect(event);
     else if (typeof event.fields.resource === 'string') this.#takeLocal(event, event.fields.resource);
     else this.#add(this.#create('note'), event);
