@@ -183,7 +183,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await filter('old');
       await prints(
         'db status',
-        new RegExp(`wait for 1 of ${other.name}(?!,).*because of replicate_ignore_db`),
+        new RegExp(`commits wait for ${other.name} .*because of replicate_ignore_db`),
       );
       await filter('');
       await expect(holdfast(`db switchover --to ${replica.name} --wait 5`)).rejects.toThrow();
