@@ -13,8 +13,12 @@ import type { ReplicationState } from './replication-state.ts';
 const FILTERED = 'holdfast-filtered';
 /** Prefix of the warning of a filtered replica. A promotion matches on this text. */
 const LACKS_CHANGES = 'it may lack changes because of';
-const FILTER_OPTION =
-  /(?<=(?:^|\s)--(?:loose-)?(?:\w+\.)?)(?:binlog-(?:do|ignore)|replicate-(?:do|ignore|wild|rewrite)|slave-skip-err)[a-z-]*(?==(?!off\b)\S)/gi;
+const FILTER_NAME = 'binlog-(?:do|ignore)|replicate-(?:do|ignore|wild|rewrite)|slave-skip-err';
+/** Matches the name of a filter that is set, which may follow `loose-` and the name of a connection. */
+const FILTER_OPTION = new RegExp(
+  String.raw`(?<=(?:^|\s)--(?:loose-)?(?:\w+\.)?)(?:${FILTER_NAME})[a-z-]*(?==(?!off\b)\S)`,
+  'gi',
+);
 
 /** Returns the names of the filters among a configuration file's options and in the parameter `options`. */
 export function configuredFilters({ parameters }: Context, fromFile: string): string[] {
