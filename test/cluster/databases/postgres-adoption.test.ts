@@ -7,6 +7,9 @@ import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { until } from '../../harness/timing.ts';
 import { DEBIAN_DATA, DEBIAN_PROGRAMS, DebianPostgres } from './fixtures/debian-postgres.ts';
 
+const UNMANAGED = `primitive trial ocf:holdfast:postgres params pgdata=${DEBIAN_DATA} meta is-managed=false
+clone trials trial meta promotable=true notify=true`;
+
 const reason =
   namespacesSkipReason() ?? (existsSync(DEBIAN_PROGRAMS) ? undefined : 'PostgreSQL is not installed');
 if (reason) console.warn(`adoption of PostgreSQL: skipped, ${reason}`);
@@ -23,6 +26,11 @@ describe.skipIf(reason)('a PostgreSQL primary with an outdated replica, on two n
     await databases.sql(m1, "select pg_create_physical_replication_slot('old', true)");
     await m2.script(`runuser -u postgres -- pg_basebackup -h m1 -c fast -N -R -D ${DEBIAN_DATA}`);
     await databases.sql(m1, 'create table newest as select 42');
+    await room.configure(UNMANAGED);
+    expect(await m2.holdfast('db check trials || true')).toMatch(
+      /m1 +writable +\S+ +ahead of m2\n +m2 +present +\S+ +behind m1\n.*the primary's data: m1/s,
+    );
+    await m1.holdfast('configure delete trials trial --force');
     await m1.holdfast('node standby m1 --yes');
     await databases.follow('Set up PostgreSQL', m1);
     const waiting = await until('the explanation', 60_000, async () => {
