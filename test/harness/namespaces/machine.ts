@@ -5,6 +5,9 @@ import { ControlClient } from '../../../packages/client/src/index.ts';
 import { run, spawnInteractive } from '../run-command.ts';
 import { pause, until } from '../timing.ts';
 
+/** A command that simulates its change needs seconds of CPU time, and gets a tenth of a core beside other clusters. */
+const COMMAND_TIMEOUT_MS = 60_000;
+
 export interface MachineOptions {
   readonly name: string;
   /** The directory with the host's persistent files, which survive a power loss. */
@@ -132,7 +135,7 @@ export class Machine {
   }
 
   /** Runs a `holdfast` command on the host without a terminal, and returns its output. */
-  holdfast(command: string, timeoutMs?: number): Promise<string> {
+  holdfast(command: string, timeoutMs = COMMAND_TIMEOUT_MS): Promise<string> {
     return run('nsenter', [...this.#enter(), 'sh', '-c', this.#commandLine(command)], timeoutMs);
   }
 
