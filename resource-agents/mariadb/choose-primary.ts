@@ -14,9 +14,7 @@ export function choosePrimary(
   reports: readonly replication.CopyReport[],
   expected: readonly string[] = [],
 ): replication.ChosenCopy {
-  // Servers with the same `server_id`, such as the default, give different transactions the same GTIDs.
   const originals = record ? [] : reports.flatMap(({ node, verified }) => (verified ? node : [])).sort();
-  if (originals.length > 1) return { kind: 'refused', why: 'unrelated', nodes: originals };
   const preferred = [...originals, context.nodeName ?? ''];
   const acceptsLoss = context.parameters.synchronous === 'off';
   const chosen = replication.chooseCopy({ record, reports, expected, acceptsLoss, preferred });

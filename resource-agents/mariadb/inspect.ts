@@ -5,6 +5,7 @@ import { enabledUnits } from '../database/enabled-units.ts';
 import { isEmpty, rejectMysqlData } from './data-directory.ts';
 import { configuredFilters } from './filters.ts';
 import { newestOf, positionOf, primaryIdsIn } from './gtid.ts';
+import { isOriginal } from './lineage.ts';
 import type { Context } from './parameters.ts';
 import { readReplicationState } from './replication-state.ts';
 import { readVerbatimOptions, serverOn } from './server.ts';
@@ -29,7 +30,8 @@ export async function inspect(context: Context): Promise<Report> {
   const state = await readReplicationState(new Sql(context)).catch((error: Error) => error);
   if (state instanceof Error) return describe({ trouble: `its position is unknown: ${state.message}` });
   const role = state.isWritable ? 'primary' : 'replica';
-  return describe({ role, position: state.position, shown: state.gtid }, state.filters);
+  const original = isOriginal(state) ? ({ verified: true } as const) : {};
+  return describe({ role, position: state.position, shown: state.gtid, ...original }, state.filters);
 }
 
 /** Warns of hazards. @throws ArgumentError if a new resource would not use the server's configured data directory */
@@ -86,9 +88,9 @@ function readStoppedPosition(context: Context, options: string): Partial<Report>
   const logsUpdates = /^(on|1|true)?$/i.test(
     optionValue(context, options, 'log[-_]slave[-_]updates') ?? 'off',
   );
-  if (existsSync(join(datadir, 'master.info')) && !logsUpdates && primaryIdsIn(position).length === 0)
-    return unknown('it is a replica without log_slave_updates');
-  return { position, shown };
+  if (primaryIdsIn(position).length > 0) return { position, shown };
+  if (!existsSync(join(datadir, 'master.info'))) return { position, shown, verified: true };
+  return logsUpdates ? { position, shown } : unknown('it is a replica without log_slave_updates');
 }
 
 /** Returns the last value of an option, which is empty if the option has none. */

@@ -91,7 +91,10 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
     await prints('db status', 'the data on m1, m3 does not belong to one and the same database');
     await holdfast('node standby m3');
     await stopped(room.machine('m3'));
-    await prints('db check', /m3 present .* no instance would be promoted/);
+    await prints(
+      'db check',
+      /m3 present \S+ unrelated to m1.* no instance would be promoted: the data on m1, m3/,
+    );
     await prints('db status', /waiting for m3 .*lower clone-max/);
     await room.machine('m3').script('mv /srv/mysql /srv/mysql.new');
     await holdfast('node online m3');

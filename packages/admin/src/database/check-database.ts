@@ -51,7 +51,14 @@ export function checkDatabase(
   const reports = nodes.map((node): CopyReport => {
     const answer = machines.find((each) => each.node === node);
     const trouble = answer ? 'its version cannot inspect the data' : 'the node did not respond';
-    return replicaReportFromText(node, answer?.data ?? '') ?? { node, role: 'stopped', atMs: 0, trouble };
+    const { verified, ...report }: CopyReport = replicaReportFromText(node, answer?.data ?? '') ?? {
+      node,
+      role: 'stopped',
+      atMs: 0,
+      trouble,
+    };
+    // An inspection does not know the record, so it can verify only that a server wrote its own data.
+    return verified && !record ? { ...report, verified } : report;
   });
   // A server that runs outside the cluster is stopped or demoted before anything is promoted.
   const final = reports.map(
@@ -89,7 +96,9 @@ function nodeData(
     return [
       [
         other.node,
-        sharesHistory(position, other.position) ? compareData(position, other.position) : 'unrelated',
+        sharesHistory(position, other.position) && !(report.verified && other.verified)
+          ? compareData(position, other.position)
+          : 'unrelated',
       ] as const,
     ];
   });

@@ -77,6 +77,9 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   const recovering = choice.reports.filter((each) => each.recovering);
   if (withData.length === 0 && recovering.length > 0) return refuse('recovering', recovering);
   if (withData.length === 0) return refuseForMissingReports(choice, reports, 'no-data');
+  // Two servers that wrote their own data are unrelated, even if equal server IDs make their histories look alike.
+  const originals = record ? [] : withData.filter(({ verified }) => verified);
+  if (originals.length > 1) return refuse('unrelated', originals);
   const candidates = record ? recordedData(record, withData) : withData;
   if (!Array.isArray(candidates)) return candidates;
   // Data without a history, such as that of a server without a binary log, is not comparable with any other.

@@ -44,7 +44,7 @@ export interface CopyReport {
   readonly stalled?: true;
   /** The server is starting, and will soon report a position that may be ahead of all others. */
   readonly recovering?: true;
-  /** The last primary has verified that this is the data with which it ended, so it needs no other report. */
+  /** This is the data with which the last primary ended. Without a record: the server wrote the data itself. */
   readonly verified?: true;
   /** The instance has commits that the primary lacks, although the promotion was recorded as lossless. */
   readonly hasLostCommits?: true;
