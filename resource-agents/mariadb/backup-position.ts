@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
+import { quoted, type Sql } from '../mysql-family/sql.ts';
 import { binlogStateAt, includes, positionOf } from './gtid.ts';
-import { readReplicationState } from './replication-state.ts';
-import { quoted, type Sql } from './sql.ts';
+import { readState } from './read-state.ts';
 
 /** Prefixes of mariadb-backup's metadata files. The second is used since MariaDB 11.1. */
 export const INFO_PREFIXES = ['xtrabackup_', 'mariadb_backup_'];
@@ -43,7 +43,7 @@ export async function locateInHistory(
   primary: Sql,
   gtid: string,
 ): Promise<{ binlogState: string; primaryPosition: string }> {
-  const now = await readReplicationState(primary);
+  const now = await readState(primary);
   const state = binlogStateAt(now.binlogState, gtid);
   if (state === '') throw new AgentError('the backup has no GTID position');
   const relation = replication.compareData(positionOf(state, gtid), now.position);

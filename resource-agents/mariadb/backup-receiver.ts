@@ -4,15 +4,16 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError } from '@holdfast/agent-sdk';
-import { Addresses } from './addresses.ts';
+import { Addresses } from '../mysql-family/addresses.ts';
+import { findProgram, identityOf } from '../mysql-family/data-directory.ts';
+import { TRANSFER_MS } from '../mysql-family/seed-replica.ts';
+import { quoted, Sql } from '../mysql-family/sql.ts';
 import { acceptPrimary, receiveFrames } from './backup-channel.ts';
 import { readBackupInfo } from './backup-position.ts';
 import { publishRequest, withdrawRequest } from './backup-requests.ts';
-import { exitOf, TRANSFER_MS } from './child-exit.ts';
-import { findProgram, identityOf } from './data-directory.ts';
+import { exitOf } from './child-exit.ts';
 import type { Context } from './parameters.ts';
-import { readReplicationState } from './replication-state.ts';
-import { quoted, Sql } from './sql.ts';
+import { readState } from './read-state.ts';
 
 /** Milliseconds allowed for the primary's next monitor to see the request and connect. */
 const CONNECT_WAIT_MS = 20_000;
@@ -65,8 +66,7 @@ async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
         await sleep(CHECK_MS, undefined, { signal });
         // Give up on a demotion. The primary's monitor cannot serve the request, and the demotion may be waiting for
         // this replica.
-        if (!(await readReplicationState(primary)).isWritable)
-          throw new AgentError('the primary is being demoted');
+        if (!(await readState(primary)).isWritable) throw new AgentError('the primary is being demoted');
       }
       const place = `${address} port ${context.parameters.backup_port}`;
       throw new AgentError(`the primary did not connect to ${place} within ${CONNECT_WAIT_MS / 1000} s`);

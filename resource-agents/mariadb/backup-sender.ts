@@ -4,13 +4,14 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
+import { findProgram, logFile } from '../mysql-family/data-directory.ts';
+import { TRANSFER_MS } from '../mysql-family/seed-replica.ts';
+import { Sql } from '../mysql-family/sql.ts';
 import { connectToReplica, FRAME, sendFrame } from './backup-channel.ts';
 import { readRequests } from './backup-requests.ts';
-import { exitOf, TRANSFER_MS } from './child-exit.ts';
-import { findProgram, logFile } from './data-directory.ts';
+import { exitOf } from './child-exit.ts';
 import type { Context } from './parameters.ts';
-import { readReplicationState } from './replication-state.ts';
-import { Sql } from './sql.ts';
+import { readState } from './read-state.ts';
 
 /** Command-line argument that runs this program as the backup sender. */
 export const SEND_BACKUP = 'send-backup';
@@ -83,7 +84,7 @@ export async function sendBackup(context: Context): Promise<void> {
 async function stream(context: Context, socket: Socket): Promise<void> {
   const tool = findProgram(context, 'mariadb-backup');
   const sql = new Sql(context);
-  const { waiting, acknowledging } = await readReplicationState(sql);
+  const { waiting, acknowledging } = await readState(sql);
   if (waiting > 0 && acknowledging === 0)
     throw new AgentError('commits are waiting for a replica, and mariadb-backup would wait for them');
   const { tmpdir = '' } = await sql.query('select @@global.tmpdir as tmpdir');

@@ -1,9 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { AgentError } from '@holdfast/agent-sdk';
 
-/** Timeout in milliseconds for any step that transfers the whole database. */
-export const TRANSFER_MS = 48 * 3_600_000;
-
 /** Waits until a program has exited. @throws AgentError with its last error message unless it succeeded */
 export function exitOf(name: string, child: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {

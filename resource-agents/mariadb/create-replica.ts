@@ -3,8 +3,8 @@ import { AgentError } from '@holdfast/agent-sdk';
 import { LAST_LINE_SCRIPT } from '../database/restore-command.ts';
 import { lastLine } from '../database/server-programs.ts';
 import { siblingPath } from '../database/set-aside.ts';
-import { TRANSFER_MS } from './child-exit.ts';
-import { identityOf } from './data-directory.ts';
+import { identityOf } from '../mysql-family/data-directory.ts';
+import { TRANSFER_MS } from '../mysql-family/seed-replica.ts';
 import { includes } from './gtid.ts';
 import type { Context } from './parameters.ts';
 

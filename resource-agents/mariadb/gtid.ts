@@ -81,6 +81,14 @@ export function primaryIdsIn(position: DataPosition = {}): number[] {
     .filter((id) => id >= FIRST_SERVER_ID && id < END_SERVER_ID);
 }
 
+/**
+ * Returns true if a server wrote its data itself, outside the cluster.
+ * @param applied the last GTID of each domain that arrived by replication (`gtid_slave_pos`)
+ */
+export function isOriginal(position: DataPosition, gtid: string, applied: string): boolean {
+  return primaryIdsIn(position).length === 0 && (gtid === '' || !includes(applied, gtid));
+}
+
 /** Returns the position after the first transaction that a new primary writes in its domain. */
 export function positionAfterPromotion(position: DataPosition, server: number, domain = '0'): DataPosition {
   const { at, branches } = position[domain] ?? { at: 0n, branches: [] };

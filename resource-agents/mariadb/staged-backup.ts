@@ -2,12 +2,12 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:
 import { basename, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { replaceFile, syncDirectorySync } from '@holdfast/files';
+import { emptyMark, identityOf, makeDirectory } from '../mysql-family/data-directory.ts';
+import { TRANSFER_MS } from '../mysql-family/seed-replica.ts';
+import { serverProcess, startServer } from '../mysql-family/server.ts';
+import { quoted, Sql } from '../mysql-family/sql.ts';
 import { INFO_PREFIXES } from './backup-position.ts';
-import { TRANSFER_MS } from './child-exit.ts';
-import { emptyMark, identityOf, makeDirectory } from './data-directory.ts';
 import type { Context } from './parameters.ts';
-import { serverProcess, startServer } from './server.ts';
-import { quoted, Sql } from './sql.ts';
 
 /*
  * A backup is restored into a subdirectory of the data directory while the empty server keeps running. The data

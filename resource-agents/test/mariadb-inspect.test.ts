@@ -8,9 +8,11 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, type ReplicationBoard } from '@holdfast/agent-sdk';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { checkBeforeStart } from '../mariadb/inspect.ts';
+import { MARIADB } from '../mariadb/flavor.ts';
 import { mariadb } from '../mariadb/mariadb.ts';
 import type { Context } from '../mariadb/parameters.ts';
+import { withFlavor } from '../mysql-family/flavor.ts';
+import { checkBeforeStart } from '../mysql-family/inspect.ts';
 import { isMissing, isRoot, sh } from './built-agents.ts';
 
 const needs = { root: isRoot, MariaDB: existsSync('/usr/sbin/mariadbd') };
@@ -65,12 +67,15 @@ describe.skipIf(isMissing(needs, 'inspection of MariaDB'))('a MariaDB server out
     expect(empty?.role).toBe('empty');
     expect(empty?.hazards?.join()).toContain(`datadir=${datadir}`);
     const parameters = { datadir: join(directory, 'default'), config, options: '' } as Context['parameters'];
-    const context: Context = new AgentContext({
-      parameters,
-      operation: 'start',
-      environment,
-      log: () => undefined,
-    });
+    const context = withFlavor(
+      new AgentContext({
+        parameters,
+        operation: 'start',
+        environment,
+        log: () => undefined,
+      }),
+      MARIADB,
+    );
     const check = (record: unknown) =>
       checkBeforeStart(context, { readRecord: async () => record } as ReplicationBoard);
     await expect(check(undefined)).rejects.toThrow(`datadir=${datadir}, but the resource uses`);

@@ -1,14 +1,21 @@
 import { replication } from '@holdfast/agent-sdk';
 import { expect, test } from 'vitest';
-import { configuredFilters } from '../mariadb/filters.ts';
-import { newestOf, positionAfterPromotion, positionOf, withActualDomain } from '../mariadb/gtid.ts';
-import { isOriginal, isVerified, lostCommits } from '../mariadb/lineage.ts';
+import {
+  isOriginal,
+  newestOf,
+  positionAfterPromotion,
+  positionOf,
+  withActualDomain,
+} from '../mariadb/gtid.ts';
+import { lostCommits } from '../mariadb/lineage.ts';
 import type { Context } from '../mariadb/parameters.ts';
-import type { ReplicationState } from '../mariadb/replication-state.ts';
-import { replicaServerId } from '../mariadb/server.ts';
+import { configuredFilters } from '../mysql-family/filters.ts';
+import { isVerified } from '../mysql-family/lineage.ts';
+import type { ReplicationState } from '../mysql-family/replication-state.ts';
+import { replicaServerId } from '../mysql-family/server.ts';
 
 const at = (state: string) => positionOf(state, newestOf(state, ''));
-const stateOf = (gtid: string, applied = '') => ({ position: at(gtid), gtid, applied }) as ReplicationState;
+const stateOf = (gtid: string) => ({ position: at(gtid), gtid }) as ReplicationState;
 const FIRST = replication.promotedRecord(undefined, {
   node: 'n1',
   atMs: 0,
@@ -24,8 +31,9 @@ const second = (loss: { lost?: bigint }) =>
   });
 
 test('data that a server wrote outside the cluster is not a copy of any other', () => {
-  expect([stateOf(''), stateOf('0-1-5'), stateOf('0-1-5', '0-1-4')].map(isOriginal)).not.toContain(false);
-  expect([stateOf('0-1-5', '0-1-5'), stateOf('0-5000000-6')].map(isOriginal)).not.toContain(true);
+  const original = (gtid: string, applied = '') => isOriginal(at(gtid), gtid, applied);
+  expect([original(''), original('0-1-5'), original('0-1-5', '0-1-4')]).not.toContain(false);
+  expect([original('0-1-5', '0-1-5'), original('0-5000000-6')]).not.toContain(true);
 });
 
 test('a last primary is verified only at the position at which it was demoted', () => {

@@ -8,9 +8,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { choosePrimary, refusalText } from '../mariadb/choose-primary.ts';
-import { isProofValid } from '../mariadb/completeness.ts';
-import { findProgram } from '../mariadb/data-directory.ts';
+import { MARIADB } from '../mariadb/flavor.ts';
 import {
   binlogStateAt,
   newestOf,
@@ -19,9 +17,13 @@ import {
   primaryServerId,
 } from '../mariadb/gtid.ts';
 import type { Context } from '../mariadb/parameters.ts';
-import { closeClients, hasLostPosition, type ReplicationState } from '../mariadb/replication-state.ts';
-import { serverOn } from '../mariadb/server.ts';
-import { quoted, Sql } from '../mariadb/sql.ts';
+import { choosePrimary, refusalText } from '../mysql-family/choose-primary.ts';
+import { isProofValid } from '../mysql-family/completeness.ts';
+import { findProgram } from '../mysql-family/data-directory.ts';
+import { withFlavor } from '../mysql-family/flavor.ts';
+import { closeClients, hasLostPosition, type ReplicationState } from '../mysql-family/replication-state.ts';
+import { serverOn } from '../mysql-family/server.ts';
+import { quoted, Sql } from '../mysql-family/sql.ts';
 import { isMissing, isRoot, sh } from './built-agents.ts';
 
 const { compareData } = replication;
@@ -67,12 +69,15 @@ test('a new replica inherits the history up to the position at which it was seed
 describe('the first replica to be promoted', () => {
   const parameters = { synchronous: 'on' } as Context['parameters'];
   const environment = { OCF_RESKEY_CRM_meta_clone_max: '3', OCF_RESKEY_CRM_meta_on_node: 'n2' };
-  const context: Context = new AgentContext({
-    parameters,
-    operation: 'monitor',
-    environment,
-    log: () => undefined,
-  });
+  const context = withFlavor(
+    new AgentContext({
+      parameters,
+      operation: 'monitor',
+      environment,
+      log: () => undefined,
+    }),
+    MARIADB,
+  );
   const empty = (node: string): replication.CopyReport => ({ node, role: 'empty', atMs: 0 });
   const withData = (node: string, gtid: string): replication.CopyReport => ({
     ...empty(node),
@@ -129,12 +134,15 @@ test('programs are looked up in bindir and its sibling directories, and only cli
     writeFileSync(join(directory, name), '', { mode: 0o755 });
     return join(directory, name);
   };
-  const context: Context = new AgentContext({
-    parameters: { bindir: join(directory, 'new/sbin') } as Context['parameters'],
-    operation: 'start',
-    environment: { PATH: join(directory, 'old') },
-    log: () => undefined,
-  });
+  const context = withFlavor(
+    new AgentContext({
+      parameters: { bindir: join(directory, 'new/sbin') } as Context['parameters'],
+      operation: 'start',
+      environment: { PATH: join(directory, 'old') },
+      log: () => undefined,
+    }),
+    MARIADB,
+  );
   for (const name of ['mariadbd', 'mariadb', 'mariadb-dump']) place(`old/${name}`);
   expect(() => findProgram(context, 'mariadbd')).toThrow('cannot find mariadbd in');
   const own = ['new/sbin/mariadbd', 'new/bin/mariadb', 'new/scripts/mariadb-install-db'].map(place);
@@ -173,12 +181,15 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     writeFileSync(join(directory, 'mariadb'), `#!/bin/sh\necho "$*" > ${seen}\nexec ${client} "$@"\n`, {
       mode: 0o755,
     });
-    const context: Context = new AgentContext({
-      parameters: { socket, admin_user: 'root', admin_password: '' } as Context['parameters'],
-      operation: 'monitor',
-      environment: { PATH: `${directory}:${process.env.PATH}` },
-      log: () => undefined,
-    });
+    const context = withFlavor(
+      new AgentContext({
+        parameters: { socket, admin_user: 'root', admin_password: '' } as Context['parameters'],
+        operation: 'monitor',
+        environment: { PATH: `${directory}:${process.env.PATH}` },
+        log: () => undefined,
+      }),
+      MARIADB,
+    );
     const statements = `set @word=${quoted("it's a \\secret")};\nselect @word as word; select 2 as two`;
     expect(await new Sql(context).query(statements)).toEqual({ word: "it's a \\secret", two: '2' });
     expect(readFileSync(seen, 'utf8')).not.toContain('secret');
@@ -191,8 +202,11 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     const { port } = elsewhere.address() as AddressInfo;
     const parameters = { port, replication_user: 'r', replication_password: '' } as Context['parameters'];
     const environment = { PATH: process.env.PATH };
-    const context = new AgentContext({ parameters, operation: 'monitor', environment, log: () => undefined });
-    const sql = new Sql(context as Context, '127.0.0.1');
+    const context = withFlavor(
+      new AgentContext({ parameters, operation: 'monitor', environment, log: () => undefined }),
+      MARIADB,
+    );
+    const sql = new Sql(context, '127.0.0.1');
     expect(sql.connection.args).toContain('--skip-ssl-verify-server-cert');
     // This error shows that the client accepted the option and opened the connection.
     await expect(sql.query('select 1')).rejects.toThrow('Lost connection');
@@ -209,12 +223,15 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     const datadir = join(directory, 'data');
     const parameters = { socket, datadir, admin_user: 'root', admin_password: '' } as Context['parameters'];
     const environment = { PATH: process.env.PATH };
-    const context: Context = new AgentContext({
-      parameters,
-      operation: 'promote',
-      environment,
-      log: () => undefined,
-    });
+    const context = withFlavor(
+      new AgentContext({
+        parameters,
+        operation: 'promote',
+        environment,
+        log: () => undefined,
+      }),
+      MARIADB,
+    );
     const old = spawn('sh', ['-c', `${client} 'select sleep(60)'`], { stdio: 'ignore' });
     const exited = new Promise((resolve) => old.once('exit', resolve));
     const connected = `select count(*) as number from information_schema.processlist where info like 'select sleep(60)'`;

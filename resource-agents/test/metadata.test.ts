@@ -20,6 +20,7 @@ const NAMES = [
   'filesystem',
   'mariadb',
   'mongodb',
+  'mysql',
   'pool',
   'pool-member',
   'postgres',

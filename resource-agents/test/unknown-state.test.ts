@@ -7,11 +7,13 @@ import { join } from 'node:path';
 import { AgentContext, type Parameters, parameter, SupervisedProcess } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { removeStaleLocks } from '../database/server-processes.ts';
-import { Addresses } from '../mariadb/addresses.ts';
-import { PARAMETERS as MARIADB } from '../mariadb/parameters.ts';
-import { closeClients } from '../mariadb/replication-state.ts';
-import { readConfigOptions } from '../mariadb/server.ts';
-import { Sql } from '../mariadb/sql.ts';
+import { MARIADB } from '../mariadb/flavor.ts';
+import { PARAMETERS } from '../mariadb/parameters.ts';
+import { Addresses } from '../mysql-family/addresses.ts';
+import { withFlavor } from '../mysql-family/flavor.ts';
+import { closeClients } from '../mysql-family/replication-state.ts';
+import { readConfigOptions } from '../mysql-family/server.ts';
+import { Sql } from '../mysql-family/sql.ts';
 import { scanWal } from '../postgres/data-files.ts';
 import { PARAMETERS as POSTGRES } from '../postgres/parameters.ts';
 import { timelineHistory } from '../postgres/wal-position.ts';
@@ -272,11 +274,14 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
   test('MariaDB: a failed query does not mean that there are no clients, options or addresses', async () => {
     standIn('mariadb', 'exit 0', 'bin');
     standIn('my_print_defaults', 'kill -9 $$', 'bin');
-    const context = contextOf(MARIADB, {
-      replication_password: 'x',
-      config: '/dev/null',
-      socket: `${directory}/sock`,
-    });
+    const context = withFlavor(
+      contextOf(PARAMETERS, {
+        replication_password: 'x',
+        config: '/dev/null',
+        socket: `${directory}/sock`,
+      }),
+      MARIADB,
+    );
     const results = await Promise.allSettled([
       closeClients(context, new Sql(context)),
       readConfigOptions(context),

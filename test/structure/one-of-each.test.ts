@@ -30,6 +30,7 @@ const JOBS: readonly SharedJob[] = [
       'resource-agents/database/new-database.ts',
       'resource-agents/database/set-aside.ts',
       'resource-agents/mariadb/staged-backup.ts',
+      'resource-agents/mysql/data-directory.ts',
     ],
   },
 ];

@@ -6,7 +6,7 @@ import { drbdStandbyRisks } from './drbd-standby-risks.ts';
 
 /** Time budget of the check. Nodes left unchecked appear in the cluster's own forecast after the change. */
 const BUDGET_MS = 3000;
-const REPLICATING_AGENTS = /^ocf:(holdfast:(postgres|mariadb|mongodb)|linbit:drbd)$/;
+const REPLICATING_AGENTS = /^ocf:(holdfast:(postgres|mariadb|mysql|mongodb)|linbit:drbd)$/;
 
 /**
  * Returns a warning for each node whose loss would stop more resources after a change than it does now. Simulates no

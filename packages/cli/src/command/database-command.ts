@@ -20,7 +20,7 @@ export function databaseFlags(waitSeconds: number) {
   };
 }
 
-/** A command that acts on a database of `ocf:holdfast:postgres` or `ocf:holdfast:mariadb`. */
+/** A command that acts on a database of `ocf:holdfast:postgres`, `ocf:holdfast:mariadb` or `ocf:holdfast:mysql`. */
 export abstract class DatabaseCommand extends HoldfastCommand {
   /** Runs `work`, then removes the temporary constraints that it set, even after a failure or a signal. */
   protected async withDatabase(
@@ -48,7 +48,7 @@ export abstract class DatabaseCommand extends HoldfastCommand {
     }
     if (!database && named[0]) {
       const problem =
-        'this command requires an ocf:holdfast:postgres or ocf:holdfast:mariadb resource with a primary';
+        'this command requires an ocf:holdfast:postgres, ocf:holdfast:mariadb or ocf:holdfast:mysql resource with a primary';
       throw new HoldfastError('DATABASE_NOT_READY', { operation: name, id: named[0].id, problem });
     }
     if (!database)

@@ -1,7 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { MYSQL_SERVER } from '../../../../resource-agents/test/installed-mysql.ts';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import { holdfastMariadb } from '../fixtures/holdfast-mariadb.ts';
+import { holdfastMysql } from '../fixtures/holdfast-mysql.ts';
 import { holdfastPostgres } from '../fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from '../fixtures/postgres.ts';
 import type { ReplicatedDatabase } from '../fixtures/replicated-database.ts';
@@ -80,6 +82,28 @@ const postgres: Engine = {
   repairReplica: 'select pg_wal_replay_resume() where pg_is_in_recovery()',
 };
 
+/** Returns the faults of MariaDB or MySQL. @param unlogged makes a statement change one server only */
+const faultsOf = (
+  database: ReplicatedDatabase,
+  unlogged: (statement: string) => string,
+): Pick<Engine, 'delayReplica' | 'breakReplicas' | 'repairReplica'> => ({
+  delayReplica: async (_query, replica) => {
+    const report = replica.spawnInteractive(...database.client());
+    report.stdin?.write('lock tables app.written read;\n');
+    return async () => report.stdin?.end();
+  },
+  // A row that only the replicas have stops their SQL threads with a duplicate key.
+  breakReplicas: async (query, replicas, primary) => {
+    const id = Date.now();
+    for (const replica of replicas)
+      await query(replica, unlogged(`insert into app.conflicts values (${id}, true)`));
+    // Write as the application's user, who cannot write if this server has become a replica meanwhile.
+    const client = database.client(primary.options.addresses[0]);
+    await primary.exec('timeout', '15', ...client, '-e', `insert into conflicts values (${id}, false)`);
+  },
+  repairReplica: unlogged('delete from app.conflicts where is_local'),
+});
+
 const mariadb: Engine = {
   name: 'MariaDB',
   server: '/usr/sbin/mariadbd',
@@ -91,21 +115,20 @@ const mariadb: Engine = {
   readValues: 'select value from app.written',
   readServer: `select unix_timestamp() - variable_value, @@max_connections
     from information_schema.global_status where variable_name = 'uptime'`,
-  delayReplica: async (_query, replica) => {
-    const report = replica.spawnInteractive(...holdfastMariadb.client());
-    report.stdin?.write('lock tables app.written read;\n');
-    return async () => report.stdin?.end();
-  },
-  // A row that only the replicas have stops their SQL threads with a duplicate key.
-  breakReplicas: async (query, replicas, primary) => {
-    const id = Date.now();
-    for (const replica of replicas)
-      await query(replica, `set sql_log_bin = 0; insert into app.conflicts values (${id}, true)`);
-    // Write as the application's user, who cannot write if this server has become a replica meanwhile.
-    const client = holdfastMariadb.client(primary.options.addresses[0]);
-    await primary.exec('timeout', '15', ...client, '-e', `insert into conflicts values (${id}, false)`);
-  },
-  repairReplica: 'set sql_log_bin = 0; delete from app.conflicts where is_local',
+  ...faultsOf(holdfastMariadb, (statement) => `set sql_log_bin = 0; ${statement}`),
 };
 
-export const ENGINES: readonly Engine[] = [postgres, mariadb];
+const mysql: Engine = {
+  ...mariadb,
+  ...faultsOf(
+    holdfastMysql,
+    (statement) => `set global super_read_only = off; set sql_log_bin = 0; ${statement};
+    set global super_read_only = @@global.read_only`,
+  ),
+  name: 'MySQL',
+  server: MYSQL_SERVER,
+  database: holdfastMysql,
+  readServer: mariadb.readServer.replace('information_schema', 'performance_schema'),
+};
+
+export const ENGINES: readonly Engine[] = [postgres, mariadb, mysql];

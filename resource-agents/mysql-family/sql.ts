@@ -1,12 +1,12 @@
 import { AgentError } from '@holdfast/agent-sdk';
 import { findProgram } from './data-directory.ts';
-import type { Context } from './parameters.ts';
+import type { Context, Flavor } from './flavor.ts';
 
 const CONNECT_SECONDS = 2;
-/** Needed because clients of 11.4 and later reject an unverifiable certificate, which most older servers have. */
-const WITHOUT_CERTIFICATE = '--skip-ssl-verify-server-cert';
 /** Clears SQL modes such as `NO_BACKSLASH_ESCAPES`, which would change the meaning of statements and passwords. */
-const PLAIN_MODE = "set session sql_mode=''";
+const PLAIN_MODE = "set session sql_mode='', group_concat_max_len=1<<30";
+/** MySQL's client reads passwords from a login file even with `--no-defaults`. */
+const NO_LOGIN_FILE = { MYSQL_TEST_LOGIN_FILE: '/nonexistent' };
 
 /** Milliseconds that a statement waits for a free connection. */
 const FREE_CONNECTION_MS = 1500;
@@ -30,6 +30,10 @@ export class Sql {
     this.#address = address;
   }
 
+  get flavor(): Flavor {
+    return this.#context.flavor;
+  }
+
   /** Arguments and environment for the client programs. */
   get connection(): { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> } {
     const { socket, port, admin_user, admin_password, replication_user, replication_password, tls_ca } =
@@ -41,11 +45,7 @@ export class Sql {
       };
     const remoteArgs = [`-h${this.#address}`, `-P${port}`, '--protocol=tcp', `-u${replication_user}`];
     return {
-      args: [
-        '--no-defaults',
-        ...remoteArgs,
-        ...(tls_ca ? [`--ssl-ca=${tls_ca}`, '--ssl-verify-server-cert'] : [WITHOUT_CERTIFICATE]),
-      ],
+      args: ['--no-defaults', ...remoteArgs, ...this.flavor.tlsArguments(tls_ca)],
       env: { MYSQL_PWD: replication_password },
     };
   }
@@ -64,13 +64,22 @@ export class Sql {
     }
   }
 
-  async #queryOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
+  /** Runs every statement and ignores their errors. */
+  async attempt(statements: string): Promise<void> {
+    await this.#run(statements, 10_000, '--force');
+  }
+
+  #run(statements: string, timeoutMs: number, ...more: string[]) {
     const { args, env } = this.connection;
-    const options = ['-E', '--unbuffered', `--connect-timeout=${CONNECT_SECONDS}`];
+    const options = [...args, '-E', '--unbuffered', `--connect-timeout=${CONNECT_SECONDS}`, ...more];
     // Pass statements on stdin: some contain passwords, and any local user can see command-line arguments.
-    const more = { timeoutMs, env, input: `${PLAIN_MODE};\n${statements}\n` };
-    const client = findProgram(this.#context, 'mariadb');
-    const { code, stdout, stderr } = await this.#context.run(client, [...args, ...options], more);
+    const input = `${PLAIN_MODE};\n${statements}\n`;
+    const client = findProgram(this.#context, this.flavor.client);
+    return this.#context.run(client, options, { timeoutMs, env: { ...env, ...NO_LOGIN_FILE }, input });
+  }
+
+  async #queryOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
+    const { code, stdout, stderr } = await this.#run(statements, timeoutMs);
     if (code !== 0) {
       const lastLine = stderr.trim().split('\n').at(-1) || `no response within ${timeoutMs} ms`;
       const message = `query on ${this.#address ?? 'the local server'} failed: ${lastLine}`;

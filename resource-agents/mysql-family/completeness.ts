@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { syncDirectorySync } from '@holdfast/files';
-import type { Context } from './parameters.ts';
+import { type Context, runFile } from './flavor.ts';
 import type { ReplicationState } from './replication-state.ts';
 
 /*
- * A semi-synchronous replica acknowledges a commit once it is in the relay log. With GTIDs, the server deletes the
- * relay log whenever replication starts with both threads stopped: after a restart, CHANGE MASTER, or STOP SLAVE and
- * START SLAVE. A replica therefore needs a proof to count as *complete*, meaning that it still has every commit it ever
- * acknowledged.
+ * A semi-synchronous replica acknowledges a commit once it is in the relay log. With GTIDs, MariaDB deletes the
+ * relay log whenever replication starts with both threads stopped. MySQL deletes it when the source changes, and loses
+ * its end in a power failure. A replica therefore needs a proof to count as *complete*, meaning that it still has every
+ * commit it ever acknowledged.
  *
  * The proof is recorded once the replica has received all that the primary had written. It consists of the ids of the
  * replication threads, and is valid while one of them still runs. Any node can check it against the live server.
@@ -64,6 +64,6 @@ export function consumeSavedProof(context: Context, state: ReplicationState): vo
   if (isUnchanged) recordProof(context, state);
 }
 
-function proofFile({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.complete`);
+function proofFile(context: Context): string {
+  return runFile(context, '.complete');
 }

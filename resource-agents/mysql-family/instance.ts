@@ -3,25 +3,22 @@ import { AgentError, type AgentState, ReplicationBoard, replication } from '@hol
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
 import { failWhileRunning } from '../database/server-processes.ts';
 import { Addresses } from './addresses.ts';
-import { startSenders, stopSenders } from './backup-sender.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { consumeSavedProof, hasProof, proofOf, saveProofForRestart } from './completeness.ts';
-import { clearRestoreIfCaughtUp } from './create-replica.ts';
 import { isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import { clearDeferredStart, deferStart, hasDeferralExpired, isStartDeferred } from './deferred-start.ts';
 import { ensureReplicating } from './ensure-replicating.ts';
 import { filterFlags, filterReason } from './filters.ts';
+import type { Context } from './flavor.ts';
 import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
-import { isOriginal, isVerified, lostCommits, prepareAdoptedData, readRecordFor } from './lineage.ts';
+import { isVerified, readRecordFor, refusalToFollow } from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
-import type { Context } from './parameters.ts';
 import { pendingOptions } from './pending-restart.ts';
 import { discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
 import {
   drainRelayLog,
   hasLostPosition,
-  hasUnapplied,
   type ReplicationState,
   readReplicationState,
 } from './replication-state.ts';
@@ -34,7 +31,6 @@ import {
   isServing,
   killIfHung,
   markRecovered,
-  RECOVER_AS_REPLICA,
   readConfigOptions,
   recoveringForMs,
   serverProcess,
@@ -58,8 +54,8 @@ const REFUSAL = 'cannot promote any replica: ';
 /** A failure that only a restart of the resource can fix, such as data that has diverged from the primary. */
 class NeedsRestartError extends AgentError {}
 
-/** The MariaDB instance on this node: its server process and its role in replication. */
-export class MariadbInstance {
+/** The database instance on this node: its server process and its role in replication. */
+export class Instance {
   readonly #context: Context;
   readonly board: ReplicationBoard;
   readonly addresses: Addresses;
@@ -83,11 +79,13 @@ export class MariadbInstance {
     const isStopping = context.operation === 'demote' || context.operation === 'stop';
     const mayHang = isStopping && !isRecovering(context) && serverProcess(context).find() !== undefined;
     if (mayHang && (await killIfHung(context)) && context.operation === 'stop') await this.#withdraw();
+    const awaitsRestart = async () => isRecurring && context.flavor.seeding.resumeAfterExit?.(context);
     if (serverProcess(context).find() === undefined) {
+      if (await awaitsRestart()) return 'running';
       // Withdraw the report even in a probe: no other action may follow, and a stale primary report blocks promotions.
       await this.#bestEffort(() => this.#reportStopped());
       // Cancel transfers here: no stop is run for a dead server, and the next start deletes a restore's directory.
-      if (!context.isProbe) await Promise.all([cancelSeeding(context), stopSenders(context)]);
+      if (!context.isProbe) await this.#cancelTransfers();
       // A dead server accepts no writes, so the demotion has succeeded. A stop follows.
       return context.operation === 'demote' ? 'running' : 'stopped';
     }
@@ -100,11 +98,13 @@ export class MariadbInstance {
       }
       markRecovered(context);
       await this.#join();
+      if (isRecovering(context)) return 'running';
     }
     let state: ReplicationState;
     try {
       state = await readReplicationState(this.sql);
     } catch (error) {
+      if (await awaitsRestart()) return 'running';
       const isFull = error instanceof TooManyConnectionsError;
       const warning = isFull
         ? 'too many connections: the connection reserved for administrators is also in use'
@@ -163,7 +163,7 @@ export class MariadbInstance {
     const mayRollBack =
       context.parameters.synchronous !== 'off' && (await this.#primaryAddress()) !== undefined;
     await this.#reportRecovering(true);
-    if (await startServer(context, mayRollBack ? RECOVER_AS_REPLICA : [])) await this.#join();
+    if (await startServer(context, mayRollBack ? context.flavor.rollbackOptions : [])) await this.#join();
     else {
       context.log('warn', 'the server is still in crash recovery: another instance may be promoted');
       await this.board.setPromotionScore(undefined);
@@ -199,14 +199,20 @@ export class MariadbInstance {
 
   async stop(): Promise<void> {
     clearDeferredStart(this.#context);
-    await cancelSeeding(this.#context);
-    await stopSenders(this.#context);
+    await this.#cancelTransfers();
     await this.#bestEffort(() => this.#applyRelayLog());
     await stopServer(this.#context);
     await this.#withdraw();
   }
 
-  /** Applies the relay log, which the next start deletes. Waits only briefly if a primary has that data. */
+  async #cancelTransfers(): Promise<void> {
+    await Promise.all([
+      cancelSeeding(this.#context),
+      this.#context.flavor.seeding.stopServing?.(this.#context),
+    ]);
+  }
+
+  /** Applies the relay log, which the next start may delete. Waits only briefly if a primary has that data. */
   async #applyRelayLog(): Promise<void> {
     const context = this.#context;
     if (isRecovering(context) || isEmpty(context) || !this.#hasDiskSpace()) return;
@@ -216,7 +222,8 @@ export class MariadbInstance {
       this.sql,
       hasPrimary ? MONITOR_APPLY_MS : context.remainingMs - SHUTDOWN_MS,
     );
-    if (hasProof(context, state) && !hasUnapplied(state)) saveProofForRestart(context, state);
+    if (hasProof(context, state) && !state.hasUnapplied) saveProofForRestart(context, state);
+    await context.flavor.prepareShutdown?.(context, this.sql);
   }
 
   async #withdraw(): Promise<void> {
@@ -230,8 +237,8 @@ export class MariadbInstance {
   async #join(): Promise<void> {
     const context = this.#context;
     const state = await readReplicationState(this.sql);
+    if (!isEmpty(context) && !(await context.flavor.prepareData(context, this, state))) return;
     consumeSavedProof(context, state);
-    if (!isEmpty(context)) await prepareAdoptedData(this.sql, state);
     await this.addresses.publish();
     const source = await this.#primaryAddress();
     // If the data directory is empty, a requested rebuild has already moved the data aside, so clear the request.
@@ -246,7 +253,7 @@ export class MariadbInstance {
 
   /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
   async #reconcilePrimary(state: ReplicationState): Promise<void> {
-    const record = await readRecordFor(this.board, state.position, { mayAdopt: false });
+    const record = await readRecordFor(this.#context, this.board, state.position, { mayAdopt: false });
     // Only a promotion creates the record, and replicas acknowledge only while it lists them, so force a restart.
     if (!record) throw new NeedsRestartError('the server is writable, but there is no replication record');
     if (record.primary !== this.#context.nodeName) {
@@ -263,7 +270,7 @@ export class MariadbInstance {
     const mayBeListed = ({ node, sync, position = {} }: replication.CopyReport) =>
       count === 0 || sync === 'waits' || among.includes(node) || !replication.isOutdated(position, record);
     await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
-    await startSenders(this.#context);
+    await this.#context.flavor.seeding.serve?.(this.#context);
     await this.board.advanceRecord(record, reports);
   }
 
@@ -288,34 +295,22 @@ export class MariadbInstance {
     } else await this.#follow(state, source, primary);
   }
 
-  /** Returns true, and reports why, if this server's data must not be mixed with that of the primary. */
-  async #refuseToFollow(
-    state: ReplicationState,
-    source: string,
-    record: replication.ReplicationRecord | undefined,
-  ): Promise<boolean> {
-    const context = this.#context;
-    const lost = lostCommits(context.nodeName ?? '', state.position, record);
-    if (lost === 0n && !isOriginal(state)) return false;
-    const trouble =
-      lost === 0n
-        ? 'its data is not a copy of the primary'
-        : `it has ${lost} transactions that the primary lacks, although the promotion was recorded as lossless: ` +
-          `save them, then run "holdfast db reinit ${context.nodeName}"`;
-    const flag = lost === 0n ? {} : ({ hasLostCommits: true } as const);
-    const cut = await drainRelayLog(this.sql, 0);
-    await this.#report(cut, 'replica', { incomplete: true, stalled: true, trouble, ...flag });
-    await this.board.setPromotionScore(undefined);
-    if (context.operation === 'monitor' && (await needsRebuild(context, this.board, source)) === 'yes')
-      throw new NeedsRestartError(`rebuilding the replica: ${trouble}`);
-    return true;
-  }
-
   async #follow(state: ReplicationState, source: string, primary?: replication.CopyReport): Promise<void> {
     const context = this.#context;
     const { upstream } = state;
     const record = await this.board.readRecord();
-    if (await this.#refuseToFollow(state, source, record)) return;
+    const refusal = await refusalToFollow(context, state, { source, primary, record });
+    if (refusal) {
+      await this.#report(await drainRelayLog(this.sql, 0), 'replica', {
+        incomplete: true,
+        stalled: true,
+        ...refusal,
+      });
+      await this.board.setPromotionScore(undefined);
+      if (context.operation !== 'monitor' || (await needsRebuild(context, this.board, source)) !== 'yes')
+        return;
+      throw new NeedsRestartError(`rebuilding the replica: ${refusal.trouble}`);
+    }
     const isFiltered = filterReason(context, state, primary) !== undefined;
     const isNamed = record?.acknowledgement.among.includes(context.nodeName ?? '') ?? false;
     if (upstream?.address === source && hasLostPosition(upstream) && this.#hasDiskSpace()) {
@@ -334,7 +329,7 @@ export class MariadbInstance {
     const now = await ensureReplicating(context, this.sql, {
       state,
       source,
-      mayAcknowledge: isNamed && !isAsync && !isFiltered,
+      mayAcknowledge: isNamed && !isAsync && (!isFiltered || context.parameters.synchronous === 'strict'),
     });
     // Clear the marker, so that a cancelled rebuild does not wipe a healthy replica at a later start.
     if (hasProof(context, now)) rmSync(rebuildMarker(context), { force: true });
@@ -346,7 +341,7 @@ export class MariadbInstance {
       await this.board.setPromotionScore(
         isAsync || (isNamed && hasProof(context, now)) ? this.#score() : undefined,
       );
-    clearRestoreIfCaughtUp(context, now.gtid);
+    context.flavor.seeding.noteProgress?.(context, now.gtid);
     if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
   }
 
@@ -354,10 +349,10 @@ export class MariadbInstance {
   async #awaitPromotion({ position }: ReplicationState): Promise<void> {
     const context = this.#context;
     const { board } = this;
-    const record = await readRecordFor(board, position, { mayAdopt: !isEmpty(context) });
+    const record = await readRecordFor(context, board, position, { mayAdopt: !isEmpty(context) });
     const cutAt = record?.revision ?? 0;
     const state = isEmpty(context) ? undefined : await drainRelayLog(this.sql, MONITOR_APPLY_MS);
-    if (state && (hasUnapplied(state) || filterReason(context, state))) {
+    if (state && (state.hasUnapplied || filterReason(context, state))) {
       await this.#report(state, 'replica');
       // Withdraw the score: a promotion would fail, and the restart that follows would delete the relay log.
       await board.setPromotionScore(undefined);
@@ -391,7 +386,7 @@ export class MariadbInstance {
     const node = upstream && !isCut ? await this.addresses.nodeAt(upstream.address) : undefined;
     const warning =
       diskFullReason(context.parameters.datadir) ?? (upstream?.error ? upstream.problem : undefined);
-    const isStalled = upstream !== undefined && !upstream.isApplying && (!isCut || hasUnapplied(state));
+    const isStalled = upstream !== undefined && !upstream.isApplying && (!isCut || state.hasUnapplied);
     const session = proofOf(context, state);
     const pendingRestart = await readConfigOptions(context).then(
       (options) => pendingOptions(context, options),

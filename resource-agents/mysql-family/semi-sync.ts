@@ -1,6 +1,7 @@
 import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { Addresses } from './addresses.ts';
-import type { Context } from './parameters.ts';
+import { isReportedFiltered } from './filters.ts';
+import type { Context } from './flavor.ts';
 import { type ReplicationState, readReplicationState, waitForGtid } from './replication-state.ts';
 import { Sql } from './sql.ts';
 
@@ -12,8 +13,6 @@ const RECONNECT_MS = 1500;
 const SETTLE_SECONDS = 3;
 /** Up to two commit groups can be stuck: one waiting for its acknowledgement, and one behind it in the binary log. */
 const STUCK_GROUPS = 2;
-/** `ER_NO_SUCH_QUERY` */
-const NO_SUCH_QUERY = 1957;
 
 /** The parts of the agent that the primary needs to manage semi-synchronous replication. */
 export interface PrimaryParts {
@@ -36,17 +35,18 @@ export async function reconcileSemiSync(
   const { board, sql } = parts;
   const self = context.nodeName;
   // Skip replicas without a completeness proof, which would block every failover while the record lists them.
-  const running = reports.filter(
-    ({ node, role, incomplete, sync }) =>
-      role === 'replica' && node !== self && (!incomplete || sync === 'waits'),
-  );
-  const replicas = running.map(({ node }) => node).sort();
+  const others = reports.filter(({ node, role }) => role === 'replica' && node !== self);
+  const fit = others.filter(({ incomplete, sync }) => !incomplete || sync === 'waits');
   const mode = context.parameters.synchronous;
+  // A filtered replica is never promoted, but in strict mode no commit would succeed without it.
+  const running = fit.length === 0 && mode === 'strict' ? others.filter(isReportedFiltered) : fit;
+  const replicas = running.map(({ node }) => node).sort();
   let state = own;
   const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
   const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
   // Only strict mode needs this. In mode `on`, the steps below release commits by disabling semi-sync.
-  if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
+  if (isBlocked && mode === 'strict' && context.flavor.canInterruptCommits)
+    await releaseCommits(parts, context, running);
   // Strict mode keeps all replicas listed: commits wait anyway, and a returning replica acknowledges only if listed.
   const following = mode === 'strict' || (hasReplica && !isBlocked) ? replicas : [];
   for (let step = 0; step < MAX_STEPS; step++) {
@@ -76,7 +76,7 @@ export async function reconcileSemiSync(
     if (next.kind === 'done' || next.kind === 'wait') return;
     if (next.kind === 'record') {
       if (!(await write(next.to))) return;
-    } else await sql.query(`set global rpl_semi_sync_master_enabled=${next.to.count > 0 ? 'on' : 'off'}`);
+    } else await sql.query(context.flavor.statements.waitForReplicas(next.to.count > 0));
     state = await readReplicationState(sql);
   }
 }
@@ -136,8 +136,7 @@ async function releaseCommits(
     const { id = 'NULL' } = await sql.query(`select min(query_id) as id from information_schema.processlist
       where state = 'Waiting for semi-sync ACK from slave'`);
     if (id === 'NULL' || !(await isSettled(parts, context, named))) return;
-    const ignoreMissing = `declare continue handler for ${NO_SUCH_QUERY} begin end`;
-    await sql.query(`delimiter //\nbegin not atomic ${ignoreMissing}; kill query id ${BigInt(id)}; end//`);
+    await sql.attempt(`kill query id ${BigInt(id)}`);
   }
 }
 

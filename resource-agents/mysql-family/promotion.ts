@@ -1,23 +1,19 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
-import { startSenders, stopSenders } from './backup-sender.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, isProofValid, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
 import { filterFlags, filterReason, isReportedFiltered, logFilters } from './filters.ts';
-import { positionAfterPromotion, primaryIdsIn, primaryServerId } from './gtid.ts';
+import type { Context } from './flavor.ts';
+import type { Instance } from './instance.ts';
 import { rememberWritable } from './last-role.ts';
 import { isVerified } from './lineage.ts';
-import type { MariadbInstance } from './mariadb-instance.ts';
-import type { Context } from './parameters.ts';
 import {
   closeClients,
-  DiskExhaustedError,
   drainRelayLog,
-  hasUnapplied,
+  MustKillError,
   type ReplicationState,
   readReplicationState,
-  replicateFrom,
   waitForGtid,
 } from './replication-state.ts';
 import { startScheduler, stopScheduler } from './scheduled-events.ts';
@@ -34,15 +30,11 @@ const RESERVE_MS = 15_000;
 const REPORT_MS = 15_000;
 /** Milliseconds after a promotion during which a demotion waits for replicas that are still being seeded. */
 const SEEDING_WINDOW_MS = 60_000;
-/** Privileges needed to replicate, take backups and dumps, and let a new primary stop a replica's replication. */
-const PRIVILEGES = [
-  ...['replication slave', 'replication slave admin', 'slave monitor', 'binlog monitor', 'process', 'reload'],
-  ...['select', 'show databases', 'show view', 'lock tables', 'trigger', 'event'],
-];
 
 /** Makes this server the primary, once it has every commit that was confirmed to a client. */
-export async function promote(context: Context, instance: MariadbInstance): Promise<void> {
+export async function promote(context: Context, instance: Instance): Promise<void> {
   const { board, sql } = instance;
+  const { flavor } = context;
   const { synchronous } = context.parameters;
   const self = context.nodeName ?? '';
   const diskError = diskFullReason(context.parameters.datadir);
@@ -59,12 +51,9 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   );
   const state = (chosen.node === self && states.get(self)) || (await readReplicationState(sql));
   const positions = [state.position, ...reports.map((each) => each.position)];
-  const serverId = primaryServerId(before, positions, Math.random());
-  const since = positionAfterPromotion(state.position, serverId, state.domain);
+  const { serverId, since, isFirst } = flavor.planPromotion(state, before, positions);
   // No commit is lost if the previous primary was reachable with its data, since it was demoted or is this server.
-  const isKnown = before
-    ? states.has(before.primary) && !chosen.mayLose
-    : positions.flatMap(primaryIdsIn).length === 0;
+  const isKnown = before ? states.has(before.primary) && !chosen.mayLose : isFirst;
   const loss = isKnown ? { lost: 0n } : {};
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
@@ -78,17 +67,14 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
       'another instance was promoted at the same time, or the replication record was changed',
     );
   }
-  const detach = `stop slave; reset slave all; set global server_id=${serverId}; set session server_id=${serverId}`;
-  await sql.query(`${detach}; ${userStatements(context)}`);
+  await flavor.detach(context, sql, serverId, userStatements(context));
   // Close existing connections, which would keep writing under the server ID that they started with.
   await closeClients(context, sql);
   // An incomplete replica would not acknowledge the first commits, and a waiting GRANT blocks the whole server.
   const hasComplete = reports.some(({ node, incomplete }) => followers.includes(node) && !incomplete);
   const waits = synchronous === 'strict' || (synchronous === 'on' && hasComplete);
   rememberWritable(context, true);
-  await sql.query(
-    `set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`,
-  );
+  await sql.query(`${flavor.statements.waitForReplicas(waits)}; set global read_only=off`);
   // Each replica repoints itself, because only it can record the proof that it needs before it may acknowledge.
   const flags = filterFlags(context, state, 'primary');
   await Promise.all([
@@ -101,7 +87,7 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
 /** Fetches the missing commits from the most advanced replica. @throws AgentError if this one may not be promoted */
 async function chooseAndCatchUp(
   context: Context,
-  instance: MariadbInstance,
+  instance: Instance,
   record: replication.ReplicationRecord | undefined,
   states: Map<string, ReplicationState>,
 ): Promise<{ reports: CopyReport[]; chosen: Extract<replication.ChosenCopy, { kind: 'chosen' }> }> {
@@ -129,16 +115,16 @@ async function chooseAndCatchUp(
 }
 
 /** Stops all writes on this server and lets the replicas catch up. */
-export async function demote(context: Context, instance: MariadbInstance): Promise<void> {
+export async function demote(context: Context, instance: Instance): Promise<void> {
   const { board, sql } = instance;
   // A failure to read the reports must not keep the server writable.
   await waitForFirstProof(context, instance).catch(() => undefined);
-  await stopSenders(context);
+  await context.flavor.seeding.stopServing?.(context);
   try {
     await stopWrites(context, sql);
   } catch (error) {
-    if (!(error instanceof DiskExhaustedError)) throw error;
-    // Kill the server. Crash recovery rolls back unfinished transactions, leaving a position that replicas can reach.
+    if (!(error instanceof MustKillError)) throw error;
+    // Crash recovery rolls back partly logged transactions, leaving a position that replicas can reach.
     context.log('warn', `${error.message}; killing the server`);
     await context.waitUntil(() => hasSentAll(sql).catch(() => true), CATCH_UP_SECONDS * 1000);
     await killServer(context);
@@ -154,7 +140,7 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
   const isOwn = before !== undefined && before.primary === context.nodeName;
   const record = isOwn ? await recordCaughtUpReplicas(context, instance, before, state) : before;
   const serverId = replicaServerId(context.nodeName ?? '');
-  await sql.query(`set global rpl_semi_sync_master_enabled=off; set global server_id=${serverId}`);
+  await sql.query(`${context.flavor.statements.waitForReplicas(false)}; set global server_id=${serverId}`);
   const cutAt = record?.revision ?? 0;
   // A former primary has every commit, so it gets a completeness proof.
   const session = isOwn ? ({ session: recordProof(context, state), verified: true } as const) : {};
@@ -174,14 +160,14 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
  * Waits for a completeness proof while the first replicas are being seeded. A replica records its proof only while the
  * primary is writable, and without a proof it cannot be promoted once this server has stopped.
  */
-async function waitForFirstProof(context: Context, { board, sql }: MariadbInstance): Promise<void> {
+async function waitForFirstProof(context: Context, { board, sql }: Instance): Promise<void> {
   const record = await board.readRecord();
   if (record === undefined || record.primary !== context.nodeName || !isNewlyPromoted(record)) return;
   const others = async () => (await board.reports()).filter(({ node }) => node !== context.nodeName);
   if (!(await others()).some(isBeingSeeded) || !(await readReplicationState(sql)).isWritable) return;
   const hasProven = async () => {
     // The monitor, which otherwise serves the requests for a backup, does not run during a demotion.
-    await startSenders(context);
+    await context.flavor.seeding.serve?.(context);
     return (await others()).some(({ session }) => session !== undefined);
   };
   await context.waitUntil(hasProven, (context.remainingMs - RESERVE_MS) / 2);
@@ -195,13 +181,13 @@ function isBeingSeeded({ role }: CopyReport): boolean {
   return role === 'empty' || role === 'building';
 }
 
-/** Makes the server read-only and closes its clients. @throws DiskExhaustedError */
+/** Makes the server read-only and closes its clients. @throws MustKillError */
 async function stopWrites(context: Context, sql: Sql): Promise<void> {
   await stopScheduler(sql);
   // Free some connections: the next step needs two, and the server reserves only one for administrators.
   if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
   let isOver = false;
-  const closing = sql.query('set global read_only=on', context.remainingMs).finally(() => {
+  const closing = sql.query(context.flavor.statements.stopWrites, context.remainingMs).finally(() => {
     isOver = true;
   });
   // Setting read_only waits for commits, which may be waiting forever for a replica, so keep killing clients.
@@ -214,7 +200,7 @@ async function stopWrites(context: Context, sql: Sql): Promise<void> {
 
 async function isAtConnectionLimit(sql: Sql): Promise<boolean> {
   const { is_full } = await sql.query(`select variable_value > @@global.max_connections as is_full
-    from information_schema.global_status where variable_name = 'THREADS_CONNECTED'`);
+    from ${sql.flavor.statements.statusTable} where variable_name = 'THREADS_CONNECTED'`);
   return is_full === '1';
 }
 
@@ -232,7 +218,7 @@ async function hasSentAll(sql: Sql): Promise<boolean> {
  */
 async function waitForReplicas(
   context: Context,
-  { board, addresses }: MariadbInstance,
+  { board, addresses }: Instance,
   own: ReplicationState,
   record: replication.ReplicationRecord,
 ): Promise<string[]> {
@@ -270,7 +256,7 @@ async function waitForReplicas(
  */
 async function recordCaughtUpReplicas(
   context: Context,
-  instance: MariadbInstance,
+  instance: Instance,
   record: replication.ReplicationRecord,
   own: ReplicationState,
 ): Promise<replication.ReplicationRecord | undefined> {
@@ -291,7 +277,7 @@ async function recordCaughtUpReplicas(
 /** Stops replication on all reachable replicas and returns their final positions. */
 async function collectFinalPositions(
   context: Context,
-  { board, sql, addresses }: MariadbInstance,
+  { board, sql, addresses }: Instance,
   record: replication.ReplicationRecord | undefined,
   states: Map<string, ReplicationState>,
 ): Promise<CopyReport[]> {
@@ -309,7 +295,7 @@ async function collectFinalPositions(
         isOwn ? sql : new Sql(context, address),
         context.remainingMs - RESERVE_MS,
       );
-      if (hasUnapplied(state))
+      if (state.hasUnapplied)
         throw new AgentError(`the replica has not applied its relay log: ${state.upstream?.problem}`);
       const isFiltered = isOwn
         ? filterReason(context, state) !== undefined
@@ -344,7 +330,7 @@ async function collectFinalPositions(
  */
 async function nextReport(
   context: Context,
-  board: MariadbInstance['board'],
+  board: Instance['board'],
   node: string,
   cutAt: number,
 ): Promise<CopyReport | undefined> {
@@ -364,7 +350,7 @@ async function nextReport(
 /** Replicates the missing transactions from a replica that is further ahead. */
 async function catchUp(
   context: Context,
-  { sql, addresses }: MariadbInstance,
+  { sql, addresses }: Instance,
   node: string,
   states: ReadonlyMap<string, ReplicationState>,
 ): Promise<void> {
@@ -374,8 +360,8 @@ async function catchUp(
   const state = states.get(node);
   if (address && state) {
     const before = await readReplicationState(sql);
-    const wasComplete = hasProof(context, before) && !hasUnapplied(before);
-    await replicateFrom(context, sql, { address, acknowledges: false });
+    const wasComplete = hasProof(context, before) && !before.hasUnapplied;
+    await context.flavor.replicateFrom(context, sql, { address, acknowledges: false });
     if (wasComplete) recordProof(context, await readReplicationState(sql));
     if (await waitForGtid(sql, state.gtid, CATCH_UP_SECONDS)) return;
   }
@@ -383,9 +369,9 @@ async function catchUp(
 }
 
 /** Returns the SQL that sets up the replication user, the first transaction after each promotion. */
-function userStatements({ parameters }: Context): string {
+function userStatements({ parameters, flavor }: Context): string {
   const user = `${quoted(parameters.replication_user)}@'%'`;
   const password = `identified by ${quoted(parameters.replication_password)}`;
-  const rights = `grant ${PRIVILEGES.join(', ')} on *.* to ${user}`;
+  const rights = `grant ${flavor.privileges.join(', ')} on *.* to ${user}`;
   return `create user if not exists ${user} ${password}; alter user ${user} ${password}; ${rights}`;
 }

@@ -1,17 +1,15 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import type { ReplicationBoard } from '@holdfast/agent-sdk';
 import { setAside } from '../database/set-aside.ts';
 import { makeEmptyDatabase } from './data-directory.ts';
-import { isOriginal, lostCommits } from './lineage.ts';
-import type { Context } from './parameters.ts';
+import { type Context, runFile } from './flavor.ts';
 import { readReplicationState } from './replication-state.ts';
 import { refuseForeignServer, startServer, stopServer } from './server.ts';
 import { Sql } from './sql.ts';
 
 /** Returns the path of the file with which a monitor asks the next start to rebuild the replica. */
-export function rebuildMarker({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.renew`);
+export function rebuildMarker(context: Context): string {
+  return runFile(context, '.renew');
 }
 
 /** Returns whether this server's data must be replaced before it can replicate from the primary. */
@@ -24,12 +22,11 @@ export async function needsRebuild(
   // If the primary is unreachable, do not rebuild. Replication will reveal any divergence later.
   const other = await readReplicationState(new Sql(context, source)).catch(() => undefined);
   if (!other) return 'undecided';
-  const relation = replication.compareData(own.position, other.position);
-  const isForeign = isOriginal(own) || relation === 'ahead' || relation === 'diverged';
+  const isForeign = own.isOriginal || context.flavor.countErrant(own, other) > 0n;
   if (!isForeign && !existsSync(rebuildMarker(context))) return 'no';
   // Lost commits suggest that the primary has the wrong data, so the operator decides.
   const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
-  const hasLost = lostCommits(context.nodeName ?? '', own.position, record) > 0n;
+  const hasLost = context.flavor.lostCommits(context.nodeName ?? '', own, record, other) > 0n;
   return hasLost || reports.some(({ hasLostCommits }) => hasLostCommits) ? 'undecided' : 'yes';
 }
 
@@ -37,16 +34,16 @@ export async function needsRebuild(
 export async function discardData(context: Context, board: ReplicationBoard): Promise<void> {
   const { datadir } = context.parameters;
   if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
-  refuseForeignServer(datadir);
+  refuseForeignServer(context);
   const text = `rebuilding the replica; the old data was moved to ${setAside(datadir)}`;
   await board.noteInHistory(text).catch(logFailure(context));
 }
 
 /** Moves the data aside and restarts the server with an empty database. */
 export async function resetData(context: Context, board: ReplicationBoard, source: string): Promise<void> {
-  const { position } = await readReplicationState(new Sql(context));
+  const own = await readReplicationState(new Sql(context));
   const other = await readReplicationState(new Sql(context, source));
-  const lost = replication.dataBeyond(position, other.position);
+  const lost = context.flavor.countErrant(own, other);
   await stopServer(context);
   const asidePath = setAside(context.parameters.datadir);
   const text = `moved the old data to ${asidePath}; transactions missing on the primary: ${lost}`;

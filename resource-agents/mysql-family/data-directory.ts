@@ -10,24 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import {
-  AgentError,
-  ArgumentError,
-  type Identity,
-  identityOfUser,
-  NotInstalledError,
-} from '@holdfast/agent-sdk';
-import type { Context } from './parameters.ts';
+import { AgentError, type Identity, identityOfUser, NotInstalledError } from '@holdfast/agent-sdk';
+import type { Context } from './flavor.ts';
 
-/** Marker file in a data directory that the agent has initialized but not yet seeded. */
-const EMPTY = 'holdfast-empty';
 const INSTALL_MS = 60_000;
 const DIRECTORIES = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
 /** Sibling directories of `bindir` in a tarball installation. */
 const PARTS = ['bin', 'scripts'];
-
-/** The data dictionary file of MySQL 8 and later. MariaDB never has it. */
-const MYSQL_DICTIONARY = 'mysql.ibd';
 
 /** Returns the path of the server's log file. */
 export function logFile({ parameters }: Context): string {
@@ -36,7 +25,7 @@ export function logFile({ parameters }: Context): string {
 
 /** Returns the path of the marker file for a data directory without user data. */
 export function emptyMark(context: Context): string {
-  return join(context.parameters.datadir, EMPTY);
+  return join(context.parameters.datadir, context.flavor.emptyMarker);
 }
 
 /** Returns true if the data directory is marked as having no user data. */
@@ -59,19 +48,9 @@ export function markSeeding(context: Context): void {
   writeFileSync(unfinishedMark(context), '');
 }
 
-/** @throws ArgumentError if the data is MySQL's, because mariadbd would write files there before failing */
-export function rejectMysqlData({ parameters }: Context): void {
-  const { datadir } = parameters;
-  if (!existsSync(join(datadir, MYSQL_DICTIONARY))) return;
-  throw new ArgumentError(
-    `${datadir} contains a MySQL database, which MariaDB cannot read, and was left unchanged: ` +
-      'dump it with MySQL and load the dump into a new MariaDB database',
-  );
-}
-
 /** Initializes an empty database unless one exists. @throws AgentError if the directory has other files */
 export async function makeEmptyDatabase(context: Context): Promise<void> {
-  const { datadir, user, socket } = context.parameters;
+  const { datadir, socket } = context.parameters;
   if (existsSync(join(datadir, 'mysql')) && !isUnfinished(context)) return;
   const files = existsSync(datadir) ? readdirSync(datadir) : [];
   // Do not hide a missing mount by initializing an empty database in its place.
@@ -86,28 +65,25 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   const temporary = dirname(socket);
   makeDirectory(temporary, identity);
   // The markers below are written before the installation, so that an interrupted one can be discarded.
-  const options = [
-    `--datadir=${datadir}`,
-    `--tmpdir=${temporary}`,
-    '--skip-test-db',
-    ...(identity.uid === undefined ? [] : [`--user=${user}`]),
-  ];
   for (const mark of [emptyMark(context), unfinishedMark(context)]) writeFileSync(mark, '');
-  const args = ['--no-defaults', ...options];
+  const { program, args, script } = await context.flavor.prepareInstallation(context);
+  const options = [`--datadir=${datadir}`, `--tmpdir=${temporary}`, ...userOption(context), ...args];
   const timeoutMs = Math.min(INSTALL_MS, context.remainingMs);
-  const { code, stdout, stderr } = await context.run(findProgram(context, 'mariadb-install-db'), args, {
-    timeoutMs,
-  });
+  const { code, stdout, stderr } = await context.run(
+    findProgram(context, program),
+    ['--no-defaults', ...options],
+    { timeoutMs },
+  );
+  if (script) rmSync(script, { force: true });
   appendFileSync(logFile(context), stdout + stderr);
   if (code !== 0) {
-    const reason =
-      installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db exited with status ${code}`;
+    const reason = installationProblem(`${stderr}${stdout}`) ?? `${program} exited with status ${code}`;
     throw new AgentError(`cannot initialize a database in ${datadir}: ${reason}; see ${logFile(context)}`);
   }
   rmSync(unfinishedMark(context), { force: true });
 }
 
-/** Extracts the error from the output of `mariadb-install-db`, preferring the server's to the script's. */
+/** Extracts the error from the output of an installation, preferring the server's to a script's. */
 export function installationProblem(output: string): string | undefined {
   return (/\[ERROR\] *(.+)/.exec(output) ?? /FATAL ERROR: *(.+)/.exec(output))?.[1];
 }
@@ -122,6 +98,11 @@ export async function identityOf(context: Context): Promise<Identity> {
   return process.getuid?.() === 0 ? identityOfUser(context.parameters.user) : {};
 }
 
+/** Returns the option that makes a server which root starts run as its system user. */
+export function userOption({ parameters }: Context): string[] {
+  return process.getuid?.() === 0 ? [`--user=${parameters.user}`] : [];
+}
+
 /** Creates a directory owned by the server's user, unless it exists. */
 export function makeDirectory(path: string, { uid, gid }: Identity): void {
   if (existsSync(path)) return;
@@ -129,18 +110,18 @@ export function makeDirectory(path: string, { uid, gid }: Identity): void {
   if (uid !== undefined && gid !== undefined) chownSync(path, uid, gid);
 }
 
-/** Finds a MariaDB program, preferring the installation in `bindir`. @throws NotInstalledError */
+/** Finds a program of the database, preferring the installation in `bindir`. @throws NotInstalledError */
 export function findProgram(context: Context, name: string): string {
   const { bindir } = context.parameters;
   const usual = [...(context.environment.PATH ?? '').split(':'), ...DIRECTORIES];
   // Distribution packages install the server and the client programs in different directories.
   const beside = bindir ? [bindir, ...PARTS.map((part) => join(bindir, '..', part))] : [];
-  const directories = bindir && name === 'mariadbd' ? [bindir] : [...beside, ...usual];
+  const directories = bindir && name === context.flavor.server ? [bindir] : [...beside, ...usual];
   const find = (each: string) => directories.map((directory) => join(directory, each)).find(isExecutable);
   const found = find(name);
   if (found) return found;
   const mysql = name === 'mariadbd' ? find('mysqld') : undefined;
-  if (mysql) throw new NotInstalledError(`${mysql} is a MySQL server; this agent supports only MariaDB`);
+  if (mysql) throw new NotInstalledError(`${mysql} is a MySQL server: use ocf:holdfast:mysql`);
   throw new NotInstalledError(`cannot find ${name} in ${bindir ?? 'the standard directories'}`);
 }
 

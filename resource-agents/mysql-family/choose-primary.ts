@@ -1,5 +1,5 @@
 import { replication } from '@holdfast/agent-sdk';
-import type { Context } from './parameters.ts';
+import type { Context } from './flavor.ts';
 
 /** Promotion scores. A primary with a full disk (`full`) yields to a replica, unless that is low on space (`tight`). */
 export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;

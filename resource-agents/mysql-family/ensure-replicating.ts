@@ -1,13 +1,6 @@
 import { deleteProof, hasProof, recordProof } from './completeness.ts';
-import { includes, newestOf } from './gtid.ts';
-import type { Context } from './parameters.ts';
-import {
-  hasUnapplied,
-  type ReplicationState,
-  readReplicationState,
-  reconnect,
-  replicateFrom,
-} from './replication-state.ts';
+import type { Context } from './flavor.ts';
+import { type ReplicationState, readReplicationState, reconnect } from './replication-state.ts';
 import { Sql } from './sql.ts';
 
 /** Milliseconds that one monitor waits for a replica to receive all of the primary's transactions. */
@@ -38,10 +31,10 @@ export async function ensureReplicating(
   // If one replication thread still keeps the completeness proof valid, record it again to cover both threads.
   if (hasProof(context, state)) recordProof(context, state);
   const { upstream } = state;
-  const isDrained = hasProof(context, state) && !upstream?.isReceiving && !hasUnapplied(state);
+  const isDrained = hasProof(context, state) && !upstream?.isReceiving && !state.hasUnapplied;
   if (isDrained && mayAcknowledge) await followWithProof(context, sql, source);
   else if (upstream?.address !== source)
-    await replicateFrom(context, sql, { address: source, acknowledges: false });
+    await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });
   else if (!upstream.isApplying) await resumeApplying(context, sql, target);
   else if (!upstream.isReceiving) await reconnect(sql, false);
   if (upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
@@ -61,7 +54,7 @@ export async function ensureReplicating(
  */
 async function followWithProof(context: Context, sql: Sql, source: string): Promise<void> {
   deleteProof(context);
-  await replicateFrom(context, sql, { address: source, acknowledges: true });
+  await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: true });
   const state = await readReplicationState(sql);
   if (state.threads.io && state.threads.sql) recordProof(context, state);
 }
@@ -74,16 +67,17 @@ async function resumeApplying(
 ): Promise<void> {
   let now = state;
   if (state.upstream?.isReceiving) {
-    await sql.query('start slave sql_thread');
+    await sql.query(context.flavor.statements.startApplying);
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     now = await readReplicationState(sql);
     if (now.upstream?.isApplying || !now.acknowledges) return;
   }
-  if (hasUnapplied(now)) {
+  if (now.hasUnapplied) {
     const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
-    if (!primary?.isWritable || !includes(primary.gtid, now.upstream?.received ?? '')) return;
+    if (!primary?.isWritable || !context.flavor.includes([primary.gtid], now.upstream?.received ?? ''))
+      return;
   }
-  await replicateFrom(context, sql, { address: source, acknowledges: false });
+  await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });
   await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
 }
 
@@ -92,7 +86,7 @@ async function proveComplete(context: Context, sql: Sql, source: string): Promis
   const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
   let state = await readReplicationState(sql);
   if (!primary?.isWritable) return state;
-  const hasAll = () => includes(newestOf(state.gtid, state.upstream?.received ?? ''), primary.gtid);
+  const hasAll = () => context.flavor.includes([state.gtid, state.upstream?.received ?? ''], primary.gtid);
   await context.waitUntil(async () => {
     if (!hasAll()) state = await readReplicationState(sql);
     return hasAll();

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { AgentError } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
-import type { Context } from './parameters.ts';
+import type { Context } from './flavor.ts';
 
 /** Exit codes of `attrd_updater` for an attribute that no node has. */
 const NOT_FOUND_CODES = [78, 105];

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
-import type { Context } from './parameters.ts';
+import type { Context } from './flavor.ts';
 import { startedOptions } from './pending-restart.ts';
 import type { ReplicationState } from './replication-state.ts';
 
@@ -13,7 +13,7 @@ import type { ReplicationState } from './replication-state.ts';
 const FILTERED = 'holdfast-filtered';
 /** Prefix of the warning of a filtered replica. A promotion matches on this text. */
 const LACKS_CHANGES = 'it may lack changes because of';
-const FILTER_NAME = 'binlog-(?:do|ignore)|replicate-(?:do|ignore|wild|rewrite)|slave-skip-err';
+const FILTER_NAME = 'binlog-(?:do|ignore)|replicate-(?:do|ignore|wild|rewrite)|(?:slave|replica)-skip-err';
 /** Matches the name of a filter that is set, which may follow `loose-` and the name of a connection. */
 const FILTER_OPTION = new RegExp(
   String.raw`(?<=(?:^|\s)--(?:loose-)?(?:\w+\.)?)(?:${FILTER_NAME})[a-z-]*(?==(?!off\b)\S)`,

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Context } from './parameters.ts';
+import { type Context, runFile } from './flavor.ts';
 
 /** Values that cannot be secrets. Only these are reported, since every user who can read the status sees them. */
 const PLAIN_VALUE = /^([\d.]+[kmgt]?|on|off)$/i;
@@ -16,7 +15,7 @@ export function startedOptions(context: Context): string {
   return existsSync(optionsFile(context)) ? readFileSync(optionsFile(context), 'utf8') : '';
 }
 
-/** Returns the options that have changed since the server started. MariaDB itself does not track this. */
+/** Returns the options that have changed since the server started. The server itself does not track this. */
 export function pendingOptions(context: Context, options: string): string[] {
   const path = optionsFile(context);
   if (!existsSync(path)) return [];
@@ -39,6 +38,6 @@ function parseOptions(options: string): Map<string, string> {
   return values;
 }
 
-function optionsFile({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.options`);
+function optionsFile(context: Context): string {
+  return runFile(context, '.options');
 }

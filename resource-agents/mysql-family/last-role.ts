@@ -1,7 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { pathExists } from '@holdfast/agent-sdk';
-import type { Context } from './parameters.ts';
+import { type Context, runFile } from './flavor.ts';
 
 /** Records whether the server is writable, for monitors that cannot get a free connection to query it. */
 export function rememberWritable(context: Context, isWritable: boolean): void {
@@ -14,6 +13,6 @@ export function wasWritable(context: Context): boolean {
   return pathExists(marker(context));
 }
 
-function marker({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.writable`);
+function marker(context: Context): string {
+  return runFile(context, '.writable');
 }

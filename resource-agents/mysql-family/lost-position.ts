@@ -1,15 +1,8 @@
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
 import { hasProof, recordProof } from './completeness.ts';
-import type { Context } from './parameters.ts';
-import {
-  hasUnapplied,
-  isAtDamagedEvent,
-  type ReplicationState,
-  readReplicationState,
-  replicateFrom,
-} from './replication-state.ts';
+import { type Context, runFile } from './flavor.ts';
+import { isAtDamagedEvent, type ReplicationState, readReplicationState } from './replication-state.ts';
 import { Sql } from './sql.ts';
 
 /** Prefix of the error that a replica reports on losing its position. Other replicas match on this text. */
@@ -34,7 +27,7 @@ export interface LostReplica {
  */
 export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostReplica): Promise<boolean> {
   const { state, source, term, reports } = replica;
-  if (state.upstream?.isApplying && hasUnapplied(state)) return false;
+  if (state.upstream?.isApplying && state.hasUnapplied) return false;
   const primary = new Sql(context, source);
   if (!(await readReplicationState(primary).catch(() => undefined))?.isWritable) return false;
   // Do not retry at an incident event: a restart could skip it, and with it the unlogged changes.
@@ -43,8 +36,8 @@ export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostRep
   const path = attemptFile(context);
   if (!existsSync(path) || readFileSync(path, 'utf8') !== attempt) {
     if (mayRetry) {
-      const wasComplete = hasProof(context, state) && !hasUnapplied(state);
-      await replicateFrom(context, sql, { address: source, acknowledges: false });
+      const wasComplete = hasProof(context, state) && !state.hasUnapplied;
+      await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });
       if (wasComplete) recordProof(context, await readReplicationState(sql));
     }
     writeFileSync(path, attempt);
@@ -75,6 +68,6 @@ function isNext(context: Context, reports: readonly replication.CopyReport[]): b
 }
 
 /** Returns the file with the last retry's term and position. Its mtime is when this replica last waited its turn. */
-function attemptFile({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.retried`);
+function attemptFile(context: Context): string {
+  return runFile(context, '.retried');
 }

@@ -1,21 +1,16 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
 import { diskFullReason, freeBytes } from '../database/disk-space.ts';
 import { DENIED, programOf } from '../database/server-processes.ts';
 import { deleteProof } from './completeness.ts';
-import { findProgram, identityOf, logFile, makeDirectory } from './data-directory.ts';
+import { findProgram, identityOf, logFile, makeDirectory, userOption } from './data-directory.ts';
+import { type Context, runFile } from './flavor.ts';
 import { rememberWritable } from './last-role.ts';
-import type { Context } from './parameters.ts';
 import { rememberOptions } from './pending-restart.ts';
-import { SEMI_SYNC_TIMEOUT_MS } from './replication-state.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 const CONFIGURATIONS = ['/etc/mysql/my.cnf', '/etc/my.cnf'];
-/** Seconds of silence after which a replication connection is considered lost. */
-const NET_TIMEOUT_SECONDS = 6;
-/** Options for a superseded primary: recovery rolls back unacknowledged transactions (MariaDB 10.6.19). */
-export const RECOVER_AS_REPLICA = ['--init-rpl-role=SLAVE', '--rpl-semi-sync-slave-enabled=ON'] as const;
 /** Milliseconds that a start waits for the server, so that a slow recovery does not block a promotion. */
 const START_WAIT_MS = 15_000;
 /** Milliseconds of the stop timeout reserved for SIGKILL. */
@@ -26,12 +21,10 @@ const FULL_DISK_MS = 5000;
 const START_BYTES = 16 * 1024 * 1024;
 /** The server is considered hung if this many connections in a row nearly reach their 2 s timeout. */
 const HUNG = { attempts: 2, silentMs: 1800 };
-/** Default binary log retention in seconds. A replica that was down for longer must be rebuilt. */
-const BINLOG_RETENTION_SECONDS = 7 * 86_400;
 /** Lowest server ID of replicas. Primaries use lower IDs. */
 const FIRST_REPLICA_ID = 2 ** 31;
 
-/** Returns a handle to the mariadbd process. */
+/** Returns a handle to the server process. */
 export function serverProcess(context: Context): SupervisedProcess {
   return new SupervisedProcess(context);
 }
@@ -42,7 +35,7 @@ export function serverProcess(context: Context): SupervisedProcess {
  */
 export async function startServer(context: Context, more: readonly string[] = []): Promise<boolean> {
   const { datadir, socket } = context.parameters;
-  refuseForeignServer(datadir);
+  refuseForeignServer(context);
   const identity = await identityOf(context);
   makeDirectory(dirname(socket), identity);
   mkdirSync(context.runFolder, { recursive: true });
@@ -51,10 +44,13 @@ export async function startServer(context: Context, more: readonly string[] = []
   rememberWritable(context, false);
   const fromFile = await readConfigOptions(context);
   rememberOptions(context, fromFile);
+  const required = requiredOptions(context, fromFile);
+  context.flavor.enforceOptions?.(context, required);
+  const given = context.parameters.options.split(/\s+/).filter((each) => each !== '');
   const server = serverProcess(context);
   await server.start({
-    command: findProgram(context, 'mariadbd'),
-    args: [...(await serverOptions(context, fromFile)), ...more],
+    command: findProgram(context, context.flavor.server),
+    args: [defaultsOption(context), ...userOption(context), ...given, ...required, ...more],
     cwd: datadir,
     env: context.environment,
     logFile: logFile(context),
@@ -74,12 +70,12 @@ export async function startServer(context: Context, more: readonly string[] = []
 }
 
 /** @throws AgentError if a server that the cluster did not start uses the data directory */
-export function refuseForeignServer(datadir: string): void {
+export function refuseForeignServer({ parameters: { datadir }, flavor }: Context): void {
   const other = serverOn(datadir);
   if (other !== undefined)
     throw new AgentError(
       `${datadir} is in use by process ${other}, which the cluster did not start: ` +
-        'disable its systemd unit, for example with "systemctl disable --now mariadb"',
+        `disable its systemd unit, for example with "systemctl disable --now ${flavor.name}"`,
     );
 }
 
@@ -110,8 +106,8 @@ export function markRecovered(context: Context): void {
   rmSync(recoveryMarker(context), { force: true });
 }
 
-function recoveryMarker({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.recovers`);
+function recoveryMarker(context: Context): string {
+  return runFile(context, '.recovers');
 }
 
 /** Stops the server, with SIGKILL on timeout. The grace period is short on a full disk, where shutdown hangs. */
@@ -159,12 +155,10 @@ export async function isServing(context: Context): Promise<boolean> {
   }
 }
 
-async function serverOptions(context: Context, own: string): Promise<string[]> {
-  const { datadir, socket, port, listen, user, options } = context.parameters;
+/** Returns the options that replication depends on, which override the configuration file's. */
+function requiredOptions(context: Context, own: string): string[] {
+  const { datadir, socket, port, listen } = context.parameters;
   return [
-    defaultsOption(context),
-    ...(process.getuid?.() === 0 ? [`--user=${user}`] : []),
-    ...options.split(/\s+/).filter((each) => each !== ''),
     `--datadir=${datadir}`,
     `--socket=${socket}`,
     `--port=${port}`,
@@ -173,25 +167,13 @@ async function serverOptions(context: Context, own: string): Promise<string[]> {
     `--server-id=${replicaServerId(context.nodeName ?? '')}`,
     // Keep a configured binary log name: another name would start a new log that replicas do not know.
     ...(/^--log-bin(=|$)/m.test(own) ? [] : ['--log-bin=binlog']),
-    ...(/^--(binlog-)?expire-logs/m.test(own)
-      ? []
-      : [`--binlog-expire-logs-seconds=${BINLOG_RETENTION_SECONDS}`]),
     '--relay-log=relay',
-    '--log-slave-updates=ON',
-    '--gtid-strict-mode=ON',
     '--sync-binlog=1',
     '--innodb-flush-log-at-trx-commit=1',
     '--read-only=ON',
-    '--skip-slave-start',
     // Scheduled events can write despite read_only, so the scheduler is started only on promotion.
-    ...((await wantsEvents(context, own)) ? ['--event-scheduler=OFF'] : []),
-    `--slave-net-timeout=${NET_TIMEOUT_SECONDS}`,
-    '--rpl-semi-sync-master-enabled=OFF',
-    '--rpl-semi-sync-master-wait-point=AFTER_SYNC',
-    '--rpl-semi-sync-master-wait-no-slave=ON',
-    `--rpl-semi-sync-master-timeout=${SEMI_SYNC_TIMEOUT_MS}`,
-    '--rpl-semi-sync-slave-enabled=OFF',
-    '--rpl-semi-sync-slave-kill-conn-timeout=1',
+    ...(wantsEvents(context, own) ? ['--event-scheduler=OFF'] : []),
+    ...context.flavor.requiredOptions(own),
   ];
 }
 
@@ -209,14 +191,28 @@ export async function readConfigOptions(context: Context): Promise<string> {
 export async function readVerbatimOptions(context: Context): Promise<string> {
   const defaults = defaultsOption(context);
   if (defaults === '--no-defaults') return '';
-  return context.runChecked(findProgram(context, 'my_print_defaults'), [defaults, '--mysqld']);
+  return context.runChecked(findProgram(context, 'my_print_defaults'), [
+    defaults,
+    ...context.flavor.optionGroups,
+  ]);
 }
 
-/** Returns true if the configuration file or the parameter `options` enables the event scheduler. */
-export async function wantsEvents(context: Context, fromFile?: string): Promise<boolean> {
-  const all = `${fromFile ?? (await readConfigOptions(context))} ${context.parameters.options.replaceAll('_', '-')}`;
-  const last = [...all.matchAll(/--(?:loose-)?event-scheduler(?:=(\S*))?/g)].at(-1);
-  return last !== undefined && /^(on|1|true)?$/i.test(last[1] ?? '');
+/** Returns the last value of an option in the configuration file or the parameter `options`; empty if it has none. */
+export function optionValue({ parameters }: Context, fromFile: string, name: string): string | undefined {
+  const all = `${fromFile}\n${parameters.options.replace(/\s+/g, '\n')}`;
+  const pattern = new RegExp(`^--(?:loose[-_])?${name.replaceAll('_', '[-_]')}(?:=(.*))?$`, 'gm');
+  const last = [...all.matchAll(pattern)].at(-1);
+  return last && (last[1] ?? '');
+}
+
+/** Returns true if a value turns a boolean option on. */
+export function isOn(value: string | undefined): boolean {
+  return value !== undefined && /^(on|1|true)?$/i.test(value);
+}
+
+/** Returns true if the event scheduler is to run on the primary. */
+export function wantsEvents(context: Context, fromFile: string): boolean {
+  return isOn(context.flavor.eventScheduler(context, optionValue(context, fromFile, 'event_scheduler')));
 }
 
 /** Returns the `server_id` that a node uses as a replica, derived from a hash of its name. */

@@ -1,10 +1,10 @@
 import { AgentError } from '@holdfast/agent-sdk';
-import type { Context } from './parameters.ts';
-import { wantsEvents } from './server.ts';
+import type { Context } from './flavor.ts';
+import { readConfigOptions, wantsEvents } from './server.ts';
 import { quoted, Sql } from './sql.ts';
 
 /*
- * Replication marks every event as SLAVESIDE_DISABLED on a replica, even one that the DBA has disabled. Enabling all
+ * Replication marks every event as disabled on a replica, whether or not the DBA has disabled it. Enabling all
  * events at a promotion would therefore run the disabled ones too. Instead, each replica copies the events' status from
  * the primary, and keeps its scheduler off until it is promoted.
  */
@@ -15,11 +15,6 @@ interface ScheduledEvent {
   readonly definer: string;
   readonly isEnabled: boolean;
 }
-
-/** Lists the scheduled events, hex-encoded because names may contain any character. */
-const EVENTS = `
-  set session group_concat_max_len = 1 << 30;
-  select coalesce(group_concat(concat_ws(' ', hex(db), hex(name), hex(definer), status)), '') as events from mysql.event`;
 
 /** Copies the enabled status of the scheduled events from the primary to a replica. */
 export async function mirrorEvents(context: Context, sql: Sql, source: string): Promise<void> {
@@ -33,14 +28,18 @@ export async function mirrorEvents(context: Context, sql: Sql, source: string): 
     const event = `${identifier(schema)}.${identifier(name)}`;
     return `alter definer=${account(definer)} event ${event} ${wanted ? 'enable' : 'disable'}`;
   });
-  if (statements.length > 0)
-    await sql.query(`set names utf8mb4; set session sql_log_bin=0; ${statements.join('; ')}`);
+  if (statements.length === 0) return;
+  const { allowAdministrator, stopWrites } = context.flavor.statements;
+  await sql
+    .query(`${allowAdministrator}; set names utf8mb4; set session sql_log_bin=0; ${statements.join('; ')}`)
+    .finally(() => sql.query(stopWrites));
 }
 
 /** Starts the scheduler on a new primary, if it is configured. A failure here does not undo the promotion. */
 export async function startScheduler(context: Context, sql: Sql): Promise<void> {
   try {
-    if (await wantsEvents(context)) await sql.query('set global event_scheduler=on');
+    if (wantsEvents(context, await readConfigOptions(context)))
+      await sql.query('set global event_scheduler=on');
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     context.log('error', `cannot start the event scheduler on this primary: ${error.message}`);
@@ -53,8 +52,11 @@ export async function stopScheduler(sql: Sql): Promise<void> {
   if (scheduler === 'ON') await sql.query('set global event_scheduler=off');
 }
 
+/** Lists the scheduled events. The query encodes their names, which may contain any character. */
 async function readEvents(sql: Sql): Promise<ScheduledEvent[]> {
-  const { events = '' } = await sql.query(EVENTS);
+  const { events = '' } = await sql.query(`
+    select coalesce(group_concat(concat_ws(' ', hex(db), hex(name), hex(definer), status)), '') as events
+    from ${sql.flavor.statements.eventTable}`);
   const text = (hex = '') => Buffer.from(hex, 'hex').toString('utf8');
   return (events === '' ? [] : events.split(',')).map((each) => {
     const [schema, name, definer, status] = each.split(' ');

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Context } from './parameters.ts';
+import { type Context, runFile } from './flavor.ts';
 
 /** Milliseconds to wait for another node to be promoted before starting this server anyway. */
 const TAKEOVER_TIMEOUT_MS = 10_000;
@@ -26,6 +25,6 @@ export function clearDeferredStart(context: Context): void {
   rmSync(mark(context), { force: true });
 }
 
-function mark({ runFolder, instance }: Context): string {
-  return join(runFolder, `mariadb-${instance}.gives-way`);
+function mark(context: Context): string {
+  return runFile(context, '.gives-way');
 }

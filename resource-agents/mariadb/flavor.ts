@@ -1,0 +1,144 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ArgumentError, replication } from '@holdfast/agent-sdk';
+import type { Context, Flavor, Source } from '../mysql-family/flavor.ts';
+import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../mysql-family/replication-state.ts';
+import { quoted, type Sql } from '../mysql-family/sql.ts';
+import {
+  includes,
+  newestOf,
+  positionAfterPromotion,
+  primaryIdsIn,
+  primaryServerId,
+  withActualDomain,
+} from './gtid.ts';
+import { lostCommits, prepareAdoptedData } from './lineage.ts';
+import { type MariadbState, readState } from './read-state.ts';
+import { seeding } from './seeding.ts';
+import { readStoppedPosition } from './stopped-position.ts';
+
+/** Default binary log retention in seconds. A replica that was down for longer must be rebuilt. */
+const BINLOG_RETENTION_SECONDS = 7 * 86_400;
+
+/** How the common code operates a MariaDB server. */
+export const MARIADB: Flavor<MariadbState> = {
+  name: 'mariadb',
+  server: 'mariadbd',
+  client: 'mariadb',
+  emptyMarker: 'holdfast-empty',
+  optionGroups: ['--mysqld'],
+  // MariaDB 10.6.19 and later.
+  rollbackOptions: ['--init-rpl-role=SLAVE', '--rpl-semi-sync-slave-enabled=ON'],
+  keepsRelayLog: false,
+  canInterruptCommits: true,
+  privileges: [
+    ...[
+      'replication slave',
+      'replication slave admin',
+      'slave monitor',
+      'binlog monitor',
+      'process',
+      'reload',
+    ],
+    ...['select', 'show databases', 'show view', 'lock tables', 'trigger', 'event'],
+  ],
+  statements: {
+    waitForReplicas: (isOn) => `set global rpl_semi_sync_master_enabled=${isOn ? 'on' : 'off'}`,
+    acknowledge,
+    startApplying: 'start slave sql_thread',
+    startReceiving: 'start slave io_thread',
+    // Semi-sync is disabled first, or the replica would contact its source to disconnect.
+    stopReceiving: `${acknowledge(false)}; stop slave io_thread`,
+    stopWrites: 'set global read_only=on',
+    allowAdministrator: 'do 0',
+    gtidWaitFunction: 'master_gtid_wait',
+    statusTable: 'information_schema.global_status',
+    eventTable: 'mysql.event',
+  },
+  seeding,
+
+  // Clients of 11.4 and later reject an unverifiable certificate by default, which most older servers have.
+  tlsArguments: (ca) =>
+    ca ? [`--ssl-ca=${ca}`, '--ssl-verify-server-cert'] : ['--skip-ssl-verify-server-cert'],
+  eventScheduler: (_context, configured) => configured ?? 'off',
+  prepareInstallation: async () => ({ program: 'mariadb-install-db', args: ['--skip-test-db'] }),
+  requiredOptions: (fromFile) => [
+    ...(/^--(binlog-)?expire-logs/m.test(fromFile)
+      ? []
+      : [`--binlog-expire-logs-seconds=${BINLOG_RETENTION_SECONDS}`]),
+    '--log-slave-updates=ON',
+    '--gtid-strict-mode=ON',
+    '--skip-slave-start',
+    `--slave-net-timeout=${NET_TIMEOUT_SECONDS}`,
+    '--rpl-semi-sync-master-enabled=OFF',
+    '--rpl-semi-sync-master-wait-point=AFTER_SYNC',
+    '--rpl-semi-sync-master-wait-no-slave=ON',
+    `--rpl-semi-sync-master-timeout=${SEMI_SYNC_TIMEOUT_MS}`,
+    '--rpl-semi-sync-slave-enabled=OFF',
+    '--rpl-semi-sync-slave-kill-conn-timeout=1',
+  ],
+
+  // The server would write files into MySQL's directory before it failed.
+  rejectForeignData({ parameters: { datadir } }) {
+    if (!existsSync(join(datadir, 'mysql.ibd'))) return;
+    throw new ArgumentError(
+      `${datadir} contains a MySQL database, which MariaDB cannot read, and was left unchanged: ` +
+        'use ocf:holdfast:mysql, or dump it with MySQL and load the dump into a new MariaDB database',
+    );
+  },
+  inspectStopped: readStoppedPosition,
+  prepareData: (_context, { sql }, state) => prepareAdoptedData(sql, state).then(() => true),
+
+  readState,
+  replicateFrom,
+  async detach(_context, sql, id, first) {
+    await sql.query(
+      `stop slave; reset slave all; set global server_id=${id}; set session server_id=${id}; ${first}`,
+    );
+  },
+
+  includes: ([one = '', other = ''], wanted) => includes(newestOf(one, other), wanted),
+  countErrant: (own, primary) => replication.dataBeyond(own.position, primary.position),
+  lostCommits: (node, { position }, record) => lostCommits(node, position, record),
+  planPromotion({ position, domain }, record, positions) {
+    const serverId = primaryServerId(record, positions, Math.random());
+    const since = positionAfterPromotion(position, serverId, domain);
+    return { serverId, since, isFirst: positions.flatMap(primaryIdsIn).length === 0 };
+  },
+  correctSince: withActualDomain,
+};
+
+function acknowledge(isOn: boolean): string {
+  return `set global rpl_semi_sync_slave_enabled=${isOn ? 'on' : 'off'}`;
+}
+
+async function replicateFrom(
+  { parameters }: Context,
+  sql: Sql,
+  { address, acknowledges }: Source,
+): Promise<void> {
+  const { port, replication_user, replication_password, tls_ca } = parameters;
+  const source = [
+    `master_host=${quoted(address)}`,
+    `master_port=${port}`,
+    `master_user=${quoted(replication_user)}`,
+    `master_password=${quoted(replication_password)}`,
+    // Set explicitly: MariaDB 11.4 and later verify by default, which fails against older servers during an upgrade.
+    `master_ssl_verify_server_cert=${tls_ca ? 1 : 0}`,
+    `master_ssl_ca=${quoted(tls_ca)}`,
+    ...(tls_ca ? ['master_ssl=1'] : []),
+    'master_use_gtid=slave_pos',
+    'master_connect_retry=1',
+    'master_heartbeat_period=2',
+  ];
+  const [written, applied] = ['@@global.gtid_binlog_pos', '@@global.gtid_slave_pos'];
+  const statements = [
+    'stop slave',
+    // The position must include the transactions that this server wrote as a primary.
+    `set global gtid_slave_pos=if(${written}='', ${applied}, ${written})`,
+    acknowledge(acknowledges),
+    `change master to ${source.join(', ')}`,
+    'start slave',
+  ];
+  await sql.query(statements.join('; '));
+}

@@ -1,0 +1,72 @@
+import {
+  commonState,
+  type ReplicationState,
+  SEMI_SYNC_TIMEOUT_MS,
+  upstreamOf,
+} from '../mysql-family/replication-state.ts';
+import type { Sql } from '../mysql-family/sql.ts';
+import { includes, isOriginal, newestOf, positionOf } from './gtid.ts';
+
+/** The state of a MariaDB server. Its `gtid` is the last GTID of each replication domain. */
+export interface MariadbState extends ReplicationState {
+  readonly binlogState: string;
+  /** The domain in which the server writes (`gtid_domain_id`). */
+  readonly domain: string;
+}
+
+/** Conditions for the safe values of server variables. SHOW SLAVE STATUS lists the other filters. */
+const SAFE_VALUES = {
+  filters: { slave_skip_errors: "in ('OFF', '')", replicate_events_marked_for_skip: "= 'REPLICATE'" },
+  fallbacks: {
+    rpl_semi_sync_master_timeout: `>= ${SEMI_SYNC_TIMEOUT_MS}`,
+    rpl_semi_sync_master_wait_no_slave: '= 1',
+  },
+  unsynced: { sync_binlog: '= 1', innodb_flush_log_at_trx_commit: 'in (1, 3)' },
+};
+const UNSAFE_COLUMNS = Object.entries(SAFE_VALUES).map(([column, conditions]) => {
+  const names = Object.entries(conditions).map(
+    ([name, safe]) => `if(@@global.${name} ${safe}, null, '${name}')`,
+  );
+  return `concat_ws(' ', ${names.join(', ')}) as ${column}`;
+});
+const STATE_QUERY = `
+select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_state,
+  @@global.gtid_binlog_pos as binlog_end, @@global.gtid_slave_pos as applied,
+  @@global.rpl_semi_sync_master_enabled as waits, @@global.rpl_semi_sync_slave_enabled as acknowledges,
+  (select variable_value from information_schema.global_status
+    where variable_name = 'RPL_SEMI_SYNC_MASTER_CLIENTS') as acknowledging,
+  (select variable_value from information_schema.global_status
+    where variable_name = 'RPL_SEMI_SYNC_MASTER_WAIT_SESSIONS') as waiting,
+  @@global.gtid_domain_id as domain, ${UNSAFE_COLUMNS.join(', ')},
+  exists (select 1 from mysql.event) as has_events,
+  (select max(id) from information_schema.processlist where command = 'Slave_IO') as io_thread,
+  (select max(id) from information_schema.processlist where command = 'Slave_SQL') as sql_thread;
+show slave status;`;
+
+/** Queries a server's replication state, after running the statements in `before`. @throws AgentError */
+export async function readState(sql: Sql, before = ''): Promise<MariadbState> {
+  const row = await sql.query(`${before}${STATE_QUERY}`);
+  const common = commonState(row);
+  const { binlog_state: binlogState = '', binlog_end = '', applied = '', domain = '0' } = row;
+  const names = (list = '') => list.match(/\w+/g) ?? [];
+  const gtid = newestOf(binlog_end, applied);
+  const position = positionOf(binlogState, gtid, domain);
+  const upstream = upstreamOf(row, row.Gtid_IO_Pos ?? '');
+  return {
+    ...common,
+    position,
+    gtid,
+    binlogState,
+    domain,
+    isOriginal: isOriginal(position, gtid, applied),
+    hasUnapplied: !includes(gtid, upstream?.received ?? ''),
+    filters: [...names(row.filters), ...common.filters],
+    fallbacks: names(row.fallbacks),
+    unsynced: names(row.unsynced),
+    waits: row.waits === '1',
+    acknowledging: Number(row.acknowledging ?? 0),
+    waiting: Number(row.waiting ?? 0),
+    acknowledges: row.acknowledges === '1',
+    upstream,
+  };
+}

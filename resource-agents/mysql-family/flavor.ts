@@ -1,0 +1,152 @@
+import { join } from 'node:path';
+import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import type { PARAMETERS } from './parameters.ts';
+import type { ReplicationState } from './replication-state.ts';
+import type { Sql } from './sql.ts';
+
+type DataPosition = replication.DataPosition;
+type ReplicationRecord = replication.ReplicationRecord;
+
+/** Context of every action. */
+export type Context<P extends typeof PARAMETERS = typeof PARAMETERS> = AgentContext<P> & {
+  readonly flavor: Flavor;
+};
+
+/** A server to replicate from. */
+export interface Source {
+  readonly address: string;
+  /** Whether the replica is to be semi-synchronous. */
+  readonly acknowledges: boolean;
+}
+
+/** Everything in which the agents for MariaDB and MySQL differ. */
+export interface Flavor<State extends ReplicationState = ReplicationState> {
+  /** Name of the agent, and of the server's systemd unit. */
+  readonly name: string;
+  /** Names of the programs. */
+  readonly server: string;
+  readonly client: string;
+  /** Name of the marker file in a data directory that the agent has initialized but not yet seeded. */
+  readonly emptyMarker: string;
+  /** Arguments of `my_print_defaults` that select the server's options. */
+  readonly optionGroups: readonly string[];
+  /** Options with which crash recovery rolls back the unacknowledged transactions of a superseded primary. */
+  readonly rollbackOptions: readonly string[];
+  /** Whether the relay log survives a start of the SQL thread while the IO thread is stopped. */
+  readonly keepsRelayLog: boolean;
+  /** Whether KILL QUERY ends a commit's wait for a replica. */
+  readonly canInterruptCommits: boolean;
+  /** Privileges needed to replicate, copy the data, and let a new primary stop a replica's replication. */
+  readonly privileges: readonly string[];
+  readonly statements: Statements;
+  readonly seeding: Seeding;
+
+  /** Returns the client's options for a remote server. @param ca the parameter `tls_ca` */
+  tlsArguments(ca: string): string[];
+  /** Returns the command that initializes the empty data directory, and a `script` to delete afterwards. */
+  prepareInstallation(context: Context): Promise<{ program: string; args: string[]; script?: string }>;
+  /** Returns the server options that replication depends on, given those of the configuration file. */
+  requiredOptions(fromFile: string): string[];
+  /** Returns the value of `event_scheduler` that the DBA wants, given that of the options. */
+  eventScheduler(context: Context, configured: string | undefined): string;
+  /** Removes stored settings that would override these command-line options. */
+  enforceOptions?(context: Context, options: readonly string[]): void;
+  /** Ends whatever would delay the shutdown of a replica. */
+  prepareShutdown?(context: Context, sql: Sql): Promise<void>;
+
+  /** @throws ArgumentError if the data directory belongs to another kind of server */
+  rejectForeignData(context: Context): void;
+  /** Describes the data of a server that is not running. */
+  inspectStopped(context: Context, options: string): Partial<replication.CopyReport>;
+  /** Returns what endangers the data of a running server, apart from its settings. */
+  findHazards?(sql: Sql): Promise<string[]>;
+  /** Prepares the data of a started server for replication. Returns false if the server is starting again. */
+  prepareData(context: Context, parts: { sql: Sql; board: ReplicationBoard }, state: State): Promise<boolean>;
+
+  /** Queries a server's state, after running the statements in `before`. @throws AgentError */
+  readState(sql: Sql, before?: string): Promise<State>;
+  /**
+   * Makes the local server replicate from a source, starting after its own transactions. This deletes the relay log, so
+   * the source must have every transaction in it that may have been confirmed to a client.
+   */
+  replicateFrom(context: Context, sql: Sql, source: Source): Promise<void>;
+  /** Ends replication, and runs a new primary's `first` statements under its server ID while clients cannot write. */
+  detach(context: Context, sql: Sql, serverId: number, first: string): Promise<void>;
+
+  /** Returns true if the GTID positions together cover `wanted`. */
+  includes(positions: readonly string[], wanted: string): boolean;
+  /** Returns how many of a server's transactions the primary lacks. Read the server's state first. */
+  countErrant(own: State, primary: State): bigint;
+  /**
+   * Returns true if a replica must be compared with the running primary, because the primary's report does not rule out
+   * errant transactions. Absent if the server itself refuses to replicate with any.
+   */
+  mayBeErrant?(own: State, source: string, reported: DataPosition | undefined): boolean;
+  /** Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless. */
+  lostCommits(
+    node: string,
+    own: State,
+    record: ReplicationRecord | undefined,
+    primary: State | undefined,
+  ): bigint;
+  /**
+   * Returns the server ID of a new primary, the position to record for it, and whether the known `positions` are free
+   * of signs of an earlier promotion.
+   */
+  planPromotion(
+    own: State,
+    record: ReplicationRecord | undefined,
+    positions: readonly (DataPosition | undefined)[],
+  ): { serverId: number; since: DataPosition; isFirst: boolean };
+  /** Returns the correction of a position that an earlier version has recorded wrongly, if there is one. */
+  correctSince?(since: DataPosition, data: DataPosition): DataPosition | undefined;
+}
+
+/** SQL that the servers spell differently. */
+interface Statements {
+  /** Sets whether commits wait for a replica. */
+  waitForReplicas(isOn: boolean): string;
+  /** Sets whether the IO thread acknowledges, from its next start. */
+  acknowledge(isOn: boolean): string;
+  readonly startApplying: string;
+  readonly startReceiving: string;
+  readonly stopReceiving: string;
+  readonly stopWrites: string;
+  /** Lets the administrator write on a read-only server, until `stopWrites`. */
+  readonly allowAdministrator: string;
+  readonly gtidWaitFunction: string;
+  readonly statusTable: string;
+  /** A table of the scheduled events, with the columns `db`, `name`, `definer` and `status`. */
+  readonly eventTable: string;
+}
+
+/** How an empty replica gets its data. */
+export interface Seeding {
+  /** Copies the data from the primary. Runs in the seeding process. @throws Error */
+  copy(context: Context, address: string, recordFailure: (message: string) => void): Promise<void>;
+  /** Returns true if `copy` has left something for `install`. */
+  hasCopy(context: Context): boolean;
+  forgetCopy(context: Context): void;
+  /** Restarts the server on the copy. Returns true once the replica has its data. */
+  install(context: Context): Promise<boolean>;
+  /** Returns true if the server has exited as a step of the copy, and starts it again if that is due. */
+  resumeAfterExit?(context: Context): Promise<boolean>;
+  /** Starts and cancels the primary's side of the transfers. */
+  serve?(context: Context): Promise<void>;
+  stopServing?(context: Context): Promise<void>;
+  /** Called with the position of a replica in each of its monitors. */
+  noteProgress?(context: Context, gtid: string): void;
+}
+
+/** Adds the flavor to an action's context. */
+export function withFlavor<P extends typeof PARAMETERS>(
+  context: AgentContext<P>,
+  flavor: Flavor,
+): Context<P> {
+  return Object.assign(context, { flavor });
+}
+
+/** Returns the path of one of the instance's files that do not survive a reboot. */
+export function runFile({ runFolder, flavor, instance }: Context, suffix: string): string {
+  return join(runFolder, `${flavor.name}-${instance}${suffix}`);
+}

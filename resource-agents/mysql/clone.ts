@@ -1,0 +1,86 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { AgentError } from '@holdfast/agent-sdk';
+import { type Context, runFile, type Seeding } from '../mysql-family/flavor.ts';
+import { finishSeeding, isSeeding, TRANSFER_MS } from '../mysql-family/seed-replica.ts';
+import { startServer, stopServer } from '../mysql-family/server.ts';
+import { quoted, Sql } from '../mysql-family/sql.ts';
+import { readState } from './read-state.ts';
+
+/*
+ * CLONE INSTANCE replaces the data of the empty server, which then exits and completes the clone at its next start. The
+ * data directory stays marked as empty and unfinished until then, so a start after any interruption deletes everything.
+ */
+
+/** The error with which a successful clone ends, because no supervisor of MySQL's own can restart the server. */
+const RESTART_NEEDED = /ERROR 3707 /;
+/** The contents of the state file. */
+const STEP = { copied: 'copied', restarted: 'restarted' } as const;
+
+/** Builds a replica with the clone plugin. */
+export const seeding: Seeding = {
+  copy,
+  hasCopy: (context) => existsSync(stateFile(context)),
+  forgetCopy: (context) => rmSync(stateFile(context), { force: true }),
+  install,
+  async resumeAfterExit(context) {
+    // The seeding process writes the state file before it exits, so look for the process first.
+    if (isSeeding(context)) return true;
+    if (!needsRestart(context)) return false;
+    await restart(context);
+    return true;
+  },
+};
+
+/** Returns a warning if there are tables whose rows the clone plugin would leave out. */
+export async function findUnclonableTables(sql: Sql): Promise<string[]> {
+  const { example = 'NULL', total } = await sql.query(`
+    select min(concat(table_schema, '.', table_name, ' (', engine, ')')) as example, count(*) as total
+    from information_schema.tables where engine not in ('InnoDB', 'BLACKHOLE', 'FEDERATED')
+      and table_schema not in ('mysql', 'performance_schema', 'information_schema')`);
+  const more = Number(total) > 1 ? ` and ${Number(total) - 1} more` : '';
+  return example === 'NULL'
+    ? []
+    : [`a new replica would lack the rows of ${example}${more}: convert to InnoDB`];
+}
+
+async function copy(context: Context, address: string): Promise<void> {
+  const { port, replication_user, replication_password, tls_ca } = context.parameters;
+  const [problem] = await findUnclonableTables(new Sql(context, address));
+  if (problem) throw new AgentError(problem);
+  const donor = `${quoted(replication_user)}@${quoted(address)}:${port}`;
+  const statements = [
+    `set global clone_valid_donor_list=${quoted(`${address}:${port}`)}, global clone_ssl_ca=${quoted(tls_ca)}`,
+    `clone instance from ${donor} identified by ${quoted(replication_password)} require ssl`,
+  ];
+  await new Sql(context).query(statements.join('; '), TRANSFER_MS).catch((error: Error) => {
+    if (!RESTART_NEEDED.test(error.message)) throw error;
+  });
+  writeFileSync(stateFile(context), STEP.copied);
+}
+
+async function install(context: Context): Promise<boolean> {
+  if (needsRestart(context) && !(await restart(context))) return false;
+  const sql = new Sql(context);
+  const { state } = await sql.query('select max(state) as state from performance_schema.clone_status');
+  const { gtid } = await readState(sql);
+  // If the server could not complete the clone, it has gone back to its empty database, and the copy is repeated.
+  const isComplete = state === 'Completed' && gtid !== '';
+  if (isComplete) finishSeeding(context, `${gtid}, from a clone`);
+  seeding.forgetCopy(context);
+  return isComplete;
+}
+
+function needsRestart(context: Context): boolean {
+  return seeding.hasCopy(context) && readFileSync(stateFile(context), 'utf8') === STEP.copied;
+}
+
+/** Returns false while the server is still starting. */
+async function restart(context: Context): Promise<boolean> {
+  await stopServer(context);
+  writeFileSync(stateFile(context), STEP.restarted);
+  return startServer(context);
+}
+
+function stateFile(context: Context): string {
+  return runFile(context, '-copy.state');
+}

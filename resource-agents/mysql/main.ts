@@ -1,0 +1,5 @@
+import { runProgram } from '../mysql-family/actions.ts';
+import { MYSQL } from './flavor.ts';
+import { mysql } from './mysql.ts';
+
+await runProgram(mysql, MYSQL);

@@ -1,0 +1,198 @@
+// @module-tag soak
+
+import { readdirSync } from 'node:fs';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { hasMysql, MYSQL_CLIENT, MYSQL_SERVER } from '../../../resource-agents/test/installed-mysql.ts';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { pause, until } from '../../harness/timing.ts';
+import { DatabaseCluster } from './fixtures/database-cluster.ts';
+import { holdfastMysql } from './fixtures/holdfast-mysql.ts';
+
+const reason = namespacesSkipReason() ?? (hasMysql ? undefined : 'MySQL is not installed');
+if (reason) console.warn(`MySQL: skipped, ${reason}`);
+
+const CLIENT = `${MYSQL_CLIENT} --no-defaults -S/run/mysqld/mysqld.sock`;
+const SERVER = `${MYSQL_SERVER} --defaults-file=/srv/my.cnf --user=mysql --datadir=/srv/mysql`;
+/** Creates and starts a server outside the cluster. By default, it has no GTIDs. */
+const PLAIN_SERVER = `
+install -d -o mysql /run/mysqld /srv/mysql && ${SERVER} --initialize-insecure > /srv/plain.log 2>&1 &&
+{ setsid ${SERVER} --socket=/run/mysqld/mysqld.sock >> /srv/plain.log 2>&1 & } &&
+for second in $(seq 300); do ${CLIENT} -e 'select 1' > /dev/null 2>&1 && break; sleep 0.2; done`;
+const SHUT_DOWN = `${CLIENT} -e shutdown && while pidof -q mysqld; do sleep 0.2; done`;
+const OLD_DATA = `create database old; create table old.kept (value int primary key); insert into old.kept values (7);
+  create table old.legacy (value int) engine=MyISAM; insert into old.legacy values (1);
+  create table old.ticks (number serial);
+  create event old.tick on schedule every 1 second do insert into old.ticks values ()`;
+/** Makes the replicas unable to connect, so that commits wait. */
+const BLOCK = (action: string) => `iptables -${action} INPUT -p tcp --dport 3306 -d 10.77.0.0/24 -j DROP &&
+  iptables -${action} OUTPUT -p tcp --sport 3306 -s 10.77.0.0/24 -j DROP`;
+
+const sql = async (machine: Machine, statement: string) =>
+  (await machine.exec('timeout', '40', ...holdfastMysql.client(), '-e', statement)).trim();
+const isSetAside = ({ disk }: Machine) => readdirSync(disk).some((name) => name.includes('.aside-'));
+
+describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
+  const databases = new DatabaseCluster({
+    ...holdfastMysql,
+    configuration: holdfastMysql.configuration
+      .replace('params', 'params synchronous=strict')
+      .replace('notify=true', 'notify=true is-managed=false'),
+    prepare: async (room) => {
+      await holdfastMysql.prepare(room);
+      await Promise.all(room.machines.slice(0, 2).map((each) => each.script(PLAIN_SERVER)));
+      await sql(room.machine('m1'), OLD_DATA);
+    },
+  });
+  const { room } = databases;
+  const holdfast = (command: string) => room.machine('m1').holdfast(command, 180_000);
+  const prints = (command: string, text: string | RegExp) =>
+    until(`"${text}" in ${command}`, 150_000, async () => {
+      const output = await holdfast(`${command} 2>&1 || true`);
+      expect(output.replace(/\s+/g, ' '), output).toMatch(text);
+      return true;
+    });
+  const awaitHealthy = async () => {
+    const primary = room.machine(await databases.ready());
+    await prints('db status', /safe to lose: any one of m\d, m\d, m\d/);
+    const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+    return { primary, replica, other };
+  };
+  const awaitRebuild = async (machine: Machine) => {
+    await until('the old data to be set aside', 150_000, () => isSetAside(machine));
+    await awaitHealthy();
+    await machine.script('rm -r /srv/mysql.aside-*');
+  };
+  /** Starts a commit that no replica receives. Returns a promise of whether the client saw it succeed. */
+  const startWaitingCommit = async (primary: Machine, value: number) => {
+    await sql(primary, 'alter event old.tick disable');
+    await primary.script(BLOCK('A'));
+    const succeeded = sql(primary, `insert into old.kept values (${value})`).then(
+      () => true,
+      () => false,
+    );
+    const waiting = "select count(*) from information_schema.processlist where state like '%semi-sync ACK%'";
+    await until('a waiting commit', 10_000, async () => (await sql(primary, waiting)) === '1');
+    return { succeeded };
+  };
+
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
+  afterEach(async (context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs(40), await holdfast('db status'));
+  });
+
+  test('is adopted, but not beside a new installation, and is cloned only with InnoDB tables', async () => {
+    const [m1, m2] = room.machines as [Machine, Machine];
+    await prints('db check', /m1: a new replica would lack the rows of old.legacy \(MyISAM\)/);
+    await Promise.all([m1, m2].map((each) => each.script(SHUT_DOWN)));
+    await holdfast('resource manage dbs');
+    await prints('db status', 'the data on m1, m2 does not belong to one and the same database');
+    await holdfast('node standby m2');
+    await m2.script('while pidof -q mysqld; do sleep 0.2; done; mv /srv/mysql /srv/mysql.new');
+    await holdfast('node online m2');
+    await prints('db status', 'a new replica would lack the rows of old.legacy');
+    await sql(m1, 'set sql_log_bin = 0; alter table old.legacy engine=InnoDB');
+    expect((await awaitHealthy()).primary.name).toBe('m1');
+    for (const each of room.machines)
+      expect(await sql(each, 'select * from old.kept, old.legacy')).toBe('7\t1');
+    expect(room.machines.filter(isSetAside)).toEqual([]);
+  });
+
+  test.each(['m2', 'm3', 'm1'])(
+    'switches over to %s, which then runs the scheduled events',
+    async (target) => {
+      await awaitHealthy();
+      const { lost, awayMs } = await databases.underWriteLoad(() => holdfast(`db switchover --to ${target}`));
+      console.log(`no writes for ${awayMs} ms`);
+      expect(lost).toEqual([]);
+      const ticks = () => sql(room.machine(target), 'select count(*) from old.ticks');
+      const before = await ticks();
+      await until('a scheduled event', 10_000, async () => (await ticks()) !== before);
+      expect(room.machines.filter(isSetAside)).toEqual([]);
+    },
+  );
+
+  test('restarts a killed replica read-only despite SET PERSIST, and keeps its relay log', async () => {
+    const { primary, replica } = await awaitHealthy();
+    await sql(
+      replica,
+      'set persist_only read_only = 0, super_read_only = 0; set persist max_connections = 99',
+    );
+    const reader = replica.spawnInteractive(...holdfastMysql.client());
+    reader.stdin?.write('lock tables old.kept read;\n');
+    await pause(1000);
+    await sql(primary, 'insert into old.kept values (8)');
+    await pause(1000);
+    const pid = await databases.serverPid(replica.name);
+    await databases.killServer(replica.name);
+    reader.stdin?.end();
+    await until('a new server', 60_000, async () => (await databases.serverPid(replica.name)) !== pid);
+    const settings = 'select @@super_read_only, @@max_connections, @@relay_log_recovery';
+    expect(await until('an answer', 60_000, () => sql(replica, settings))).toBe('1\t99\t0');
+    await awaitHealthy();
+    expect(await sql(replica, 'select max(value) from old.kept')).toBe('8');
+    expect(room.machines.filter(isSetAside)).toEqual([]);
+  });
+
+  test('rebuilds a replica with an errant transaction, and keeps its data', async () => {
+    const { replica } = await awaitHealthy();
+    await sql(replica, 'set global super_read_only = off; insert into old.kept values (99)');
+    await awaitRebuild(replica);
+    expect(await sql(replica, 'select max(value) from old.kept')).toBe('8');
+    await prints('history', /moved the old data to \S+; transactions missing on the primary: 1/);
+  });
+
+  test('rebuilds a primary whose crash recovery has committed a transaction that no replica has', async () => {
+    const { primary } = await awaitHealthy();
+    const { succeeded } = await startWaitingCommit(primary, 100);
+    await databases.killServer(primary.name);
+    await until(
+      'another primary',
+      60_000,
+      async () => ![undefined, primary.name].includes(await databases.promoted()),
+    );
+    await primary.script(BLOCK('D'));
+    expect(await succeeded).toBe(false);
+    await awaitRebuild(primary);
+    expect(await sql(primary, 'select max(value) from old.kept')).toBe('8');
+  });
+
+  test('demotes a primary while a commit waits, without acknowledging that commit', async () => {
+    const { primary } = await awaitHealthy();
+    const { succeeded } = await startWaitingCommit(primary, 101);
+    await holdfast(`node standby ${primary.name} --wait 0`);
+    await until(
+      'another primary',
+      40_000,
+      async () => ![undefined, primary.name].includes(await databases.promoted()),
+    );
+    expect(await succeeded).toBe(false);
+    await primary.script(BLOCK('D'));
+    await holdfast(`node online ${primary.name} --wait 0`);
+    await awaitRebuild(primary);
+    expect(room.power.executed).toEqual([]);
+  });
+
+  test('fails over promptly when the replicas have received only part of a transaction', async () => {
+    const { primary, replica } = await awaitHealthy();
+    await sql(primary, 'create table old.large (id serial, data longtext)');
+    await primary.script('tc qdisc add dev eth0 root tbf rate 8mbit burst 32k latency 1s');
+    const rows =
+      'with recursive n (i) as (select 1 union all select i + 1 from n where i < 999) select * from n';
+    void sql(primary, `insert into old.large (data) select repeat('x', 50000) from (${rows}) as r`).catch(
+      String,
+    );
+    const begun = `select count(*) from performance_schema.replication_applier_status_by_coordinator
+      where processing_transaction <> ''`;
+    await until('a partial transaction', 30_000, async () => (await sql(replica, begun)) === '1');
+    await primary.script('kill -9 $(cat /run/mysqld/mysqld.pid); tc qdisc del dev eth0 root');
+    // The server would wait 60 s for the rest.
+    await until(
+      'another primary',
+      40_000,
+      async () => ![undefined, primary.name].includes(await databases.promoted()),
+    );
+    await awaitRebuild(primary);
+  });
+});
