@@ -1,4 +1,4 @@
-import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from '@holdfast/model';
+import { type Configuration, type Constraint, EMPTY_CONFIGURATION, type Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { ResourceFamilies } from '../src/leader/transitions/independent-part.ts';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
@@ -20,7 +20,7 @@ function activations(world: InMemoryWorld, service: string): () => number {
 }
 
 describe('during a slow start', () => {
-  function slowStart(more: readonly Constraint[] = []): InMemoryWorld {
+  function slowStart(more: readonly Constraint[] = [], slow: Resource = primitive('slow')): InMemoryWorld {
     const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const constraints = [prefers('web', 'n2'), prefers('slow', 'n3'), ...more];
@@ -28,7 +28,7 @@ describe('during a slow start', () => {
     world.run(5000, () => world.where('web').length === 1);
     world.run(2000);
     world.slow.set('n3 start slow', 15_000);
-    world.configure('n1', { resources: [primitive('web'), primitive('slow'), fenceDevice()], constraints });
+    world.configure('n1', { resources: [primitive('web'), slow, fenceDevice()], constraints });
     world.run(2000);
     return world;
   }
@@ -43,6 +43,17 @@ describe('during a slow start', () => {
     world.run(3000);
     expect(started()).toBe(1);
     expect(world.trail.filter((line) => line.endsWith('slow'))).toEqual([]);
+  });
+
+  test('the notification after the start is not lost to a transition that began meanwhile', () => {
+    const meta = [{ id: 'm', rules: [], pairs: [{ name: 'notify', value: 'true' }] }];
+    const world = slowStart([], { kind: 'clone', id: 'slows', meta, params: [], child: primitive('slow') });
+    const notified: string[] = [];
+    world.onRun = (host, { operation }) => operation === 'notify' && notified.push(host);
+    world.host('n2').active.delete('web');
+    expect(world.run(3000, () => world.where('web').length === 1)).toBe(true);
+    world.run(20_000);
+    expect(notified.sort()).toEqual(NAMES);
   });
 
   test('a resource that is ordered after the starting one waits', () => {

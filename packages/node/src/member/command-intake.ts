@@ -41,7 +41,7 @@ export class CommandIntake {
       if (known !== null) this.#changes.results.push(known);
       return;
     }
-    const refusal = this.guard.refuse(token, this.#facts.incarnation);
+    const refusal = this.#staleness(command);
     if (refusal !== null) {
       this.refuse(command, refusal);
       return;
@@ -81,7 +81,7 @@ export class CommandIntake {
    * either may be gone if the command was delayed. Other commands only need a current token.
    */
   refusal({ token, action }: Pick<Command, 'token' | 'action'>, nowMs: number): string | null {
-    const older = this.guard.refuse(token, this.#facts.incarnation);
+    const older = this.#staleness({ token, action });
     if (older !== null || !STARTING.has(action.operation)) return older;
     return this.#facts.startsRefused(nowMs) ?? this.#facts.notGranted(action);
   }
@@ -146,6 +146,15 @@ export class CommandIntake {
       if (answer !== null) this.#known.delete(key);
       if (this.#known.size <= MAX_KNOWN / 2) return;
     }
+  }
+
+  /**
+   * Returns why a command is too old, or null. A transition sends its notifications even after a concurrent one has
+   * begun, and no later transition would repeat them, so they only need to come from the current leader.
+   */
+  #staleness({ token, action }: Pick<Command, 'token' | 'action'>): string | null {
+    const { transition } = action.operation === 'notify' ? this.guard.obeyed : token;
+    return this.guard.refuse({ ...token, transition }, this.#facts.incarnation);
   }
 
   #isStillValid(command: Command, nowMs: number): boolean {
