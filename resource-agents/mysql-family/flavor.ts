@@ -131,7 +131,7 @@ export interface Seeding {
   install(context: Context): Promise<boolean>;
   /** Returns true if the server has exited as a step of the copy, and starts it again if that is due. */
   resumeAfterExit?(context: Context): Promise<boolean>;
-  /** Starts and cancels the primary's side of the transfers. */
+  /** Attend to and cancel the primary's side of the transfers. */
   serve?(context: Context): Promise<void>;
   stopServing?(context: Context): Promise<void>;
   /** Called with the position of a replica in each of its monitors. */

@@ -5,6 +5,7 @@ import { finishSeeding, isSeeding, TRANSFER_MS } from '../mysql-family/seed-repl
 import { startServer, stopServer } from '../mysql-family/server.ts';
 import { quoted, Sql } from '../mysql-family/sql.ts';
 import { readState } from './read-state.ts';
+import { unblockClone } from './unblock-clone.ts';
 
 /*
  * CLONE INSTANCE replaces the data of the empty server, which then exits and completes the clone at its next start. The
@@ -22,6 +23,7 @@ export const seeding: Seeding = {
   hasCopy: (context) => existsSync(stateFile(context)),
   forgetCopy: (context) => rmSync(stateFile(context), { force: true }),
   install,
+  serve: unblockClone,
   async resumeAfterExit(context) {
     // The seeding process writes the state file before it exits, so look for the process first.
     if (isSeeding(context)) return true;

@@ -53,8 +53,9 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
       return true;
     });
   const awaitHealthy = async () => {
-    const primary = room.machine(await databases.ready());
+    // The first `ready` creates a user, which blocks every login while its commit waits for a replica.
     await prints('db status', /safe to lose: any one of m\d, m\d, m\d/);
+    const primary = room.machine(await databases.ready());
     const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
     return { primary, replica, other };
   };
@@ -92,10 +93,15 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await m2.script('while pidof -q mysqld; do sleep 0.2; done; mv /srv/mysql /srv/mysql.new');
     await holdfast('node online m2');
     await prints('db status', 'a new replica would lack the rows of old.legacy');
+    // This commit and those of the event wait for a replica, and the clone waits for them.
+    const succeeded = sql(m1, 'insert into old.kept values (6)').then(Boolean, () => 'disconnected');
     await sql(m1, 'set sql_log_bin = 0; alter table old.legacy engine=InnoDB');
     expect((await awaitHealthy()).primary.name).toBe('m1');
+    expect(await succeeded).toBe('disconnected');
     for (const each of room.machines)
-      expect(await sql(each, 'select * from old.kept, old.legacy')).toBe('7\t1');
+      expect(await sql(each, 'select max(kept.value), max(legacy.value) from old.kept, old.legacy')).toBe(
+        '7\t1',
+      );
     expect(room.machines.filter(isSetAside)).toEqual([]);
   });
 
@@ -169,7 +175,7 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     );
     expect(await succeeded).toBe(false);
     await primary.script(BLOCK('D'));
-    await holdfast(`node online ${primary.name} --wait 0`);
+    await holdfast(`node online ${primary.name}`);
     await awaitRebuild(primary);
     expect(room.power.executed).toEqual([]);
   });

@@ -10,6 +10,7 @@ import {
   replicaReportFromText,
   sharesHistory,
 } from '@holdfast/model';
+import { positionText } from './format-database-status.ts';
 
 /** What `holdfast db check` has found out about one node. */
 export interface NodeData {
@@ -123,7 +124,7 @@ export function formatDatabaseCheck({ id, nodes, primary, refusal }: DatabaseChe
   const rows = nodes.map(({ node, data, position, relations }) => [
     node,
     data,
-    position ?? '-',
+    positionText(position),
     Object.entries(relations)
       .map(([other, relation]) => `${RELATION_TEXTS[relation]} ${other}`)
       .join(', '),

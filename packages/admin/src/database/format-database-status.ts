@@ -60,10 +60,15 @@ function rowOf(report: CopyReport, nowMs: number): string[] {
   return [
     node,
     report.replicaSet?.state ?? role,
-    shown ?? '-',
+    positionText(shown),
     behind,
     notes.filter((each) => each !== '').join('; '),
   ];
+}
+
+/** Formats a position for a table. Each UUID in a GTID set of MySQL is cut to its first part. */
+export function positionText(shown: string | null | undefined): string {
+  return shown?.replace(/(?<=\b[0-9a-f]{8})(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '') ?? '-';
 }
 
 function promotionText(
