@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { once } from 'node:events';
 import { networkInterfaces } from 'node:os';

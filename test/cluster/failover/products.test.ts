@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { expect, onTestFinished, test } from 'vitest';
 import { machineOf, viewSince } from '../../harness/clients/client-view.ts';
