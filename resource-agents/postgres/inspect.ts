@@ -1,21 +1,25 @@
-import type { replication } from '@holdfast/agent-sdk';
-import { enabledUnits } from '../database/enabled-units.ts';
+import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { unitHazards } from '../database/enabled-units.ts';
 import { directoryState } from '../database/new-database.ts';
 import { configurationFile } from '../database/server-paths.ts';
 import { postmasterPid } from '../database/server-processes.ts';
 import { runAsServerUser } from '../database/server-programs.ts';
 import { readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import { configErrorIn } from './server-log.ts';
 import { positionOf, readServerStatus, type ServerStatus } from './server-status.ts';
-import { type Durability, voidingSettings } from './voiding-settings.ts';
+import { voidingSettings } from './voiding-settings.ts';
 import { formatLsn, formatPosition, parseLsn, timelineHistory } from './wal-position.ts';
 
 /** Describes the local data for `holdfast db check`. Changes nothing, and needs neither a cluster nor a server. */
 export async function inspect(context: Context): Promise<Omit<replication.CopyReport, 'node'>> {
   const { pgdata } = context.parameters;
   const isRunning = postmasterPid(pgdata) !== undefined;
-  const facts = isRunning ? await readServerStatus(context).catch(() => undefined) : undefined;
-  const common = { atMs: Date.now(), hazards: await hazardsOf(context, facts) };
+  const answer = isRunning ? await readServerStatus(context).catch((error: Error) => error) : undefined;
+  const facts = answer instanceof Error ? undefined : answer;
+  const hazards = await hazardsOf(context, facts);
+  if (answer instanceof Error) hazards.push(`the settings of roles are unknown: ${answer.message}`);
+  const common = { atMs: Date.now(), hazards };
   let isWritable = facts?.recovery === false;
   try {
     if (directoryState(pgdata) === 'empty') return { ...common, role: 'empty' };
@@ -31,30 +35,36 @@ export async function inspect(context: Context): Promise<Omit<replication.CopyRe
 
 /** Lists the settings and systemd units that endanger the data. Only a running server shows the settings of roles. */
 export async function hazardsOf(context: Context, facts?: ServerStatus): Promise<string[]> {
-  const [units, durability] = await Promise.all([
-    enabledUnits(context, ['postgresql*', 'patroni*']),
-    facts ?? configuredDurability(context),
+  const [units, settings] = await Promise.all([
+    unitHazards(context, ['postgresql*', 'patroni*']),
+    facts
+      ? voidingSettings(context, facts)
+      : configuredHazards(context).catch(({ message }: Error) => [
+          `fsync and synchronous_commit are unknown: ${message}`,
+        ]),
   ]);
-  const enabled = units.map(
-    (unit) => `the systemd unit ${unit} is enabled, and may start the server at boot`,
-  );
-  return [...voidingSettings(context, durability), ...enabled];
+  return [...settings, ...units];
 }
 
-async function configuredDurability(context: Context): Promise<Durability> {
+/** Lists the hazards in the configuration files and in `options`. @throws AgentError if they cannot be read */
+async function configuredHazards(context: Context): Promise<string[]> {
   const { pgdata, options } = context.parameters;
   const config = configurationFile(context);
+  // Such a node will get its configuration from the primary.
+  if (config === undefined && directoryState(pgdata) === 'empty') return [];
+  // pg_ctl passes the options through a shell, so they may be quoted.
+  const words = options.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
   const settings = [
     ...(config === undefined ? [] : ['-c', `config_file=${config}`]),
-    ...(options.match(/\S+/g) ?? []),
+    ...words.map((each) => each.replace(/(['"])(.*?)\1/g, '$2')),
   ];
-  const read = (name: string) =>
-    runAsServerUser(context, 'postgres', ['-C', name, '-D', pgdata, ...settings]).then(
-      ({ stdout }) => stdout.trim(),
-      () => '',
-    );
+  const read = async (name: string) => {
+    const result = await runAsServerUser(context, 'postgres', ['-C', name, '-D', pgdata, ...settings]);
+    if (result.code === 0) return result.stdout.trim();
+    throw new AgentError(configErrorIn(result.stderr).split('\n')[0] || 'postgres -C did not respond');
+  };
   const [fsync, value] = await Promise.all([read('fsync'), read('synchronous_commit')]);
-  return { fsync, commits: [{ value, scope: '' }] };
+  return voidingSettings(context, { fsync, commits: [{ value, scope: '' }] });
 }
 
 async function positionOnDisk(context: Context): Promise<replication.DataPosition | undefined> {

@@ -1,0 +1,60 @@
+// @module-tag system
+
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { replicaReportFromText } from '@holdfast/model';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { unitHazards } from '../database/enabled-units.ts';
+import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
+import { PostgresNode, prepareNodes } from './postgres-node.ts';
+
+const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
+
+test('a systemctl that times out leaves the units unknown, and a host without systemd has none', async () => {
+  const exitingWith = (code: number) => ({ run: async () => ({ code, stdout: '', stderr: '' }) });
+  const unknown = [expect.stringContaining('systemd units are unknown')];
+  expect(await unitHazards(exitingWith(128), ['x*'])).toEqual(unknown);
+  expect(await unitHazards(exitingWith(127), ['x*'])).toEqual(
+    existsSync('/run/systemd/system') ? unknown : [],
+  );
+});
+
+describe.skipIf(isMissing(needs, 'inspecting PostgreSQL'))('the inspection of PostgreSQL', () => {
+  const agents = new BuiltAgents();
+  const { directory } = agents;
+  const [n1, n2] = [new PostgresNode(directory, 'n1', 5464), new PostgresNode(directory, 'n2', 5465)];
+  const hazards = async (node: PostgresNode, systemctl = 'exit 1') => {
+    writeFileSync(join(directory, 'commands/systemctl'), `#!/bin/sh\n${systemctl}\n`, { mode: 0o755 });
+    expect(await node.run('inspect')).toBe('0');
+    return replicaReportFromText('', node.output.trim())?.hazards ?? [];
+  };
+
+  beforeAll(async () => {
+    await agents.start();
+    prepareNodes(directory, [n1, n2]);
+  }, 60_000);
+  afterAll(() => agents.stop());
+
+  test('finds no hazard in an empty directory, in quoted options, or if no unit matches', async () => {
+    n1.parameters = { options: `-c "log_line_prefix=%m %p" -c search_path='a, b'` };
+    expect([await hazards(n1), await hazards(n2)]).toEqual([[], []]);
+  });
+
+  test('names a systemctl that fails', async () => {
+    expect(await hazards(n1, 'echo Failed to connect to bus >&2; exit 1')).toEqual([
+      expect.stringMatching(/systemd units are unknown.*Failed to connect to bus/),
+    ]);
+  });
+
+  test('names a server that refuses the query for the settings of roles', async () => {
+    onTestFinished(() => n1.run('stop').then(() => undefined));
+    writeFileSync(join(n1.pgdata, 'pg_hba.conf'), 'local all all reject\n');
+    n1.startManually();
+    expect(await hazards(n1)).toEqual([expect.stringMatching(/settings of roles are unknown.*rejects/)]);
+  });
+
+  test('names a configuration that cannot be read', async () => {
+    appendFileSync(join(n1.pgdata, 'postgresql.conf'), 'fsync = off\nno_such_setting = 1\n');
+    expect(await hazards(n1)).toEqual([expect.stringMatching(/fsync .* unknown.*no_such_setting/)]);
+  });
+});
