@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ArgumentError, type ReplicationBoard, type replication } from '@holdfast/agent-sdk';
-import { enabledUnits } from '../database/enabled-units.ts';
+import { unitHazards } from '../database/enabled-units.ts';
 import { isEmpty } from './data-directory.ts';
 import { configuredFilters } from './filters.ts';
 import type { Context } from './flavor.ts';
@@ -49,11 +49,11 @@ async function findHazards(
   active: readonly string[] = [],
 ): Promise<string[]> {
   const filters = new Set([...configuredFilters(context, options), ...active]);
-  const units = await enabledUnits(context, ['mariadb*', 'mysql*']);
+  const units = await unitHazards(context, ['mariadb*', 'mysql*']);
   return [
     ...[...filters].map((name) => `${name} is set, so replicas can lack commits`),
     datadirConflict(context, options) ?? [],
-    ...units.map((unit) => `${unit} is enabled, and would start a server outside the cluster`),
+    ...units,
   ].flat();
 }
 
