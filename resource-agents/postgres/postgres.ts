@@ -73,10 +73,10 @@ export const postgres = defineAgent({
     const isBringingUp = bringUpProcess(context).find() !== undefined;
     if (isBringingUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
-      if (isRecurring(context)) await reportServerDown(context, 'the server exited unexpectedly');
+      const failure = failureOfBringUp(context);
+      if (isRecurring(context)) await reportServerDown(context, failure ?? 'the server exited unexpectedly');
       // Throw so that `demote` still runs and turns the dead primary into a standby.
       if (context.operation === 'demote') throw new AgentError('the server exited unexpectedly');
-      const failure = failureOfBringUp(context);
       if (failure !== undefined) throw new AgentError(failure);
       const left = serverProcesses(pgdata);
       if (left.length > 0)
