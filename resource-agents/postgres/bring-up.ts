@@ -16,7 +16,7 @@ import {
 } from './cluster-view.ts';
 import { createReplica } from './create-replica.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
-import { type DivergedWal, divergedWal, keepDivergedWal } from './lost-wal.ts';
+import { type DivergedWal, divergedWal, keepDivergedWal, skippedWal } from './lost-wal.ts';
 import type { Context } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
@@ -194,6 +194,9 @@ async function nextStep(
   const yields = context.parameters.on_crash === 'switch' && (record?.acknowledgement.count ?? 0) > 0;
   if (hasCrashed && yields && waitedMs < TAKEOVER_WAIT_MS)
     return 'the server crashed; waiting for a standby to take over';
+  const skipped = await skippedWal(context, view);
+  if (skipped.some(({ isUnexplained }) => isUnexplained)) return LOST_COMMITS;
+  for (const each of skipped) await keepDivergedWal(context, view, each);
   return (await startStandby(context, view)) ? undefined : 'renew';
 }
 

@@ -1,13 +1,14 @@
-import { mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { freeBytes } from '../database/disk-space.ts';
 import { siblingNames, siblingPath } from '../database/set-aside.ts';
 import { type ClusterView, noteInHistory } from './cluster-view.ts';
-import { copyOver, readControl, scanWal } from './data-files.ts';
+import { type ControlData, copyOver, readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { isStandby } from './server-status.ts';
 import { memberSlotsOnDisk } from './slot-names.ts';
-import { formatLsn, parseLsn, segmentName, timelineHistory } from './wal-position.ts';
+import { formatLsn, historyName, parseLsn, segmentName, timelineHistory } from './wal-position.ts';
 
 const ATTEMPTS = 5;
 /** Timeout in milliseconds for scanning the lost WAL, which can be large with asynchronous replication. */
@@ -33,13 +34,42 @@ export interface DivergedWal {
 }
 
 /** Compares the stopped server's history with the primary's. Returns undefined if they do not fork. */
-export async function divergedWal(
+export async function divergedWal(context: Context, view: ClusterView): Promise<DivergedWal | undefined> {
+  const control = await readControl(context);
+  return compareWal(context, view, control, view.primary?.position?.[control.system]?.branches);
+}
+
+/**
+ * Finds the commits that a stopped standby would skip at its start. Unless it has written a page after the fork, it
+ * takes the newest timeline from the archive or from pg_wal without an error, and so is never rewound.
+ */
+export async function skippedWal(context: Context, view: ClusterView): Promise<DivergedWal[]> {
+  const { pgdata } = context.parameters;
+  const control = await readControl(context);
+  // The archive has the new timeline even while the primary is down.
+  const theirs = (view.primary?.position ?? view.record?.since)?.[control.system]?.branches ?? [];
+  const found: DivergedWal[] = [];
+  // The control file of a crashed standby may not show the last timelines that it has received.
+  for (let timeline = control.timeline; timeline < Number(theirs.at(-1)?.name); timeline++) {
+    const fork = forkOf(timelineHistory(pgdata, timeline) ?? [], theirs)?.fork;
+    if (fork === undefined) continue;
+    // pg_waldump would wait 5 s for a segment that a lagging standby has not received.
+    const name = historyName(timeline).replace('.history', segmentName(fork, BigInt(control.segment)));
+    if (!existsSync(join(pgdata, 'pg_wal', name))) continue;
+    const wal = await compareWal(context, view, { ...control, timeline }, theirs);
+    // Every failover leaves a fork, so WAL that cannot be read is no sign of commits here.
+    if (wal?.range?.last !== undefined && wal.bytes > 0n) found.push(wal);
+  }
+  return found;
+}
+
+async function compareWal(
   context: Context,
-  { node, record, primary }: ClusterView,
+  { node, record }: ClusterView,
+  { timeline, segment, checkpoint }: ControlData,
+  theirs: readonly replication.HistoryBranch[] | undefined,
 ): Promise<DivergedWal | undefined> {
-  const { timeline, segment, system, checkpoint } = await readControl(context);
   const own = timelineHistory(context.parameters.pgdata, timeline) ?? [];
-  const theirs = primary?.position?.[system]?.branches;
   const promotions = record?.promotions ?? [];
   if (!theirs) return { bytes: 0n, isUnexplained: promotions.at(-1)?.lost === 0n };
   const { fork, later } = forkOf(own, theirs) ?? {};
@@ -102,8 +132,9 @@ export async function keepDivergedWal(
     `${kind}-${range.timeline}-${formatLsn(range.fork).replace('/', '-')}`,
   );
   if (bytes > 0n) {
-    // Ordinary failovers leave unacknowledged commits, which take little space and must not use up the limit.
+    // Ordinary failovers leave unacknowledged commits, so only their size is limited, not their number.
     if (kind === 'lost') checkLimit(context.parameters.pgdata, kept);
+    checkSpace(context.parameters.pgdata, kept);
     await saveWal(context, kept, range);
     await noteInHistory(context, `saved WAL with ${kind} commits in ${kept}`);
   }
@@ -144,6 +175,21 @@ function checkLimit(pgdata: string, destination: string): void {
     throw new AgentError(
       `${dirname(destination)} already contains ${known.length} directories of lost WAL (*.lost-*): ` +
         'inspect them, then remove them',
+    );
+}
+
+/** Refuses to save more WAL rather than delete any: a session with `synchronous_commit=local` was told of its commits. */
+function checkSpace(pgdata: string, destination: string): void {
+  const parent = dirname(destination);
+  const bytes = siblingNames(pgdata, 'unacknowledged-')
+    .filter((name) => name !== basename(destination) && lstatSync(join(parent, name)).isDirectory())
+    .flatMap((name) =>
+      readdirSync(join(parent, name)).map((file) => lstatSync(join(parent, name, file)).size),
+    )
+    .reduce((sum, size) => sum + size, 0);
+  if (bytes > freeBytes(parent))
+    throw new AgentError(
+      `the saved WAL in ${parent} (*.unacknowledged-*) takes more space than is free: inspect it, then remove it`,
     );
 }
 
