@@ -24,10 +24,14 @@ export function configurationFile(
   const { config, pgdata } = parameters;
   if (config !== undefined) return config;
   if (existsSync(join(pgdata, 'postgresql.conf'))) return undefined;
+  // Patroni renames the package's file to postgresql.base.conf, and includes it in its own.
+  const base = (file: string) => file.replace(/conf$/, 'base.conf');
   return listOrNone(debian)
     .flatMap((version) => listOrNone(join(debian, version)).map((name) => join(debian, version, name)))
     .map((directory) => join(directory, 'postgresql.conf'))
-    .find((file) => dataDirectoryIn(file) === pgdata.replace(/(?<=.)\/+$/, ''));
+    .find(
+      (file) => (dataDirectoryIn(file) ?? dataDirectoryIn(base(file))) === pgdata.replace(/(?<=.)\/+$/, ''),
+    );
 }
 
 /** Returns the Unix socket directory: by default the data directory, unless that path is too long. */
