@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { DEBIAN_DATA, DEBIAN_PROGRAMS, DebianPostgres } from './fixtures/debian-postgres.ts';
+import { DEBIAN_DATA, DEBIAN_PROGRAMS, DebianPostgres, NEW_PROGRAMS } from './fixtures/debian-postgres.ts';
 
 const reason =
   namespacesSkipReason() ?? (existsSync(DEBIAN_PROGRAMS) ? undefined : 'PostgreSQL is not installed');
@@ -65,9 +65,17 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
 
   test('upgrade to a new major version', async () => {
     const [primary] = await databases.healthy();
+    const version = /\d+/.exec(await primary.exec(`${NEW_PROGRAMS}/postgres`, '--version'))?.[0] ?? '';
+    // Install the new version where Debian's package would, so that the agent has to find it.
+    const install = `set -e; mkdir -p /run/versions/15; mount --bind /usr/lib/postgresql/15 /run/versions/15
+      ln -s "$(dirname "$0")" /run/versions/$1; mount --rbind /run/versions /usr/lib/postgresql`;
+    if (version !== '15')
+      for (const each of databases.nodes) await each.script(install, NEW_PROGRAMS, version);
     await databases.follow('Upgrade to a new major version', primary);
     await expectRows('1');
-    for (const each of databases.nodes)
+    for (const each of databases.nodes) {
       expect(await databases.sql(each, 'show data_directory')).toBe('/var/lib/postgresql/17/main');
+      expect(await databases.sql(each, 'show server_version')).toMatch(new RegExp(`^${version}\\.`));
+    }
   });
 });
