@@ -43,7 +43,7 @@ export const MARIADB: Flavor<MariadbState> = {
     ...['select', 'show databases', 'show view', 'lock tables', 'trigger', 'event'],
   ],
   statements: {
-    waitForReplicas: (isOn) => `set global rpl_semi_sync_master_enabled=${isOn ? 'on' : 'off'}`,
+    waitForReplicas,
     acknowledge,
     startApplying: 'start slave sql_thread',
     startReceiving: 'start slave io_thread',
@@ -93,7 +93,7 @@ export const MARIADB: Flavor<MariadbState> = {
   replicateFrom,
   async detach(_context, sql, id, first) {
     await sql.query(
-      `stop slave; reset slave all; set global server_id=${id}; set session server_id=${id}; ${first}`,
+      `stop slave; reset slave all; ${waitForReplicas(false)}; set global server_id=${id}; set session server_id=${id}; ${first}`,
     );
   },
 
@@ -107,6 +107,10 @@ export const MARIADB: Flavor<MariadbState> = {
   },
   correctSince: withActualDomain,
 };
+
+function waitForReplicas(isOn: boolean): string {
+  return `set global rpl_semi_sync_master_enabled=${isOn ? 'on' : 'off'}`;
+}
 
 function acknowledge(isOn: boolean): string {
   return `set global rpl_semi_sync_slave_enabled=${isOn ? 'on' : 'off'}`;
@@ -134,6 +138,7 @@ async function replicateFrom(
   const [written, applied] = ['@@global.gtid_binlog_pos', '@@global.gtid_slave_pos'];
   const statements = [
     'stop slave',
+    waitForReplicas(false),
     // The position must include the transactions that this server wrote as a primary.
     `set global gtid_slave_pos=if(${written}='', ${applied}, ${written})`,
     acknowledge(acknowledges),

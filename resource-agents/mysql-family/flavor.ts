@@ -66,11 +66,12 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   /** Queries a server's state, after running the statements in `before`. @throws AgentError */
   readState(sql: Sql, before?: string): Promise<State>;
   /**
-   * Makes the local server replicate from a source, starting after its own transactions. This deletes the relay log, so
-   * the source must have every transaction in it that may have been confirmed to a client.
+   * Makes the local server replicate from a source, starting after its own transactions and without waiting for
+   * replicas of its own. This deletes the relay log, so the source must have every transaction in it that may
+   * have been confirmed to a client.
    */
   replicateFrom(context: Context, sql: Sql, source: Source): Promise<void>;
-  /** Ends replication, and runs a new primary's `first` statements under its server ID while clients cannot write. */
+  /** Ends replication and semi-sync, and runs a new primary's `first` statements under its server ID. */
   detach(context: Context, sql: Sql, serverId: number, first: string): Promise<void>;
 
   /** Returns true if the GTID positions together cover `wanted`. */

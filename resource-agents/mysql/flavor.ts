@@ -33,7 +33,7 @@ export const MYSQL: Flavor<MysqlState> = {
     ...['select', 'reload', 'event'],
   ],
   statements: {
-    waitForReplicas: (isOn) => `set global rpl_semi_sync_source_enabled=${isOn ? 'on' : 'off'}`,
+    waitForReplicas,
     acknowledge,
     startApplying: `start replica sql_thread ${CHANNEL}`,
     startReceiving: `start replica io_thread ${CHANNEL}`,
@@ -98,6 +98,10 @@ export const MYSQL: Flavor<MysqlState> = {
   }),
 };
 
+function waitForReplicas(isOn: boolean): string {
+  return `set global rpl_semi_sync_source_enabled=${isOn ? 'on' : 'off'}`;
+}
+
 function acknowledge(isOn: boolean): string {
   return `set global rpl_semi_sync_replica_enabled=${isOn ? 'on' : 'off'}`;
 }
@@ -128,7 +132,9 @@ function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: So
 /** Ends replication and deletes the relay log, then runs more statements. */
 async function resetReplica(context: Context, sql: Sql, more: readonly string[]): Promise<void> {
   await abandonPartialTransaction(context, sql);
-  await sql.query([`stop replica ${CHANNEL}`, `reset replica all ${CHANNEL}`, ...more].join('; '));
+  await sql.query(
+    [`stop replica ${CHANNEL}`, `reset replica all ${CHANNEL}`, waitForReplicas(false), ...more].join('; '),
+  );
 }
 
 /**
