@@ -341,6 +341,8 @@ export class Instance {
       await this.board.setPromotionScore(
         isAsync || (isNamed && hasProof(context, now)) ? this.#score() : undefined,
       );
+    if (now.waits && context.operation === 'monitor')
+      await this.sql.query(context.flavor.statements.waitForReplicas(false));
     context.flavor.seeding.noteProgress?.(context, now.gtid);
     if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
   }

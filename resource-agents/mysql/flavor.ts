@@ -15,6 +15,7 @@ const PLUGINS = ['semisync_source', 'semisync_replica', 'mysql_clone', 'auth_soc
 const FIRST_PRIMARY_ID = 1_000_001;
 /** Milliseconds allowed for a killed SQL thread to roll back. */
 const ROLLBACK_MS = 10_000;
+const SET_TIMEOUT = 'set global rpl_semi_sync_source_timeout';
 const ALLOW_ADMINISTRATOR = 'set global super_read_only=off';
 
 /** How the common code operates a MySQL server, version 8.0.27 or later. */
@@ -85,7 +86,12 @@ export const MYSQL: Flavor<MysqlState> = {
   readState,
   replicateFrom,
   detach: (context, sql, serverId, first) =>
-    resetReplica(context, sql, [`set global server_id=${serverId}`, ALLOW_ADMINISTRATOR, first]),
+    resetReplica(context, sql, [
+      waitForReplicas(false),
+      `set global server_id=${serverId}`,
+      ALLOW_ADMINISTRATOR,
+      first,
+    ]),
 
   includes: (positions, wanted) => countMissing(wanted, positions) === 0n,
   countErrant,
@@ -99,7 +105,11 @@ export const MYSQL: Flavor<MysqlState> = {
 };
 
 function waitForReplicas(isOn: boolean): string {
-  return `set global rpl_semi_sync_source_enabled=${isOn ? 'on' : 'off'}`;
+  const steps = [
+    `${SET_TIMEOUT}=${SEMI_SYNC_TIMEOUT_MS}`,
+    `set global rpl_semi_sync_source_enabled=${isOn ? 'on' : 'off'}`,
+  ];
+  return (isOn ? steps : steps.reverse()).join('; ');
 }
 
 function acknowledge(isOn: boolean): string {
@@ -123,6 +133,8 @@ function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: So
     'source_heartbeat_period=2',
   ];
   return resetReplica(context, sql, [
+    // Disabling semi-sync on a demoted primary takes a second, so that is left to its next monitor.
+    `${SET_TIMEOUT}=cast(if(@@global.rpl_semi_sync_source_enabled, 0, ${SEMI_SYNC_TIMEOUT_MS}) as unsigned)`,
     acknowledge(acknowledges),
     `change replication source to ${source.join(', ')} ${CHANNEL}`,
     `start replica ${CHANNEL}`,
@@ -132,9 +144,7 @@ function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: So
 /** Ends replication and deletes the relay log, then runs more statements. */
 async function resetReplica(context: Context, sql: Sql, more: readonly string[]): Promise<void> {
   await abandonPartialTransaction(context, sql);
-  await sql.query(
-    [`stop replica ${CHANNEL}`, `reset replica all ${CHANNEL}`, waitForReplicas(false), ...more].join('; '),
-  );
+  await sql.query([`stop replica ${CHANNEL}`, `reset replica all ${CHANNEL}`, ...more].join('; '));
 }
 
 /**

@@ -59,6 +59,7 @@ export async function readState(sql: Sql, before = ''): Promise<MysqlState> {
     Object.entries(SAFE_VALUES[kind]).flatMap(([name, isSafe]) =>
       isSafe(variables[name] ?? '') ? [] : name,
     );
+  const waits = variables.rpl_semi_sync_source_enabled === 'ON';
   const upstream = upstreamOf(row, received);
   return {
     ...common,
@@ -69,9 +70,10 @@ export async function readState(sql: Sql, before = ''): Promise<MysqlState> {
     isOriginal: gtid === '',
     hasUnapplied: countMissing(received, [gtid]) > 0n,
     filters: [...unsafe('filters'), ...common.filters],
-    fallbacks: unsafe('fallbacks'),
+    // The agent itself shortens the timeout of a demoted primary.
+    fallbacks: waits && !common.isWritable ? [] : unsafe('fallbacks'),
     unsynced: unsafe('unsynced'),
-    waits: variables.rpl_semi_sync_source_enabled === 'ON',
+    waits,
     acknowledging: Number(variables.rpl_semi_sync_source_clients ?? 0),
     waiting: Number(variables.rpl_semi_sync_source_wait_sessions ?? 0),
     acknowledges: variables.rpl_semi_sync_replica_enabled === 'ON' && upstream?.isReceiving === true,

@@ -26,6 +26,8 @@ const DATABASES: Readonly<Record<string, ReplicatedDatabase>> = {
 };
 /** Lets the agents finish what follows the previous switchover. Milliseconds. */
 const SETTLE_MS = 5000;
+/** A client that waited longer would add the second after which TCP repeats a connection request. */
+const CLIENT_TIMEOUT_MS = 300;
 
 const { values } = parseArgs({
   options: {
@@ -61,8 +63,9 @@ for (const name of values.database.split(',')) {
       await pause(SETTLE_MS);
       const consumer =
         name === 'postgres-consumer' ? await attachConsumer(cluster, `round${round}`) : undefined;
-      const { awayMs, lost } = await cluster.underWriteLoad((primary) =>
-        cluster.room.machine(primary).holdfast('db switchover', 120_000),
+      const { awayMs, lost } = await cluster.underWriteLoad(
+        (primary) => cluster.room.machine(primary).holdfast('db switchover', 120_000),
+        CLIENT_TIMEOUT_MS,
       );
       consumer?.kill();
       console.log(
