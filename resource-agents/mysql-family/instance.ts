@@ -12,7 +12,7 @@ import { filterFlags, filterReason } from './filters.ts';
 import type { Context } from './flavor.ts';
 import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
-import { isVerified, readRecordFor, refusalToFollow } from './lineage.ts';
+import { isVerified, readRecordFor, refusalToFollow, wasGivenUp } from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
 import { pendingOptions } from './pending-restart.ts';
 import { discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
@@ -159,9 +159,11 @@ export class Instance {
   async #bringUp(): Promise<void> {
     const context = this.#context;
     await makeEmptyDatabase(context);
-    // Without semi-synchronous replication, the transactions that this recovery rolls back may have been acknowledged.
+    // Unless the primary has every acknowledged commit, this recovery could roll back the only copy of one.
     const mayRollBack =
-      context.parameters.synchronous !== 'off' && (await this.#primaryAddress()) !== undefined;
+      context.parameters.synchronous !== 'off' &&
+      (await this.#primaryAddress()) !== undefined &&
+      !wasGivenUp(context.nodeName ?? '', await this.board.readRecord());
     await this.#reportRecovering(true);
     if (await startServer(context, mayRollBack ? context.flavor.rollbackOptions : [])) await this.#join();
     else {

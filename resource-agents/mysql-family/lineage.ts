@@ -20,6 +20,14 @@ export function isVerified(
   return isUnchanged || record.shutdown === state.gtid;
 }
 
+/** Returns true if a promotion has accepted the loss of commits that only this node may have. */
+export function wasGivenUp(node: string, record: ReplicationRecord | undefined): boolean {
+  return (
+    record?.promotions.some(({ lost, keptIn }) => lost === undefined && keptIn?.startsWith(`${node}:`)) ??
+    false
+  );
+}
+
 /** Reads the record, after correcting its position or taking over that of a deleted resource with this data. */
 export async function readRecordFor(
   { flavor }: Context,

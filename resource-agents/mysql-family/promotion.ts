@@ -54,7 +54,9 @@ export async function promote(context: Context, instance: Instance): Promise<voi
   const { serverId, since, isFirst } = flavor.planPromotion(state, before, positions);
   // No commit is lost if the previous primary was reachable with its data, since it was demoted or is this server.
   const isKnown = before ? states.has(before.primary) && !chosen.mayLose : isFirst;
-  const loss = isKnown ? { lost: 0n } : {};
+  const givenUp =
+    before && chosen.mayLose ? { keptIn: `${before.primary}:${context.parameters.datadir}` } : {};
+  const loss = isKnown ? { lost: 0n } : givenUp;
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
   // Clear the empty marker before writing the record. Otherwise, after a crash, the record would wait forever for this
@@ -228,9 +230,9 @@ async function waitForReplicas(
     const address = await addresses.of(node);
     if (address === undefined) return false;
     const sql = new Sql(context, address);
-    if (!(await waitForGtid(sql, own.gtid, CATCH_UP_SECONDS))) return false;
-    const { position } = await readReplicationState(sql);
-    return replication.compareData(position, own.position) === 'same';
+    const isSame = async () =>
+      replication.compareData((await readReplicationState(sql)).position, own.position) === 'same';
+    return (await isSame()) || ((await waitForGtid(sql, own.gtid, CATCH_UP_SECONDS)) && isSame());
   };
   let others: CopyReport[] = [];
   let complete: string[] = [];

@@ -64,7 +64,8 @@ export async function recordLoss(
   const record = await board.readRecord();
   const [before, last] = record?.promotions.slice(-2) ?? [];
   if (!record || !last || before?.node !== context.nodeName || last.lost !== undefined) return;
-  const note = { ...last, lost, ...(keptIn === undefined ? {} : { keptIn }) };
+  const { keptIn: _, ...promotion } = last;
+  const note = { ...promotion, lost, ...(keptIn === undefined ? {} : { keptIn }) };
   const promotions = [...record.promotions.slice(0, -1), note];
   await board
     .writeRecord(record, { ...record, revision: record.revision + 1, promotions })

@@ -1,4 +1,5 @@
 import { replication } from '@holdfast/agent-sdk';
+import { replicationRecordFromText, replicationRecordToText } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import {
   isOriginal,
@@ -10,7 +11,7 @@ import {
 import { lostCommits } from '../mariadb/lineage.ts';
 import type { Context } from '../mariadb/parameters.ts';
 import { configuredFilters } from '../mysql-family/filters.ts';
-import { isVerified } from '../mysql-family/lineage.ts';
+import { isVerified, wasGivenUp } from '../mysql-family/lineage.ts';
 import type { ReplicationState } from '../mysql-family/replication-state.ts';
 import { replicaServerId } from '../mysql-family/server.ts';
 
@@ -22,7 +23,7 @@ const FIRST = replication.promotedRecord(undefined, {
   since: positionAfterPromotion(at('0-1-10'), 5_000_000),
   lost: 0n,
 });
-const second = (loss: { lost?: bigint }) =>
+const second = (loss: { lost?: bigint; keptIn?: string }) =>
   replication.promotedRecord(FIRST, {
     node: 'n2',
     atMs: 0,
@@ -44,6 +45,16 @@ test('a last primary is verified only at the position at which it was demoted', 
   const last = { node: 'n1', role: 'replica', atMs: 0, shown: state.gtid, verified: true } as const;
   expect(isVerified(state, FIRST, { ...last, cutAt: 1 })).toBe(true);
   expect(isVerified(state, FIRST, { ...last, cutAt: 0 })).toBe(false);
+});
+
+test('a primary counts as given up from a promotion that may lose commits until its loss is known', () => {
+  const keptIn = 'n1:/var/lib/mysql';
+  const stored = replicationRecordFromText(replicationRecordToText(second({ keptIn })));
+  expect([wasGivenUp('n1', stored), wasGivenUp('n3', stored)]).toEqual([true, false]);
+  expect([wasGivenUp('n1', second({})), wasGivenUp('n1', second({ lost: 2n, keptIn }))]).toEqual([
+    false,
+    false,
+  ]);
 });
 
 test('commits count as lost if a lossless promotion lacks them, except on the primary that it replaced', () => {

@@ -24,6 +24,8 @@ const DATABASES: Readonly<Record<string, ReplicatedDatabase>> = {
   mariadb: holdfastMariadb,
   mysql: holdfastMysql,
 };
+/** The virtual IP of the examples. The fixtures use Debian's slower agent. */
+const VIP = `primitive vip ocf:holdfast:vip params ip=${VIRTUAL_IP} cidr_netmask=24 nic=eth2 op monitor interval=10s`;
 /** Lets the agents finish what follows the previous switchover. Milliseconds. */
 const SETTLE_MS = 5000;
 /** A client that waited longer would add the second after which TCP repeats a connection request. */
@@ -58,6 +60,7 @@ for (const name of values.database.split(',')) {
   const cluster = new DatabaseCluster(database);
   try {
     await cluster.open();
+    await cluster.room.configure(VIP);
     for (let round = 1; round <= Number(values.rounds); round++) {
       await cluster.ready();
       await pause(SETTLE_MS);

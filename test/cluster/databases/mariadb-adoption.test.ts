@@ -216,6 +216,19 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       expect(await until('a primary', 90_000, () => databases.promoted())).toBe(primary.name);
     });
 
+    test('accepts writes with synchronous=strict although every replica is filtered', async () => {
+      await holdfast('resource param db set synchronous strict');
+      const withoutReplica = /(because of a binary log filter.*){2}/;
+      await prints('db status', new RegExp(`commits wait for 1 of .*${withoutReplica.source}`));
+      await until('a commit', 60_000, async () => {
+        await sql(room.machine((await databases.promoted()) ?? ''), 'replace into app.written values (-1)');
+        return true;
+      });
+      await prints('db status', /safe to lose: any one of m\d, m\d(?!,)/);
+      await holdfast('resource param db set synchronous on');
+      await prints('db status', withoutReplica);
+    });
+
     test.skipIf(!existsSync('/usr/bin/mariadb-backup'))(
       'is restored from a backup as the manual says',
       async () => {

@@ -15,7 +15,7 @@ export interface PromotionNote {
    * Absent until the previous primary returns, because only then is it known.
    */
   readonly lost?: bigint;
-  /** Where the lost data was saved, as `NODE:PATH`. */
+  /** Where the lost data was saved, as `NODE:PATH`. Without `lost`: the data that was given up. */
   readonly keptIn?: string;
 }
 
@@ -59,12 +59,7 @@ export function isReplicationReport(name: string): boolean {
 /** Returns the record after a promotion. No other replica has the new primary's commits yet. */
 export function promotedRecord(
   before: ReplicationRecord | undefined,
-  promotion: {
-    readonly node: string;
-    readonly atMs: number;
-    readonly since?: DataPosition;
-    readonly lost?: bigint;
-  },
+  promotion: Omit<PromotionNote, 'term'> & { readonly since?: DataPosition },
 ): ReplicationRecord {
   const { since = before?.since, ...note } = promotion;
   const term = (before?.term ?? 0) + 1;
