@@ -132,8 +132,9 @@ export interface Seeding {
   install(context: Context): Promise<boolean>;
   /** Returns true if the server has exited as a step of the copy, and starts it again if that is due. */
   resumeAfterExit?(context: Context): Promise<boolean>;
-  /** Attend to and cancel the primary's side of the transfers. */
+  /** Does the primary's part of the transfers. Called in each of its monitors. */
   serve?(context: Context): Promise<void>;
+  /** Cancels the transfers that this node is sending. */
   stopServing?(context: Context): Promise<void>;
   /** Called with the position of a replica in each of its monitors. */
   noteProgress?(context: Context, gtid: string): void;

@@ -20,7 +20,8 @@ const IS_REQUESTED = `exists (select 1 from information_schema.processlist
 const ENABLE = 'set global rpl_semi_sync_source_enabled=on';
 /** Returns the bytes that clones have sent, or NULL unless a commit is waiting and no replica can acknowledge it. */
 const PROGRESS = `
-select sum(variable_value) as sent from performance_schema.status_by_thread join performance_schema.threads using (thread_id)
+select sum(variable_value) as sent
+from performance_schema.status_by_thread join performance_schema.threads using (thread_id)
 where variable_name = 'Bytes_sent' and processlist_command = 'clone'
   and exists (select 1 from performance_schema.threads where processlist_state like 'Waiting for semi-sync ACK%')
   and exists (select 1 from performance_schema.global_status

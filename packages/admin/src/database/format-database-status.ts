@@ -81,7 +81,7 @@ function promotionText(
     lost === undefined
       ? 'data loss unknown until the previous primary returns'
       : `${amountText(lost, unit)} lost`;
-  const saved = keptIn === undefined ? '' : `, saved in ${keptIn}`;
+  const saved = keptIn === undefined || lost === undefined ? '' : `, saved in ${keptIn}`;
   return `${node} promoted ${formatAge(nowMs - atMs)} ago: ${cost}${saved}`;
 }
 
