@@ -28,19 +28,10 @@ export function choosePrimary(
 
 /** Explains to the operator why no replica can be promoted. */
 export function refusalText(
-  { why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>,
+  refusal: Extract<replication.ChosenCopy, { kind: 'refused' }>,
   record: replication.ReplicationRecord | undefined,
 ): string {
-  const names = nodes.join(', ');
-  const remedy = record ? '' : ' (to give up a node, lower clone-max and restart the resource)';
-  const waiting = names ? `; waiting for ${names}${remedy}` : '';
-  const texts: Partial<Record<typeof why, string>> = {
-    'primary-lives': `${names} is still accepting writes`,
-    'too-few': `the reachable replicas may be missing the latest commits${waiting}`,
-    diverged: `the GTID histories of ${names || 'the instances'} have diverged`,
-    stalled: `the relay log is not being applied on ${names}`,
-    lagging: `no replica is known to be within the lag limit${waiting}`,
-    'no-data': `no reachable instance has data${waiting}`,
-  };
-  return texts[why] ?? replication.refusalReason({ kind: 'refused', why, nodes });
+  const awaitsNode = !record && refusal.nodes.length > 0 && ['too-few', 'no-data'].includes(refusal.why);
+  const remedy = awaitsNode ? ' (to give up a node, lower clone-max and restart the resource)' : '';
+  return `${replication.refusalReason(refusal)}${remedy}`;
 }

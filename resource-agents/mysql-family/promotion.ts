@@ -317,7 +317,10 @@ async function collectFinalPositions(
         ...(isVerified(state, record, report) ? { verified: true } : {}),
       };
     } catch (error) {
-      const own = !isOwn && error instanceof RefusedError && (await nextReport(context, board, node, cutAt));
+      const isRefused = !isOwn && error instanceof RefusedError;
+      // The replication user does not exist before the first promotion, and no replica has had a primary to follow.
+      if (isRefused && !record && report.cutAt === cutAt) return report;
+      const own = isRefused && (await nextReport(context, board, node, cutAt));
       if (own) return own;
       // A replica that does not respond is reported without a position.
       context.log('warn', `cannot determine the GTID position of ${node}: ${(error as Error).message}`);

@@ -12,7 +12,8 @@ const NO_LOGIN_FILE = { MYSQL_TEST_LOGIN_FILE: '/nonexistent' };
 const FREE_CONNECTION_MS = 1500;
 /** Matches error 1040 in both forms. The client uses the second if the error arrives in place of the greeting. */
 const TOO_MANY_CONNECTIONS = /^ERROR (1040 |\d+ \(\w+\): Received error packet .* 1040 - )/;
-const ACCESS_DENIED = /^ERROR (1045|1698) /;
+/** Matches a wrong password or an unknown host or user. MySQL 8.4 may blame a missing plugin for an unknown user. */
+const ACCESS_DENIED = /^ERROR (\d+ \(\w+\): Received error packet .* )?(1045|1130|1524|1698) /;
 
 /** The server has refused the connection. It is therefore alive, and has run none of the statements. */
 export class RefusedError extends AgentError {}

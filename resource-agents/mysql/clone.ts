@@ -51,6 +51,8 @@ async function copy(context: Context, address: string): Promise<void> {
   if (problem) throw new AgentError(problem);
   const donor = `${quoted(replication_user)}@${quoted(address)}:${port}`;
   const statements = [
+    // A repeated clone must first drop the databases of the previous one.
+    context.flavor.statements.allowAdministrator,
     `set global clone_valid_donor_list=${quoted(`${address}:${port}`)}, global clone_ssl_ca=${quoted(tls_ca)}`,
     `clone instance from ${donor} identified by ${quoted(replication_password)} require ssl`,
   ];

@@ -53,6 +53,8 @@ export const MYSQL: Flavor<MysqlState> = {
   prepareInstallation,
   requiredOptions: () => [
     ...PLUGINS.map((name) => `--plugin-load-add=${name}.so`),
+    // The plugins with the old names exclude those with the new ones.
+    ...['master', 'slave'].map((name) => `--loose-rpl-semi-sync-${name}=OFF`),
     '--performance-schema=ON',
     '--super-read-only=ON',
     '--gtid-mode=ON',

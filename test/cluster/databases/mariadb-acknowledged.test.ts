@@ -121,7 +121,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       await prints(
         replicasOf(primary)[0]!,
         'status',
-        new RegExp(`the reachable replicas may be missing the latest commits; waiting for ${primary}(?!,)`),
+        new RegExp(`the reachable instances may be missing the latest commits; waiting for ${primary}(?!,)`),
       );
       await expect(databases.queryPrimary(databases.database.write.statement(0))).rejects.toThrow();
       room.power.keepsOff.clear();

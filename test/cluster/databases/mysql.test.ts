@@ -1,6 +1,7 @@
 // @module-tag soak
 
-import { readdirSync } from 'node:fs';
+import { appendFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { hasMysql, MYSQL_CLIENT, MYSQL_SERVER } from '../../../resource-agents/test/installed-mysql.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
@@ -200,5 +201,56 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
       async () => ![undefined, primary.name].includes(await databases.promoted()),
     );
     await awaitRebuild(primary);
+  });
+});
+
+describe.skipIf(reason)('an existing MySQL primary with a replica', () => {
+  const settings =
+    'gtid_mode = ON\nenforce_gtid_consistency = ON\nlog_bin = /srv/logs/bin\nrelay_log = old-relay\n';
+  const databases = new DatabaseCluster({
+    ...holdfastMysql,
+    configuration: `${holdfastMysql.configuration.replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
+    prepare: async (room) => {
+      await holdfastMysql.prepare(room);
+      const [m1, m2] = room.machines as [Machine, Machine];
+      const plugins = ['master', 'slave'].map(
+        (name) => `install plugin rpl_semi_sync_${name} soname 'semisync_${name}.so'`,
+      );
+      const create = async (machine: Machine, index: number) => {
+        appendFileSync(join(machine.disk, 'my.cnf'), `${settings}server_id = ${index + 1}\n`);
+        await machine.script(`install -d -o mysql /srv/logs && ${PLAIN_SERVER}`);
+        await sql(machine, plugins.join(';'));
+      };
+      await Promise.all([m1, m2].map(create));
+      await sql(
+        m1,
+        "create user old identified by 'old'; grant replication slave on *.* to old; create database old",
+      );
+      await sql(
+        m2,
+        `change replication source to source_host='10.77.0.1', source_user='old', source_password='old', source_ssl=1,
+        source_auto_position=1; start replica; do wait_for_executed_gtid_set('${await sql(m1, 'select @@gtid_executed')}', 30)`,
+      );
+      await Promise.all([m1, m2].map((each) => each.script(SHUT_DOWN)));
+    },
+  });
+  const { room } = databases;
+  const awaitHealthy = () =>
+    until('a synchronous replica', 150_000, async () => {
+      await pause(1000);
+      expect(await room.machine('m1').holdfast('db status')).toMatch(/safe to lose: any one of m\d, m\d/);
+      return databases.promoted();
+    });
+
+  beforeAll(() => databases.open());
+  afterAll(() => databases.close());
+
+  test('is adopted with its old plugins, and a replica is rebuilt despite its old binary logs', async () => {
+    const replica = room.machine((await awaitHealthy()) === 'm1' ? 'm2' : 'm1');
+    expect((await room.status()).failures).toEqual([]);
+    expect(room.machines.filter(isSetAside)).toEqual([]);
+    await replica.holdfast(`db reinit ${replica.name}`, 180_000);
+    await awaitHealthy();
+    expect(await sql(replica, "show databases like 'old'")).toBe('old');
   });
 });

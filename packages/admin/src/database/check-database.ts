@@ -76,7 +76,13 @@ export function checkDatabase(
   const chosen = choice.kind === 'chosen' ? choice.node : null;
   const primary = isServing ? record.primary : chosen;
   const found = reports.map((each) => nodeData(each, reports, record));
-  const refusal = primary === null && choice.kind === 'refused' ? refusalReason(choice) : null;
+  const reason = primary === null && choice.kind === 'refused' ? refusalReason(choice) : null;
+  const unread = reports
+    .filter(({ role, position }) => role === 'replica' && !position)
+    .map(({ node }) => node);
+  const isUndecided = choice.kind === 'refused' && choice.why === 'no-data' && unread.length > 0;
+  const refusal =
+    reason !== null && isUndecided ? `the data on ${unread.join(', ')} must be read first` : reason;
   return {
     id,
     nodes: found,
