@@ -68,6 +68,8 @@ export function filterFlags(
     const trouble = `${LACKS_CHANGES} ${reason}: remove the setting, then rebuild this replica`;
     return { incomplete: true, stalled: true, trouble };
   }
+  if (role === 'replica' && state.upstream?.isDelayed)
+    return { incomplete: true, stalled: true, trouble: 'it has a replication delay, so it cannot take over' };
   const configured = role === 'primary' ? configuredFilters(context, startedOptions(context)) : [];
   const names = [...new Set([...configured, ...state.filters, ...state.fallbacks, ...state.unsynced])];
   if (names.length === 0) return {};

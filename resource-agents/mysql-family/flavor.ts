@@ -52,7 +52,7 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   /** Removes stored settings that would override these command-line options. */
   enforceOptions?(context: Context, options: readonly string[]): void;
   /** Ends whatever would delay the shutdown of a replica. */
-  prepareShutdown?(context: Context, sql: Sql): Promise<void>;
+  prepareShutdown?(context: Context, sql: Sql): Promise<unknown>;
 
   /** @throws ArgumentError if the data directory belongs to another kind of server */
   rejectForeignData(context: Context): void;

@@ -37,7 +37,7 @@ import {
   startServer,
   stopServer,
 } from './server.ts';
-import { Sql, TooManyConnectionsError } from './sql.ts';
+import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 /** Delay of the promotion score's removal at a stop, so that the transition it triggers does not delay a promotion. */
 const STOP_DELAY_MS = 5000;
@@ -105,14 +105,16 @@ export class Instance {
       state = await readReplicationState(this.sql);
     } catch (error) {
       if (await awaitsRestart()) return 'running';
-      const isFull = error instanceof TooManyConnectionsError;
-      const warning = isFull
-        ? 'too many connections: the connection reserved for administrators is also in use'
-        : 'the server is not responding';
+      const isAlive = error instanceof RefusedError;
+      const refusal =
+        error instanceof TooManyConnectionsError
+          ? 'too many connections: the connection reserved for administrators is also in use'
+          : 'the server denies access to admin_user: check admin_password';
+      const warning = isAlive ? refusal : 'the server is not responding';
       // Report even if the monitor fails, or the stale report would count until the stop, which may take long.
       if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning));
-      // The connection limit is not a failure: a failover would move the same clients to a server with the same limit.
-      if (!isFull) failWhileRunning(error);
+      // A refusal is not a failure: the next primary would have the same clients, limit and password.
+      if (!isAlive) failWhileRunning(error);
       return wasWritable(context) ? 'promoted' : 'running';
     }
     rememberWritable(context, state.isWritable);
@@ -128,7 +130,7 @@ export class Instance {
     const last = (await this.board.reports()).find(({ node }) => node === this.#context.nodeName);
     if (!wasWritable(this.#context)) await this.board.setPromotionScore(undefined);
     if (!last) return;
-    const { cutAt: _, ...known } = last;
+    const { cutAt: _, lagMs: __, ...known } = last;
     const unfit = last.role === 'replica' ? ({ incomplete: true, stalled: true } as const) : {};
     await this.board.report({ ...known, ...unfit, trouble: warning });
   }
@@ -328,15 +330,16 @@ export class Instance {
       );
     }
     const isAsync = context.parameters.synchronous === 'off';
+    const isFit = !upstream?.isDelayed && (!isFiltered || context.parameters.synchronous === 'strict');
     const now = await ensureReplicating(context, this.sql, {
       state,
       source,
-      mayAcknowledge: isNamed && !isAsync && (!isFiltered || context.parameters.synchronous === 'strict'),
+      mayAcknowledge: isNamed && !isAsync && isFit,
     });
     // Clear the marker, so that a cancelled rebuild does not wipe a healthy replica at a later start.
     if (hasProof(context, now)) rmSync(rebuildMarker(context), { force: true });
     await this.#report(now, 'replica');
-    if (!now.upstream?.isApplying || filterReason(context, now))
+    if (!now.upstream?.isApplying || now.upstream.isDelayed || filterReason(context, now))
       await this.board.setPromotionScore(undefined);
     // Leave the score unchanged while disconnected: the primary may be down, and failover needs the score.
     else if (now.upstream.isConnected)

@@ -48,6 +48,8 @@ export interface Upstream {
   /** The transactions received, in the format of `gtid`. */
   readonly received: string;
   readonly lagMs: number | undefined;
+  /** Whether the DBA has made the replica apply each transaction late. */
+  readonly isDelayed: boolean;
 }
 
 /** Semi-sync timeout in milliseconds, effectively infinite: only the agent may fall back to asynchronous. */
@@ -106,6 +108,7 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
     problem: row.Last_SQL_Error || row.Last_IO_Error || '',
     received,
     lagMs: seconds === 'NULL' ? undefined : Number(seconds) * 1000,
+    isDelayed: Number(row.SQL_Delay) > 0,
   };
 }
 
@@ -134,7 +137,12 @@ export async function drainRelayLog(sql: Sql, applyMs: number): Promise<Replicat
     ...(state.upstream?.isReceiving ? [statements.stopReceiving] : []),
   ];
   if (steps.length > 0) state = await sql.flavor.readState(sql, `${steps.join('; ')};`);
-  while (state.upstream?.isApplying && state.hasUnapplied && performance.now() < endMs) {
+  while (
+    state.upstream?.isApplying &&
+    !state.upstream.isDelayed &&
+    state.hasUnapplied &&
+    performance.now() < endMs
+  ) {
     await waitForGtid(sql, state.upstream.received, POLL_SECONDS);
     state = await readReplicationState(sql);
   }

@@ -10,6 +10,8 @@ import { type MysqlState, readState } from './read-state.ts';
 
 /** The agent leaves other replication channels alone. */
 const CHANNEL = "for channel ''";
+/** Ends replication and deletes the relay log. */
+const RESET = `stop replica ${CHANNEL}; reset replica all ${CHANNEL}`;
 const PLUGINS = ['semisync_source', 'semisync_replica', 'mysql_clone', 'auth_socket'];
 /** A replica skips the events that have its own server ID, so a primary has one that no replica has. */
 const FIRST_PRIMARY_ID = 1_000_001;
@@ -77,7 +79,7 @@ export const MYSQL: Flavor<MysqlState> = {
   ],
   eventScheduler: (context, configured) => persistedValue(context, 'event_scheduler') ?? configured ?? 'on',
   enforceOptions: removePersistedOverrides,
-  prepareShutdown: abandonPartialTransaction,
+  prepareShutdown: stopReceiving,
 
   rejectForeignData,
   // The binary log lacks the GTIDs that a clone or a dump has brought, and only the server can read its own table.
@@ -87,13 +89,12 @@ export const MYSQL: Flavor<MysqlState> = {
 
   readState,
   replicateFrom,
-  detach: (context, sql, serverId, first) =>
-    resetReplica(context, sql, [
-      waitForReplicas(false),
-      `set global server_id=${serverId}`,
-      ALLOW_ADMINISTRATOR,
-      first,
-    ]),
+  async detach(context, sql, serverId, first) {
+    await stopReceiving(context, sql);
+    await sql.query(
+      `${RESET}; ${waitForReplicas(false)}; set global server_id=${serverId}; ${ALLOW_ADMINISTRATOR}; ${first}`,
+    );
+  },
 
   includes: (positions, wanted) => countMissing(wanted, positions) === 0n,
   countErrant,
@@ -118,8 +119,9 @@ function acknowledge(isOn: boolean): string {
   return `set global rpl_semi_sync_replica_enabled=${isOn ? 'on' : 'off'}`;
 }
 
-function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: Source): Promise<void> {
+async function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: Source): Promise<void> {
   const { port, replication_user, replication_password, tls_ca } = context.parameters;
+  const delay = await stopReceiving(context, sql);
   const source = [
     `source_host=${quoted(address)}`,
     `source_port=${port}`,
@@ -133,34 +135,37 @@ function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: So
     // Without a limit. MySQL 8.4 gives up after 10 attempts by default.
     'source_retry_count=0',
     'source_heartbeat_period=2',
+    `source_delay=${delay}`,
   ];
-  return resetReplica(context, sql, [
+  const statements = [
+    RESET,
     // Disabling semi-sync on a demoted primary takes a second, so that is left to its next monitor.
     `${SET_TIMEOUT}=cast(if(@@global.rpl_semi_sync_source_enabled, 0, ${SEMI_SYNC_TIMEOUT_MS}) as unsigned)`,
     acknowledge(acknowledges),
     `change replication source to ${source.join(', ')} ${CHANNEL}`,
     `start replica ${CHANNEL}`,
-  ]);
-}
-
-/** Ends replication and deletes the relay log, then runs more statements. */
-async function resetReplica(context: Context, sql: Sql, more: readonly string[]): Promise<void> {
-  await abandonPartialTransaction(context, sql);
-  await sql.query([`stop replica ${CHANNEL}`, `reset replica all ${CHANNEL}`, ...more].join('; '));
+  ];
+  await sql.query(statements.join('; '));
 }
 
 /**
  * Stops receiving, and kills a multithreaded applier that has begun a transaction whose end has not arrived. STOP
- * REPLICA and a shutdown would wait for that end for 60 s.
+ * REPLICA and a shutdown would wait for that end for 60 s. Returns the replication delay, which a reset discards.
  */
-async function abandonPartialTransaction(context: Context, sql: Sql): Promise<void> {
+async function stopReceiving(context: Context, sql: Sql): Promise<number> {
   const find = `select max(processlist_id) as id from performance_schema.replication_applier_status_by_coordinator
     join performance_schema.replication_connection_status using (channel_name)
     join performance_schema.threads on threads.thread_id = replication_applier_status_by_coordinator.thread_id
     where channel_name = '' and processing_transaction like '%:%'
       and not gtid_subset(processing_transaction, received_transaction_set)`;
-  const { id = 'NULL' } = await sql.query(`stop replica io_thread ${CHANNEL}; ${find}`);
-  if (id === 'NULL') return;
-  await sql.attempt(`kill ${BigInt(id)}`);
-  await context.waitUntil(async () => !(await readState(sql)).upstream?.isApplying, ROLLBACK_MS);
+  const readDelay = `select desired_delay as delay from performance_schema.replication_applier_configuration
+    where channel_name = ''`;
+  const { id = 'NULL', delay = 0 } = await sql.query(
+    `stop replica io_thread ${CHANNEL}; ${find}; ${readDelay}`,
+  );
+  if (id !== 'NULL') {
+    await sql.attempt(`kill ${BigInt(id)}`);
+    await context.waitUntil(async () => !(await readState(sql)).upstream?.isApplying, ROLLBACK_MS);
+  }
+  return Number(delay);
 }

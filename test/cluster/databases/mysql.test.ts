@@ -142,6 +142,35 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     expect(room.machines.filter(isSetAside)).toEqual([]);
   });
 
+  test('does not count on a delayed replica, which keeps its delay in a switchover', async () => {
+    const { replica, other } = await awaitHealthy();
+    const delay = (seconds: number) =>
+      sql(
+        replica,
+        `stop replica sql_thread; change replication source to source_delay=${seconds}; start replica`,
+      );
+    await delay(3600);
+    await prints('db status', new RegExp(`commits wait for ${other.name} .*it has a replication delay`));
+    await holdfast('db switchover');
+    await prints(
+      'db status',
+      new RegExp(
+        `${replica.name} replica [^;]*replicating from ${other.name};[^;]*;? it has a replication delay`,
+      ),
+    );
+    await delay(0);
+  });
+
+  test("keeps the servers running when the administrator's password is changed", async () => {
+    const { primary } = await awaitHealthy();
+    const pid = await databases.serverPid(primary.name);
+    await sql(primary, "alter user root@localhost identified by 'new'");
+    await prints('db status', /(denies access to admin_user.*){3}/);
+    await primary.script(`${CLIENT} -pnew -e "alter user root@localhost identified by ''"`);
+    await awaitHealthy();
+    expect(await databases.serverPid(primary.name)).toBe(pid);
+  });
+
   test('rebuilds a replica with an errant transaction, and keeps its data', async () => {
     const { replica } = await awaitHealthy();
     await sql(replica, 'set global super_read_only = off; insert into old.kept values (99)');

@@ -67,8 +67,14 @@ export function blocksCommits(
 ): boolean {
   const primary = reports.find(({ role }) => role === 'primary');
   if (!primary || parameter('synchronous') !== 'strict') return false;
+  // A replica that is following and synchronous acknowledges commits even if it could not be promoted.
+  const acknowledges = (each: CopyReport) =>
+    each.sync === 'waits' && each.lagMs !== undefined && each.incomplete && !isStaleReport(each, nowMs);
   const healthy = reports.filter(
-    (each) => each.role === 'replica' && !lost.includes(each.node) && !replicaProblem(each, nowMs),
+    (each) =>
+      each.role === 'replica' &&
+      !lost.includes(each.node) &&
+      (!replicaProblem(each, nowMs) || (acknowledges(each) && !lost.includes(primary.node))),
   );
   // If the primary is lost, one replica is promoted and no longer counts as a replica.
   const replicas = healthy.length - (lost.includes(primary.node) ? 1 : 0);
