@@ -12,8 +12,14 @@ const NO_LOGIN_FILE = { MYSQL_TEST_LOGIN_FILE: '/nonexistent' };
 const FREE_CONNECTION_MS = 1500;
 /** Matches error 1040 in both forms. The client uses the second if the error arrives in place of the greeting. */
 const TOO_MANY_CONNECTIONS = /^ERROR (1040 |\d+ \(\w+\): Received error packet .* 1040 - )/;
-/** Matches a wrong password or an unknown host or user. MySQL 8.4 may blame a missing plugin for an unknown user. */
-const ACCESS_DENIED = /^ERROR (\d+ \(\w+\): Received error packet .* )?(1045|1130|1524|1698) /;
+/**
+ * Matches an unknown host or user, a wrong or expired password, and a locked account. MySQL 8.4 may blame a missing
+ * plugin for an unknown user.
+ */
+const ACCESS_DENIED =
+  /^ERROR (\d+ \(\w+\): Received error packet .* )?(1045|1130|1524|1698|1820|1862|3118|3955|4151) /;
+/** What MySQL's client prints on standard output instead of error 1862. */
+const EXPIRED = 'Please use --connect-expired-password';
 
 /** The server has refused the connection. It is therefore alive, and has run none of the statements. */
 export class RefusedError extends AgentError {}
@@ -81,6 +87,8 @@ export class Sql {
 
   async #queryOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
     const { code, stdout, stderr } = await this.#run(statements, timeoutMs);
+    if (code !== 0 && stdout.startsWith(EXPIRED))
+      throw new RefusedError(`the password for ${this.#address ?? 'the local server'} has expired`);
     if (code !== 0) {
       const lastLine = stderr.trim().split('\n').at(-1) || `no response within ${timeoutMs} ms`;
       const message = `query on ${this.#address ?? 'the local server'} failed: ${lastLine}`;

@@ -225,8 +225,8 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     const position = (gtid: string) => `printf 'binlog.000001\\t4\\t${gtid}\\n' > xtrabackup_binlog_info`;
     test.each([
       ['has no position', 'rm xtrabackup_*info', 'the backup has no GTID position'],
-      ['has diverged', position('0-1000001-99999999'), 'not in the history of the primary'],
-      ['is older than the binary log', position('0-1000001-1'), 'the binary log of the primary starts after'],
+      ['has diverged', position('0-FIRST-99999999'), 'not in the history of the primary'],
+      ['is older than the binary log', position('0-FIRST-1'), 'the binary log of the primary starts after'],
       [
         'is damaged',
         'truncate -s 100 ibdata1',
@@ -241,7 +241,9 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
         );
         return !(await sql(primary, 'show binary logs')).includes('binlog.000001');
       });
-      await provide(replica, `${RESTORE} && cd "$HOLDFAST_DATADIR" && ${damage}`);
+      const serverIds = (await sql(primary, 'select @@gtid_binlog_state')).match(/(?<=\b0-)\d+/g) ?? [];
+      const step = damage.replace('FIRST', String(Math.min(...serverIds.map(Number))));
+      await provide(replica, `${RESTORE} && cd "$HOLDFAST_DATADIR" && ${step}`);
       expect(await rebuild(replica)).toMatch(new RegExp(`${message}.*\\n.*from mariadb-backup`));
     });
   });

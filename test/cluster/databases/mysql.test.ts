@@ -161,16 +161,6 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await delay(0);
   });
 
-  test("keeps the servers running when the administrator's password is changed", async () => {
-    const { primary } = await awaitHealthy();
-    const pid = await databases.serverPid(primary.name);
-    await sql(primary, "alter user root@localhost identified by 'new'");
-    await prints('db status', /(denies access to admin_user.*){3}/);
-    await primary.script(`${CLIENT} -pnew -e "alter user root@localhost identified by ''"`);
-    await awaitHealthy();
-    expect(await databases.serverPid(primary.name)).toBe(pid);
-  });
-
   test('rebuilds a replica with an errant transaction, and keeps its data', async () => {
     const { replica } = await awaitHealthy();
     await sql(replica, 'set global super_read_only = off; insert into old.kept values (99)');
@@ -230,6 +220,22 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
       async () => ![undefined, primary.name].includes(await databases.promoted()),
     );
     await awaitRebuild(primary);
+  });
+
+  test("keeps the servers running while the administrator's password is wrong or has expired", async () => {
+    const { primary, replica } = await awaitHealthy();
+    const pids = () => Promise.all(room.machines.map(({ name }) => databases.serverPid(name)));
+    const before = await pids();
+    await sql(
+      replica,
+      'set global super_read_only = off; set sql_log_bin = 0; alter user root@localhost password expire',
+    );
+    await prints('db status', 'denies access to admin_user');
+    await sql(primary, "alter user root@localhost identified by 'new'");
+    await prints('db status', /(denies access to admin_user.*){3}/);
+    expect(await pids()).toEqual(before);
+    await holdfast('resource param db set admin_password new');
+    await prints('db status', /safe to lose: any one of m\d, m\d, m\d/);
   });
 });
 

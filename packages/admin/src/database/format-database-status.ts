@@ -46,7 +46,7 @@ function votesText({ name, voters, majority, available }: ReplicaSetState): stri
 function rowOf(report: CopyReport, nowMs: number): string[] {
   const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = report;
   const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
-  const delayAlone = report.replicaSet && lagMs !== undefined ? delay : '';
+  const delayAlone = lagMs !== undefined ? delay : '';
   const behind = lag === undefined ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
   const notes = [
     upstream && role !== 'building' ? `replicating from ${upstream}` : '',
