@@ -56,7 +56,7 @@ async function followWithProof(context: Context, sql: Sql, source: string): Prom
   deleteProof(context);
   await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: true });
   const state = await readReplicationState(sql);
-  if (state.threads.io && state.threads.sql) recordProof(context, state);
+  if (state.threads.sql) recordProof(context, state);
 }
 
 /** Restarts an SQL thread that has stopped. A replica that still cannot apply stops acknowledging. */

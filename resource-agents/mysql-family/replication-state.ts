@@ -47,6 +47,7 @@ export interface Upstream {
   readonly problem: string;
   /** The transactions received, in the format of `gtid`. */
   readonly received: string;
+  /** Known only while the replica is connected and applying. */
   readonly lagMs: number | undefined;
   /** Whether the DBA has made the replica apply each transaction late. */
   readonly isDelayed: boolean;
@@ -98,10 +99,11 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
     row[name] ?? row[name.replace('Source', 'Master').replace('Replica', 'Slave')];
   const address = column('Source_Host');
   if (address === undefined) return undefined;
-  const seconds = column('Seconds_Behind_Source') ?? 'NULL';
+  const isConnected = column('Replica_IO_Running') === 'Yes';
+  const seconds = (isConnected && column('Seconds_Behind_Source')) || 'NULL';
   return {
     address,
-    isConnected: column('Replica_IO_Running') === 'Yes',
+    isConnected,
     isApplying: column('Replica_SQL_Running') === 'Yes',
     isReceiving: column('Replica_IO_Running') !== 'No',
     error: Number(row.Last_SQL_Errno) || Number(row.Last_IO_Errno) || 0,

@@ -95,8 +95,8 @@ async function hasNoSemiSyncReplica(
 }
 
 /**
- * Returns true if a commit is still waiting although a replica has it. A replica never acknowledges what it received
- * before reconnecting, and all later commits queue behind that one until its wait is interrupted.
+ * Returns true if a commit is still waiting although a replica has it, or none can get it. A replica of MariaDB never
+ * acknowledges what it received before reconnecting, and all later commits queue behind that one.
  */
 async function isStuck(
   parts: PrimaryParts,
@@ -109,6 +109,8 @@ async function isStuck(
     return now.waiting === 0 || now.gtid !== gtid;
   };
   if (waiting === 0 || (await context.waitUntil(hasMoved, RECONNECT_MS))) return false;
+  // After a network failure, the primary counts a replica as connected until TCP gives up, which takes minutes.
+  if (replicas.every(({ lagMs }) => lagMs === undefined)) return true;
   // Check the reports too, because a replica without a free connection cannot be queried but still reports.
   const isReported = replicas.some(
     (each) => replication.compareData(each.position ?? {}, position) === 'same',

@@ -288,4 +288,11 @@ describe.skipIf(reason)('an existing MySQL primary with a replica', () => {
     await awaitHealthy();
     expect(await sql(replica, "show databases like 'old'")).toBe('old');
   });
+
+  test('goes on without a replica whose connection has been cut silently', async () => {
+    const primary = room.machine((await awaitHealthy()) ?? '');
+    await primary.script(BLOCK('A'));
+    await sql(primary, 'create table old.later (value int)');
+    expect(await primary.holdfast('db status')).toContain('commits do not wait for any replica');
+  });
 });
