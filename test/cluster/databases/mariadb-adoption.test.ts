@@ -218,15 +218,15 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
 
     test('accepts writes with synchronous=strict although every replica is filtered', async () => {
       await holdfast('resource param db set synchronous strict');
-      const withoutReplica = /(because of a binary log filter.*){2}/;
-      await prints('db status', new RegExp(`commits wait for 1 of .*${withoutReplica.source}`));
+      await prints('db status', /commits wait for 1 of .*(because of a binary log filter.*){2}/);
       await until('a commit', 60_000, async () => {
         await sql(room.machine((await databases.promoted()) ?? ''), 'replace into app.written values (-1)');
         return true;
       });
       await prints('db status', /safe to lose: any one of m\d, m\d(?!,)/);
       await holdfast('resource param db set synchronous on');
-      await prints('db status', withoutReplica);
+      await prints('db status', /commits do not wait for any replica.* primary /);
+      await until('a primary', 90_000, () => databases.promoted());
     });
 
     test.skipIf(!existsSync('/usr/bin/mariadb-backup'))(
