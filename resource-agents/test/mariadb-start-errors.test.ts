@@ -46,7 +46,7 @@ test('start leaves a MySQL data directory untouched', async () => {
 });
 
 test('start reports that the server binary is MySQL, not MariaDB', async () => {
-  const reason = `${join(directory, 'of-mysql/mysqld')} is a MySQL server; this agent supports only MariaDB`;
+  const reason = `${join(directory, 'of-mysql/mysqld')} is a MySQL server: use ocf:holdfast:mysql`;
   expect(await start('of-mysql')).toEqual({ code: 5, reason });
 });
 
