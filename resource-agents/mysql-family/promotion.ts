@@ -142,7 +142,7 @@ export async function demote(context: Context, instance: Instance): Promise<void
   const isOwn = before !== undefined && before.primary === context.nodeName;
   const record = isOwn ? await recordCaughtUpReplicas(context, instance, before, state) : before;
   const serverId = replicaServerId(context.nodeName ?? '');
-  // Semi-sync stays on for now, because disabling it takes up to a second while replicas are connected.
+  // Semi-sync is disabled when the server follows or is promoted, because here that would take up to a second.
   await sql.query(`set global server_id=${serverId}`);
   const cutAt = record?.revision ?? 0;
   // A former primary has every commit, so it gets a completeness proof.
