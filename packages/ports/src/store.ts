@@ -19,9 +19,15 @@ export interface StoredState {
   readonly entries: readonly StoredEntry[];
 }
 
+/** Whether a store's disk accepts writes normally, only into the space reserved for the store, or not at all. */
+export type StoreCondition =
+  | { readonly state: 'normal' }
+  | { readonly state: 'reserve' | 'refusing'; readonly problem: string };
+
 /**
  * The durable storage of one node (rules 3 and 16). An implementation verifies every record on opening, never repairs,
- * and reports corruption as STORE_CORRUPT. A failed write is fatal: the caller must exit.
+ * and reports corruption as STORE_CORRUPT. A write waits for as long as the disk refuses it. If it rejects, the caller
+ * must exit.
  */
 export interface Store {
   /** Reads the whole store. Called once, before the first write. */

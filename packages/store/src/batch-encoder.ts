@@ -9,6 +9,13 @@ export type LevelOperation =
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'del'; readonly key: string };
 
+/** Bytes encoded or passed to LevelDB before yielding to the event loop; a few milliseconds of work. */
+export const SLICE_BYTES = 512 * 1024;
+
+export function addSize(sum: number, operation: LevelOperation): number {
+  return sum + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
+}
+
 /** The state of a loaded store from which a `BatchEncoder` starts. */
 export interface EncoderState {
   readonly head: StoreHead;
@@ -20,7 +27,7 @@ export interface EncoderState {
 
 /**
  * Converts batches to LevelDB operations and tracks the resulting head record. The encoder runs ahead of the disk,
- * which is safe because the first failed write fails the store permanently.
+ * which is safe because no batch is skipped: it is either written or fails the store permanently.
  */
 export class BatchEncoder {
   readonly #fingerprints: Map<string, bigint>;

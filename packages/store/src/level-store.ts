@@ -1,13 +1,12 @@
+import type { FileHandle } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
 import { assert, type Store, type StoredState, type StoreOperation } from '@holdfast/ports';
-import type { Level } from 'level';
-import type { AcknowledgedMark } from './acknowledged-mark.ts';
-import { BatchEncoder, type LevelOperation } from './batch-encoder.ts';
+import { addSize, BatchEncoder, type LevelOperation, SLICE_BYTES } from './batch-encoder.ts';
 import type { ReadResult } from './read-store.ts';
 import { HEAD_KEY } from './record-codec.ts';
+import { rootCauseMessage, type StoreDisk } from './store-disk.ts';
 import { encodeHead, type StoreHead } from './store-head.ts';
-import type { StoreLock } from './store-lock.ts';
 
 interface PendingWrite {
   readonly operations: readonly LevelOperation[];
@@ -18,14 +17,10 @@ interface PendingWrite {
   readonly reject: (error: HoldfastError) => void;
 }
 
-/** Bytes encoded or passed to LevelDB before yielding to the event loop; a few milliseconds of work. */
-const SLICE_BYTES = 512 * 1024;
-
 /** The components and limits of an open store. */
 export interface LevelStoreParts {
-  readonly level: Level<string, string>;
-  readonly mark: AcknowledgedMark;
-  readonly lock: StoreLock;
+  readonly disk: StoreDisk;
+  readonly lock: FileHandle;
   readonly read: ReadResult;
   readonly maxQueuedBytes: number;
   readonly maxBatchBytes: number;
@@ -93,11 +88,11 @@ export class LevelStore implements Store {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    this.#parts.disk.stopWaiting();
     await this.#encoding;
     await this.#writing;
-    await this.#parts.level.close();
-    await this.#parts.mark.close();
-    await this.#parts.lock.release();
+    await this.#parts.disk.close();
+    await this.#parts.lock.close();
   }
 
   /** Encodes and queues a large batch without blocking the event loop. Later writes wait, to keep their order. */
@@ -141,6 +136,7 @@ export class LevelStore implements Store {
         await this.#writeGroup(group);
         for (const one of group) one.resolve();
       } catch (error) {
+        if (error instanceof HoldfastError) this.#failure ??= error;
         const failure = this.#fail(rootCauseMessage(error));
         for (const one of group) one.reject(failure);
       }
@@ -165,28 +161,10 @@ export class LevelStore implements Store {
     const head = group.at(-1)!.head;
     const operations: LevelOperation[] = group.flatMap((one) => [...one.operations]);
     operations.push({ type: 'put', key: HEAD_KEY, value: encodeHead(head) });
-    if (operations.reduce(addSize, 0) <= SLICE_BYTES)
-      await this.#parts.level.batch(operations, { sync: true });
-    else await this.#writeInSlices(operations);
-    await this.#parts.mark.write(head.sequence);
+    await this.#parts.disk.write(operations, head.sequence);
   }
 
-  /** Writes one atomic batch, but passes its operations to LevelDB in slices. */
-  async #writeInSlices(operations: readonly LevelOperation[]): Promise<void> {
-    const batch = this.#parts.level.batch();
-    let size = 0;
-    for (const operation of operations) {
-      if (operation.type === 'put') batch.put(operation.key, operation.value);
-      else batch.del(operation.key);
-      size = addSize(size, operation);
-      if (size <= SLICE_BYTES) continue;
-      size = 0;
-      await setImmediate();
-    }
-    await batch.write({ sync: true });
-  }
-
-  /** Fails the store permanently, because the disk's content is unknown after a failed write (rule 3). */
+  /** Fails the store permanently, because later batches were encoded on top of one that will never be written. */
   #fail(problem: string): HoldfastError {
     this.#failure ??= new HoldfastError('STORE_WRITE_FAILED', { problem });
     return this.#failure;
@@ -199,15 +177,4 @@ function isLarge(batch: readonly StoreOperation[]): boolean {
   for (const each of batch)
     if (each.op === 'put' && typeof each.value === 'string') size += each.value.length;
   return size > SLICE_BYTES;
-}
-
-function addSize(sum: number, operation: LevelOperation): number {
-  return sum + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
-}
-
-/** Returns the message of the innermost cause, which is the file system's own error. */
-export function rootCauseMessage(error: unknown): string {
-  let innermost = error;
-  while (innermost instanceof Error && innermost.cause instanceof Error) innermost = innermost.cause;
-  return innermost instanceof Error ? innermost.message : String(innermost);
 }

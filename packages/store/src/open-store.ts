@@ -1,85 +1,79 @@
 import { readdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import type { Store } from '@holdfast/ports';
-import { Level } from 'level';
 import { AcknowledgedMark } from './acknowledged-mark.ts';
-import { checkTables } from './check-tables.ts';
 import { makeDurableDirectory } from './durable-directory.ts';
-import { LevelStore, rootCauseMessage } from './level-store.ts';
-import { type ReadResult, readStore } from './read-store.ts';
-import { StoreLock } from './store-lock.ts';
+import { LevelStore } from './level-store.ts';
+import { type Expected, openLevel, readCopy } from './open-level.ts';
+import type { ReadResult } from './read-store.ts';
+import { Reserve } from './reserve.ts';
+import { rootCauseMessage, StoreDisk, type StoreDiskParts } from './store-disk.ts';
+import { lockStore } from './store-lock.ts';
 import { STORE_DEFAULTS, type StoreOptions } from './store-options.ts';
+
+const DISK_FULL = /no space left|ENOSPC|quota/i;
+const DISK_REFUSES = /permission denied|EACCES|read-only|EROFS|input\/output error|\bEIO\b/i;
 
 /**
  * Opens or creates a node's store and verifies every record (rule 16). Never attempts a repair.
  *
  * @throws HoldfastError STORE_LOCKED if this or another process has it open
  * @throws HoldfastError STORE_CORRUPT if any acknowledged data is missing, corrupt or misplaced
- * @throws HoldfastError STORE_WRITE_FAILED if the disk is full or access is denied
+ * @throws HoldfastError STORE_WRITE_FAILED if neither LevelDB nor the reserve can be written
  */
 export async function openStore(options: StoreOptions): Promise<Store> {
-  const lock = await StoreLock.acquire(options.path).catch((error) => throwOpenError(options.path, error));
+  const settings = { ...STORE_DEFAULTS, onCondition: () => undefined, scratch: tmpdir(), ...options };
+  const { path } = options;
+  const opened: { close(): Promise<void> }[] = [];
   try {
-    return await openLocked(options, lock);
+    const lock = await lockStore(path);
+    opened.push(lock);
+    const directory = join(path, 'db');
+    await makeDurableDirectory(directory);
+    const hasData = (await readdir(directory)).includes('CURRENT');
+    const mark = await AcknowledgedMark.open(join(path, 'acknowledged'), hasData);
+    opened.push(mark);
+    const reserve = await Reserve.open(join(path, 'reserve'));
+    opened.push(reserve);
+    const expected = { reserve, acknowledged: mark.acknowledged };
+    const { level, read } = await openOrRead(directory, expected, settings.scratch);
+    const { sequence } = read.start.head;
+    const disk = new StoreDisk({ ...settings, directory, level, mark, reserve, sequence });
+    return new LevelStore({ ...settings, disk, lock, read });
   } catch (error) {
-    await lock.release();
-    return throwOpenError(options.path, error);
+    for (const each of opened.reverse()) await each.close();
+    throw openError(path, error);
   }
 }
 
-async function openLocked(options: StoreOptions, lock: StoreLock): Promise<Store> {
-  const directory = join(options.path, 'db');
-  await makeDurableDirectory(directory);
-  const mark = await AcknowledgedMark.open(join(options.path, 'acknowledged'), await hasData(directory));
-  try {
-    await checkTables(directory);
-    const { level, read } = await openLevel(directory, mark.acknowledged);
-    return new LevelStore({
-      level,
-      mark,
-      lock,
-      read,
-      maxQueuedBytes: options.maxQueuedBytes ?? STORE_DEFAULTS.maxQueuedBytes,
-      maxBatchBytes: options.maxBatchBytes ?? STORE_DEFAULTS.maxBatchBytes,
-    });
-  } catch (error) {
-    await mark.close();
-    throw error;
-  }
-}
-
-async function openLevel(
+/** Opens LevelDB or, on a full disk, only reads it and continues with the reserve. */
+async function openOrRead(
   directory: string,
-  acknowledged: number,
-): Promise<{ level: Level<string, string>; read: ReadResult }> {
-  const level = new Level<string, string>(directory, {
-    // The store is read once at startup and the caller keeps the data, so a large cache would waste memory.
-    cacheSize: 256 * 1024,
-    writeBufferSize: 1024 * 1024,
-    compression: false,
-  });
-  await level.open();
+  expected: Expected,
+  scratch: string,
+): Promise<{ level: StoreDiskParts['level']; read: ReadResult }> {
+  const { reserve } = expected;
   try {
-    return { level, read: await readStore(level, acknowledged) };
+    const opened = await openLevel(directory, expected);
+    reserve.clear();
+    return opened;
   } catch (error) {
-    await level.close();
-    throw error;
+    const problem = rootCauseMessage(error);
+    if (!DISK_FULL.test(problem) || !reserve.exists) throw error;
+    const read = await readCopy(directory, expected, scratch);
+    await reserve.rewrite();
+    return { level: { problem }, read };
   }
 }
 
-async function hasData(directory: string): Promise<boolean> {
-  return (await readdir(directory)).includes('CURRENT');
-}
-
-function throwOpenError(path: string, error: unknown): never {
-  if (error instanceof HoldfastError) throw error;
+function openError(path: string, error: unknown): HoldfastError {
+  if (error instanceof HoldfastError) return error;
   const problem = rootCauseMessage(error);
-  if (/unable to lock|lock .*already held|Resource temporarily unavailable/i.test(problem)) {
-    throw new HoldfastError('STORE_LOCKED', { path });
-  }
-  if (/no space left|ENOSPC|permission denied|EACCES|read-only|EROFS|quota/i.test(problem)) {
-    throw new HoldfastError('STORE_WRITE_FAILED', { problem });
-  }
-  throw new HoldfastError('STORE_CORRUPT', { path, problem });
+  if (/unable to lock|lock .*already held|Resource temporarily unavailable/i.test(problem))
+    return new HoldfastError('STORE_LOCKED', { path });
+  if (DISK_FULL.test(problem) || DISK_REFUSES.test(problem))
+    return new HoldfastError('STORE_WRITE_FAILED', { problem });
+  return new HoldfastError('STORE_CORRUPT', { path, problem });
 }

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { onTestFinished } from 'vitest';
 
 export interface Writer {
   readonly child: ChildProcess;
@@ -22,6 +23,8 @@ export function runWriter(
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, NODE_OPTIONS: '', ...options.env },
   });
+  // A writer outlasts a full disk, so a failed test must not leave one behind.
+  onTestFinished(() => void child.kill('SIGKILL'));
   let output = '';
   child.stdout!.setEncoding('utf8').on('data', (text: string) => {
     output += text;

@@ -14,7 +14,7 @@ export function scratchDirectory(): string {
   return path;
 }
 
-/** Copies a store's files except for the lock, as a disk image would capture them. */
+/** Copies a store's files except for an unused reserve, as a disk image would capture them. */
 export function copyStore(from: string, to: string): string {
   mkdirSync(join(to, 'db'), { recursive: true });
   copyFileSync(join(from, 'acknowledged'), join(to, 'acknowledged'));

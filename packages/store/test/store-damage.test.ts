@@ -1,7 +1,6 @@
 // @module-tag system
 
 import {
-  existsSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -170,6 +169,5 @@ describe('a damaged store', () => {
     await third.del('r/record-3');
     await third.close();
     expect(await outcome(stale)).toBe('STORE_CORRUPT');
-    expect(existsSync(join(stale, 'lock'))).toBe(false);
   });
 });

@@ -1,5 +1,3 @@
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openStore } from '../src/index.ts';
@@ -31,22 +29,5 @@ describe('the store lock', () => {
     await writer.ended;
     const store = await openStore({ path });
     await store.close();
-  });
-
-  test('is taken over if its owner is dead, its pid was reused or it is partially written', async () => {
-    const path = join(scratchDirectory(), 'store');
-    mkdirSync(path);
-    const dead = spawnSync(process.execPath, ['-e', '0']).pid;
-    for (const owner of [
-      JSON.stringify({ pid: dead, startTime: 'x' }),
-      JSON.stringify({ pid: 1, startTime: 'of an earlier process 1' }),
-      JSON.stringify({ pid: process.pid, startTime: 'x' }),
-      '{"pi',
-      '',
-    ]) {
-      writeFileSync(join(path, 'lock'), owner);
-      const store = await openStore({ path });
-      await store.close();
-    }
   });
 });

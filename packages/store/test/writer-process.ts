@@ -6,7 +6,11 @@ const [path, limitText] = process.argv.slice(2);
 if (!path) throw new Error('usage: writer-process PATH [LIMIT]');
 const limit = Number(limitText ?? Number.MAX_SAFE_INTEGER);
 try {
-  const store = await openStore({ path });
+  const store = await openStore({
+    path,
+    retryMs: 20,
+    onCondition: (condition) => process.stdout.write(`${Object.values(condition).join(' ')}\n`),
+  });
   const { entries } = await store.load();
   let next = (entries.at(-1)?.index ?? 0) + 1;
   const stopAt = next + limit;

@@ -2,7 +2,7 @@
 // @module-tag exclusive
 
 import { randomUUID } from 'node:crypto';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -62,7 +62,6 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-'));
     cpSync(join(original.folder, 'state'), join(folder, 'state'), { recursive: true });
     // On another host, no process would have the PID that is in the lock file.
-    rmSync(join(folder, 'state/store/lock'), { force: true });
     const incarnationsBefore = incarnations();
     const copy = start(name, { folder, within: anotherBoot(folder) });
     expect(await exitCodeOf(copy)).toBe('65');
