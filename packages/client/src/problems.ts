@@ -75,6 +75,7 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
   const about = { subjects: [name], ...(sinceMs === undefined ? {} : { sinceMs }) };
   const last = [...fencing.pending, ...fencing.history].find(({ target }) => target === name);
   const failure = lastFailure(node, status);
+  const exit = warningsOf(status).find(({ code, nodes }) => code === 'DAEMON_EXITED' && nodes.includes(name));
   const found: Problem[] = [];
   if (state === 'unclean' && witness)
     found.push({
@@ -101,7 +102,7 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
       ...about,
       text: 'is offline (fenced)',
       manyText: 'are offline (fenced)',
-      ...(last ? { cause: last.reason } : {}),
+      ...(exit ? { cause: `its daemon exited: ${exit.cause}` } : last ? { cause: last.reason } : {}),
     });
   else if (state === 'offline')
     found.push({

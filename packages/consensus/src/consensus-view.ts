@@ -150,13 +150,13 @@ export class ConsensusView {
 
   /**
    * Returns the time since which `member` has made no progress in persisting the log, on this member's clock. Only the
-   * leader knows this for other members. Undefined if `member` is up to date or is being sent a snapshot.
+   * leader knows this for other members. Undefined if `member` is up to date.
    */
   writeStalledSinceMs(member: string): number | undefined {
     const { options, writingSinceMs, peers, log, leaderSinceMs } = this.core;
     if (member === options.self) return writingSinceMs;
     const progress = peers.get(member);
-    if (!progress || progress.mode === 'snapshot' || progress.matchIndex >= log.lastIndex) return undefined;
+    if (!progress || progress.matchIndex >= log.lastIndex) return undefined;
     return Math.max(progress.storedMs, leaderSinceMs);
   }
 

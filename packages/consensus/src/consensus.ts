@@ -102,7 +102,7 @@ export class Consensus extends ConsensusView {
     if (this.core.log.members.index !== before) this.#updateCampaignEligibility();
   }
 
-  /** Records that all batches up to `token` are on disk. If a write fails, exit instead (rule 3). */
+  /** Records that all batches up to `token` are on disk. Never call it for a write that has failed (rule 3). */
   persisted(token: number, nowMs: number): void {
     const { core } = this;
     this.#advance(nowMs);

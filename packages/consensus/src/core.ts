@@ -46,6 +46,8 @@ export interface Core {
   deliveredIndex: number;
   /** Time since which pending disk writes have made no progress; undefined if none are pending. */
   writingSinceMs: number | undefined;
+  /** The entry that a leader with a hung disk has appended, and on whose commit it steps down. */
+  handoverIndex: number | undefined;
   /** Leader only: time since which the commit index has not advanced; undefined if all is committed. */
   commitStalledSinceMs: number | undefined;
   /** A newly committed member list, and the write batch that persists the commit index covering it. */

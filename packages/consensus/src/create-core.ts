@@ -34,6 +34,7 @@ export function createCore(
     matched: { term: 0, index: 0 },
     deliveredIndex: snapshotIndex,
     writingSinceMs: undefined,
+    handoverIndex: undefined,
     commitStalledSinceMs: undefined,
     pendingMembersCommit: undefined,
     installing: undefined,

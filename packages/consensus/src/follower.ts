@@ -1,7 +1,8 @@
 import { assert } from '@holdfast/ports';
 import { advanceCommit, announceMembers, appendEntry, type Core, emit } from './core.ts';
 import { noteLeaderContact } from './election.ts';
-import type { AppendRequest, CommitNotice, Heartbeat } from './message.ts';
+import { isDiskHung } from './hung-disk.ts';
+import type { AppendRequest, CommitNotice, Heartbeat, HeartbeatReply } from './message.ts';
 
 /** Handles AppendEntries from the leader of the current term (Raft thesis §3.5). */
 export function onAppendRequest(core: Core, from: string, message: AppendRequest): void {
@@ -60,13 +61,18 @@ export function acknowledge(core: Core, leader: string, matchIndex: number): voi
 export function onHeartbeat(core: Core, from: string, message: Heartbeat): void {
   noteLeaderContact(core, from);
   learnCommit(core, message.commitIndex, message.commitTerm);
-  emit(core, from, {
+  const { round, sentAtMs } = message;
+  const reply: HeartbeatReply = {
     type: 'heartbeat-reply',
     term: core.term,
-    round: message.round,
-    sentAtMs: message.sentAtMs,
+    round,
+    sentAtMs,
     lastIndex: core.log.lastIndex,
-  });
+  };
+  // The reply promises nothing durable: it says that this member knows no later term, and starts a lease that a
+  // restarted member honours too. A member that cannot store the term must therefore not cost the leader its majority.
+  if (isDiskHung(core)) core.outMessages.push({ to: from, message: reply });
+  else emit(core, from, reply);
 }
 
 export function onCommitNotice(core: Core, from: string, message: CommitNotice): void {

@@ -1,4 +1,5 @@
-import { becomeFollower, type Core, emit } from './core.ts';
+import { appendEntry, becomeFollower, type Core, emit } from './core.ts';
+import { smallEntryBytes } from './entry.ts';
 import { findVoter } from './quorum/voters.ts';
 
 /**
@@ -15,6 +16,7 @@ export function noteWriting(core: Core): void {
 /** Records a completed write, and restarts the hung-disk timer for any writes still in flight. */
 export function noteWritten(core: Core): void {
   core.writingSinceMs = core.persist.isIdle ? undefined : core.nowMs;
+  core.handoverIndex = undefined;
 }
 
 /** Returns whether the disk has completed no write for so long that this member cannot vote or apply. */
@@ -33,6 +35,19 @@ export function isDiskHung({ writingSinceMs, nowMs, options }: Core): boolean {
 export function stepDownIfDiskHung(core: Core): boolean {
   if (core.commitIndex <= core.log.stableIndex || !isDiskHung(core)) return true;
   const { term, commitIndex, nowMs, options, log } = core;
+  // Disks often fail together. Unless the others can still commit, they could not elect a successor either.
+  if (core.handoverIndex === undefined) {
+    core.handoverIndex = log.lastIndex + 1;
+    appendEntry(core, {
+      index: core.handoverIndex,
+      term,
+      kind: 'noop',
+      payload: null,
+      bytes: smallEntryBytes,
+    });
+    core.replicationDue = true;
+  }
+  if (commitIndex < core.handoverIndex) return true;
   const successor = [...core.peers.values()].find(
     ({ name, matchIndex, lastReplyMs }) =>
       matchIndex >= commitIndex &&

@@ -13,6 +13,9 @@ interface HeldMessage extends OutboundMessage {
   readonly token: number;
 }
 
+/** While a disk is hung, older messages than these are dropped, as on a lossy link. */
+const MAX_HELD = 1000;
+
 /**
  * Collects state changes into numbered write batches, and holds each outgoing message until the batch that it depends
  * on is on disk (Raft thesis §3.8; rule 3).
@@ -99,7 +102,7 @@ export class PersistQueue {
   passOrHold(to: string, message: Message, afterEntries: boolean): boolean {
     const token = afterEntries ? Math.max(this.#hardStateToken, this.#entriesToken) : this.#hardStateToken;
     if (token <= this.#doneToken) return true;
-    this.#held.push({ to, message, token });
+    if (this.#held.push({ to, message, token }) > MAX_HELD) this.#held.shift();
     return false;
   }
 

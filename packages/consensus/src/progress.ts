@@ -43,7 +43,7 @@ export interface Progress {
   ackedRound: number;
   ackedSentAtMs: number;
   lastReplyMs: number;
-  /** The last time the member persisted new entries or was up to date, on the leader's clock. */
+  /** The last time the member persisted new entries, received more of a snapshot or was up to date. */
   storedMs: number;
 }
 

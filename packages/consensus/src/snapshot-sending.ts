@@ -38,6 +38,7 @@ export function onSnapshotPartReply(core: Core, from: string, message: SnapshotP
   transfer.acked = message.next;
   transfer.sent = Math.max(transfer.sent, message.next);
   transfer.progressMs = core.nowMs;
+  progress.storedMs = core.nowMs;
   sendParts(core, progress);
 }
 

@@ -39,7 +39,7 @@ const logger = { log: () => undefined };
 const nothing = { name: '', version: '', machine: {}, log: '', logProblem: null };
 
 function start(self: string, place = self): Member {
-  const source = new EventSource({ logger, wallMs: Date.now });
+  const source = new EventSource({ onError: (error) => expect.fail(String(error)), wallMs: Date.now });
   const history = new History({
     folder: join(directory, place),
     self,
@@ -297,7 +297,7 @@ test('a replacement node fetches the earlier history from its peers', async () =
   n2.emit('running-twice', { resource: 'db', node: 'n2' });
   await n2.history.stop();
   members.delete('n3');
-  const source = new EventSource({ logger, wallMs: Date.now });
+  const source = new EventSource({ onError: (error) => expect.fail(String(error)), wallMs: Date.now });
   const { CatchUp } = await import('../../observe/src/history/catch-up.ts');
   const taken: unknown[] = [];
   const catchUp = new CatchUp({

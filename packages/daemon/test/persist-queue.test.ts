@@ -36,8 +36,9 @@ test('a disk that hangs for a minute delays the writes but does not fail them', 
   expect([persisted, failures]).toEqual([[1, 2], []]);
 });
 
-test('a write that never completes is reported as failed, once', async () => {
+test('a disk that stalls for a day is no failure, and collects only the newest value of each record', async () => {
   const { ends: completions, store } = slowStore();
+  const write = vi.spyOn(store, 'write');
   const persisted: number[] = [];
   const failures: unknown[] = [];
   const queue = new PersistQueue({
@@ -45,12 +46,17 @@ test('a write that never completes is reported as failed, once', async () => {
     onPersisted: (token) => persisted.push(token),
     onFailure: (error) => failures.push(error),
   });
-  queue.add(1, []);
-  await vi.advanceTimersByTimeAsync(100_000);
-  expect(failures).toMatchObject([{ code: 'STORE_WRITE_FAILED' }]);
-  queue.add(2, []);
-  completions.shift()?.();
-  await vi.advanceTimersByTimeAsync(100_000);
-  expect(failures).toHaveLength(1);
-  expect(persisted).toEqual([]);
+  for (let hour = 1; hour <= 24; hour++) {
+    queue.add(hour, [{ op: 'put', key: 'a', value: hour }]);
+    await vi.advanceTimersByTimeAsync(3_600_000);
+  }
+  expect([persisted, failures]).toEqual([[], []]);
+  for (const _ of [1, 2]) {
+    completions.shift()?.();
+    await vi.advanceTimersByTimeAsync(0);
+  }
+  expect(write.mock.calls.map(([batch]) => batch)).toEqual(
+    [1, 24].map((value) => [{ op: 'put', key: 'a', value }]),
+  );
+  expect(persisted).toHaveLength(24);
 });

@@ -3,6 +3,7 @@
 export { operationsOf, secretReferenceError } from './api/secret-reference-error.ts';
 export { type StoreReply, type StoreRequest, witnessExchange } from './authority/witness-protocol.ts';
 export { ClusterNode } from './cluster-node.ts';
+export { ErrorBoundaries } from './error-boundaries.ts';
 export * from './first-record.ts';
 export { hasBootedSince } from './incarnations/boot-record.ts';
 

@@ -4,6 +4,7 @@ import type { TieState } from './authority/tie-state.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
 import type { WonWitnessObjects } from './authority/won-witness-objects.ts';
 import type { DirtyFlags } from './dirty-flags.ts';
+import type { ErrorBoundaries } from './error-boundaries.ts';
 import type { FenceSetup } from './fence-setup.ts';
 import type { NodeOptions } from './io.ts';
 import type { Lifecycle } from './lifecycle/lifecycle-machine.ts';
@@ -36,6 +37,7 @@ export interface NodeContext {
   readonly maintenanceScope: MaintenanceScope;
   readonly autonomy: Autonomy;
   readonly dirtyFlags: DirtyFlags;
+  readonly boundaries: ErrorBoundaries;
   readonly oneWayPeers: OneWayPeers;
   readonly witnessObjects: WitnessObjects;
   readonly wonObjects: WonWitnessObjects;

@@ -18,10 +18,12 @@ import { Autonomy } from './authority/autonomy.ts';
 import { LeaderSuspicion } from './authority/leader-suspicion.ts';
 import { LeaseGranter } from './authority/lease-granter.ts';
 import { ObjectStoreMonitor } from './authority/object-store-monitor.ts';
+import { StalledVoter } from './authority/stalled-voter.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
 import { DirtyFlags } from './dirty-flags.ts';
+import { ErrorBoundaries } from './error-boundaries.ts';
 import { FenceSetup } from './fence-setup.ts';
 import type { FirstRecord } from './first-record.ts';
 import type { IncarnationHistory } from './incarnations/incarnation-history.ts';
@@ -156,7 +158,13 @@ export class RunningNode {
     });
     const autonomy = new Autonomy(replica, lifecycle, maintenanceScope);
     const fenceSetup = new FenceSetup(replica, fenceAgents);
-    const context: NodeContext = { ...base, ...shared, lifecycle, maintenanceScope, autonomy, fenceSetup };
+    const boundaries = new ErrorBoundaries(
+      self,
+      (record) => outbox.emit({ kind: 'log', record }),
+      () => context.nowMs,
+    );
+    const parts = { lifecycle, maintenanceScope, autonomy, fenceSetup, boundaries };
+    const context: NodeContext = { ...base, ...shared, ...parts };
     this.#context = context;
     const memory = new PersistedNodeState({
       records: stored.records,
@@ -241,7 +249,11 @@ export class RunningNode {
       lifecycleDriver,
       new QuorumRecorder(context),
       shutdown,
-      new PolicyEngineWarmup(context, member.operations),
+      new StalledVoter(context, newest, shutdown),
+      boundaries.around(
+        'the warm-up of the policy engine',
+        new PolicyEngineWarmup(context, member.operations),
+      ),
     ];
     lifecycle.send('booted');
     outbox.log('info', 'booted', `${self} started (incarnation ${incarnation})`, { node: self, incarnation });
@@ -280,8 +292,7 @@ export class RunningNode {
         this.#leaderRole.leadership?.planner.computed(input.token, input.result);
         break;
       case 'foreseen':
-        this.#leaderRole.leadership?.losses.handleResult(input.token, input.idle);
-        this.#leaderRole.leadership?.drains.forecast.handleResult(input.token, input.idle);
+        this.#leaderRole.leadership?.foreseen(input.token, input.idle);
         this.#statusPublisher.markChanged();
         break;
       case 'request':

@@ -1,17 +1,18 @@
-import type { Logger, LogRecord } from '@holdfast/ports';
+import type { LogRecord } from '@holdfast/ports';
 import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 
 /** Receives one event. Runs on the main loop, so it must defer any expensive work. */
 export type EventListener = (event: TypedEvent) => void;
 
 export interface EventSourceOptions {
-  readonly logger: Logger;
+  /** Called with the exception of a listener. */
+  readonly onError: (error: unknown) => void;
   readonly wallMs: () => number;
 }
 
 /**
  * Publishes the log records of this node that have typed fields (`EventFields`), in order and regardless of log level.
- * A listener that throws is logged and stays subscribed.
+ * A listener that throws is reported and stays subscribed.
  */
 export class EventSource {
   readonly #options: EventSourceOptions;
@@ -38,12 +39,7 @@ export class EventSource {
       try {
         listener(event);
       } catch (error) {
-        this.#options.logger.log({
-          level: 'error',
-          event: 'event-listener-failed',
-          message: `an event listener failed: ${error instanceof Error ? error.message : String(error)}`,
-          fields: { name: event.event },
-        });
+        this.#options.onError(error);
       }
     }
   }

@@ -120,6 +120,7 @@ export interface EventFields {
     readonly action: string;
   };
   /** Leader: a lost node has had the time to stop all its resources, or else its watchdog has reset it. */
+  'daemon-exited': { readonly node: string; readonly reason: string };
   'watchdog-expired': { readonly target: string; readonly targetIncarnation: number };
   /** Local node: the daemon exits in a stop of the whole cluster. The `unconfirmed` nodes may still run resources. */
   'cluster-stopped': { readonly unconfirmed: readonly string[] };
@@ -208,6 +209,7 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'fence-run-ended': true,
   fencing: true,
   fenced: true,
+  'daemon-exited': true,
   'watchdog-expired': true,
   'cluster-stopped': true,
   'fencing-failed': true,

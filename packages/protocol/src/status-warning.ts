@@ -22,6 +22,9 @@ export const WARNING_LEVELS = {
   CLUSTER_STOPPING: 'warning',
   COMMITS_STALLED: 'warning',
   DISK_STALLED: 'warning',
+  DISK_FULL: 'warning',
+  PART_FAILED: 'warning',
+  DAEMON_EXITED: 'warning',
   STORE_OUTDATED: 'warning',
   ONE_WAY_LINK: 'warning',
   TIMING_DIFFERS: 'warning',
@@ -75,6 +78,14 @@ export function statusWarning(
   about: Partial<Pick<StatusWarning, 'nodes' | 'resources' | 'cause'>> = {},
 ): StatusWarning {
   return { code, level: WARNING_LEVELS[code], nodes: [], resources: [], ...about, text };
+}
+
+/** Builds the warning about a part of the daemon that has thrown an exception. */
+export function partFailedWarning(node: string, part: string, problem: string): StatusWarning {
+  const text =
+    `An internal error occurred in ${part} on ${node} (${problem.slice(0, 200)}). That part is retried, and services ` +
+    'keep running. Undo any change that may have caused it, and send a bug report with the output of: holdfast report';
+  return statusWarning('PART_FAILED', text, { nodes: [node], cause: part });
 }
 
 interface WarningFields {

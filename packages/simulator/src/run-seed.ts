@@ -207,7 +207,7 @@ function startQuietPhase(world: World, target: WorldFaultTarget, reprobes: boole
   for (const host of world.hosts.values()) {
     host.resume();
     host.diskDelayMs = 1;
-    host.diskFull = false;
+    host.diskRefuses = false;
     host.diskHungUntilMs = 0;
     world.boot(host.name);
   }

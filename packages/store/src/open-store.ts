@@ -14,7 +14,7 @@ import { lockStore } from './store-lock.ts';
 import { STORE_DEFAULTS, type StoreOptions } from './store-options.ts';
 
 const DISK_FULL = /no space left|ENOSPC|quota/i;
-const DISK_REFUSES = /permission denied|EACCES|read-only|EROFS|input\/output error|\bEIO\b/i;
+const DISK_REFUSES = /permission denied|not permitted|EACCES|read-only|EROFS|input\/output error|\bEIO\b/i;
 
 /**
  * Opens or creates a node's store and verifies every record (rule 16). Never attempts a repair.

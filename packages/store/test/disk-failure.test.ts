@@ -62,7 +62,9 @@ describe('a failing disk', () => {
       await until(() => conditions.length > 0);
       await setTimeout(150);
       await store.close();
-      expect(conditions).toEqual([{ state: 'refusing', problem: expect.stringMatching(/removed or replaced/) }]);
+      expect(conditions).toEqual([
+        { state: 'refusing', problem: expect.stringMatching(/removed or replaced/) },
+      ]);
       expect(await outcome).toMatchObject({ code: 'STORE_WRITE_FAILED' });
       expect(existsSync(path)).toBe(scenario === 'replaced by a copy');
     },

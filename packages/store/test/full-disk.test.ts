@@ -82,22 +82,25 @@ describe.skipIf(!canMount)('a store on a full disk', () => {
     await again.close();
   });
 
-  test.each(['space', 'inodes'] as const)('opens and accepts writes without %s, again and again', async (what) => {
-    await (await create()).close();
-    for (let last = 1; last < 90; last += 30) {
-      fill(what);
+  test.each(['space', 'inodes'] as const)(
+    'opens and accepts writes without %s, again and again',
+    async (what) => {
+      await (await create()).close();
+      for (let last = 1; last < 90; last += 30) {
+        fill(what);
+        const store = await open();
+        expect(await contentOf(store)).toMatchObject({ old: 1, newest: last });
+        await append(store, last + 1, last + 30);
+        expect(states).toEqual(['reserve']);
+        await store.close();
+      }
+      free();
       const store = await open();
-      expect(await contentOf(store)).toMatchObject({ old: 1, newest: last });
-      await append(store, last + 1, last + 30);
-      expect(states).toEqual(['reserve']);
+      expect(await contentOf(store)).toEqual({ indexes: [87, 88, 89, 90, 91], old: 1, newest: 91 });
+      expect(states).toEqual([]);
       await store.close();
-    }
-    free();
-    const store = await open();
-    expect(await contentOf(store)).toEqual({ indexes: [87, 88, 89, 90, 91], old: 1, newest: 91 });
-    expect(states).toEqual([]);
-    await store.close();
-  });
+    },
+  );
 
   test('holds back a write that exceeds the reserve until there is room', async () => {
     const store = await create();

@@ -35,6 +35,7 @@ export const CLUSTER_EVENTS: ReadonlySet<string> = new Set([
   'fenced',
   'watchdog-expired',
   'fenced-alive',
+  'daemon-exited',
 ]);
 
 /** The events in which a node enters or leaves the cluster. */

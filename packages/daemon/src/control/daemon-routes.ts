@@ -110,7 +110,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     [CONTROL_PATHS.alertTest]: async (body, { peer }) => {
       await access.requireFullWrite(peer, 'send test alerts');
       const { alert } = new RequestFields(body).optionalText('alert');
-      return { ok: true, value: await membership.running.alerts.test(alert) };
+      return { ok: true, value: await membership.running.observers.alerts.test(alert) };
     },
     [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
     [CONTROL_PATHS.images]: (body, { peer }) => pullImage(parts, body, peer),
@@ -121,7 +121,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       send: sendWithAuthor,
     }),
     ...drillRoutes(
-      () => membership.running.drills,
+      () => membership.running.observers.drills,
       access,
       (peer, command) => authorFor(parts, peer, command),
     ),

@@ -118,7 +118,11 @@ export class DashboardListener {
       this.#log('error', 'dashboard-failed', `cannot serve the dashboard: ${error.message}`);
       this.#release(child);
     });
-    child.once('exit', () => this.#release(child));
+    child.once('exit', (code, signal) => {
+      if (this.#program === child)
+        this.#log('error', 'dashboard-failed', `its process ended (${signal ?? code})`);
+      this.#release(child);
+    });
     child.send({ socket, address: settings.address, certificate: settings.certificate, ownCertificate });
     return child;
   }

@@ -65,8 +65,18 @@ export class DrbdWatcher {
   }
 
   async #poll(): Promise<void> {
-    await this.#refresh();
-    if (!this.#isStopped) await this.#publish();
+    try {
+      await this.#refresh();
+    } catch (error) {
+      // The devices must show as unknown, not in their last state.
+      this.#states = undefined;
+      throw error;
+    } finally {
+      if (!this.#isStopped) await this.#publish().finally(() => this.#pollAgain());
+    }
+  }
+
+  #pollAgain(): void {
     this.#timer = undefined;
     this.wake();
   }

@@ -63,15 +63,17 @@ export class DaemonMetrics {
     if (event.event === 'leader-changed' && event.fields.leader !== null) this.#leaders.add({});
   }
 
-  /**
-   * Updates the downtime metrics from a status published by the leader, which may be this node. Returns the status and
-   * the outages that it ends, or undefined if the payload is not the newest status.
-   */
-  onGossip(topic: string, payload: unknown): { report: StatusReport; outages: Outage[] } | undefined {
+  /** Returns the status that a leader, which may be this node, has published, unless the payload is not the newest. */
+  newestStatusIn(topic: string, payload: unknown): StatusReport | undefined {
     const report = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
     if (!report || (this.#newest && isOutdated(report, this.#newest))) return undefined;
     this.#newest = report;
-    return { report, outages: this.#downtime.observe(report, performance.now(), Date.now()) };
+    return report;
+  }
+
+  /** Updates the downtime metrics from a new status, and returns the outages that it ends. */
+  countDowntime(report: StatusReport): Outage[] {
+    return this.#downtime.observe(report, performance.now(), Date.now());
   }
 
   /** Wraps a store so that its write latency is measured. */

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { EventSource, History } from '@holdfast/observe';
 import type { LogRecord } from '@holdfast/ports';
 import {
@@ -5,6 +6,7 @@ import {
   type ApiResponse,
   type DaemonReport,
   type StatusReport,
+  type StatusWarning,
   statusWarning,
   warningFields,
   warningsOf,
@@ -32,7 +34,12 @@ import { DaemonMetrics } from './daemon-metrics.ts';
 import { Listeners } from './listeners.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 import { MemberLifecycle } from './member-lifecycle.ts';
+import { NodeFaults } from './node-faults.ts';
+import { stopPart } from './stop-part.ts';
 import { DAEMON_VERSION } from './version.ts';
+
+/** Time for a gossip message to leave this host, in milliseconds. */
+const ANNOUNCE_MS = 200;
 
 /** The dependencies of a daemon and its exit callbacks. */
 export interface DaemonOptions {
@@ -59,6 +66,7 @@ export interface DaemonOptions {
 export class Daemon {
   /** The cluster events that this node logs. */
   readonly events: EventSource;
+  readonly faults: NodeFaults;
   readonly #options: DaemonOptions;
   readonly #paths: StatePaths;
   readonly #watch: WatchStreams;
@@ -76,7 +84,9 @@ export class Daemon {
   constructor(options: DaemonOptions) {
     const { configuration } = options;
     this.#options = options;
-    this.events = new EventSource({ logger: options.logger, wallMs: Date.now });
+    this.faults = new NodeFaults(configuration.name, { log: (record) => this.#logFault(record) });
+    const onError = (error: unknown) => this.faults.report('the history or the metrics', error);
+    this.events = new EventSource({ onError, wallMs: Date.now });
     this.#paths = statePaths(configuration.stateDir, configuration.socket);
     if (configuration.development.control) this.#dropped = new DroppedPeers(configuration.stateDir);
     this.#watch = new WatchStreams({ status: () => this.#request({ kind: 'status' }), wallMs: Date.now });
@@ -129,7 +139,7 @@ export class Daemon {
       paths: this.#paths,
       metrics: this.#metrics,
       member: () => this.#membership.member,
-      logger: options.logger,
+      logger: { log: (record) => this.#logAndWatch(record) },
     });
   }
 
@@ -145,6 +155,7 @@ export class Daemon {
         logger: { log: (record) => this.#logAndWatch(record) },
         metrics: this.#metrics,
         events: this.events,
+        faults: this.faults,
         onActivity: () => this.#watch.activity(),
       },
       logger,
@@ -155,7 +166,8 @@ export class Daemon {
       onEnd: ({ clean, reason }) => {
         this.#stopping = true;
         this.#log(clean ? 'info' : 'error', 'member-ended', reason);
-        void this.#close(clean ? 0 : 1);
+        const announced = clean ? Promise.resolve() : this.announceExit(reason);
+        announced.then(() => this.#close(clean ? 0 : 1)).catch(onFatal);
       },
       onFatal,
     });
@@ -192,7 +204,13 @@ export class Daemon {
     this.#log('info', 'daemon-stopping', `shutting down (timeout ${stopTimeoutMs} ms)`);
     const { member } = this.#membership;
     if (member) member.shutdown(stopTimeoutMs);
-    else void this.#closeUnlessMember();
+    else this.#closeUnlessMember().catch(this.#options.onFatal);
+  }
+
+  /** Halts the node at once, and gives the other nodes time to learn why the process is about to exit. */
+  async announceExit(reason: string): Promise<void> {
+    this.#membership.member?.halt();
+    if (this.faults.announceExit(reason)) await setTimeout(ANNOUNCE_MS);
   }
 
   /** Closes the daemon unless it has a node. A starting node still needs the store, and gets its own shutdown. */
@@ -206,8 +224,9 @@ export class Daemon {
     await this.#control.stop();
     await this.#listeners.stop();
     await this.#access.stop();
-    await this.#history.stop();
-    await this.#membership.closeStore();
+    // A hung disk must not keep the process from exiting.
+    await stopPart(this.#options.logger, 'history', () => this.#history.stop());
+    await stopPart(this.#options.logger, 'store', () => this.#membership.closeStore());
     removePidFile(this.#paths, process.pid);
     this.#log('info', 'daemon-stopped', `exit code ${exitCode}`);
     this.#options.onStopped(exitCode);
@@ -218,7 +237,12 @@ export class Daemon {
     const answer = await member.request(request);
     if (request.kind !== 'status' || !answer.ok) return answer;
     const status = answer.value as StatusReport;
-    const warnings = [...warningsOf(status), ...member.warnings()];
+    const own = member.observers.warnings();
+    // A node's own warning about its disk replaces the leader's, which cannot name the cause.
+    const explained = own.flatMap(({ code, nodes }) => (code === 'DISK_STALLED' ? nodes : []));
+    const isExplained = ({ code, nodes }: StatusWarning) =>
+      code === 'DISK_STALLED' && explained.includes(nodes[0] ?? '');
+    const warnings = [...warningsOf(status).filter((each) => !isExplained(each)), ...own];
     const { problem } = this.#options.logger;
     if (problem !== undefined)
       warnings.push(
@@ -257,12 +281,20 @@ export class Daemon {
     this.#logAndWatch({ level, event, message, fields: {} });
   }
 
+  /** An exception goes only to the log, because it may have come from a listener. */
+  #logFault(record: LogRecord): void {
+    if (record.event === 'part-failed') this.#options.logger.log(record);
+    else this.#logAndWatch(record);
+  }
+
   #logAndWatch(record: LogRecord): void {
     this.#options.logger.log(record);
+    this.faults.onRecord(record);
     this.events.onRecord(record);
     // Strip the values from audit events, because a client that may watch events may not be allowed to read values.
     const isAudit = record.event === 'audit';
     const { difference: _, reason: __, ...fields } = record.fields as Readonly<Record<string, unknown>>;
-    this.#watch.event(isAudit ? ({ ...record, fields } as LogRecord) : record);
+    const shown = isAudit ? ({ ...record, fields } as LogRecord) : record;
+    this.faults.guard('the status stream', () => this.#watch.event(shown));
   }
 }

@@ -39,7 +39,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
     alertProgram:
       programs.alertProgram ??
       fileURLToPath(new URL('../../../observe/src/alerts/program/main.ts', import.meta.url)),
-    openStore: (path) => openStore({ path }),
+    openStore,
     createRunners: ({ configuration, paths, logger }) => {
       const executor = createHostExecutor({
         logger,

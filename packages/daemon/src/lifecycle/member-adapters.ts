@@ -10,6 +10,7 @@ import type {
   Watchdog,
 } from '@holdfast/ports';
 import type { AgentDescription, IdentityStanding, MemberTiming } from '@holdfast/protocol';
+import type { StoreOptions } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
 import type { EnvelopeCodec } from '../member/envelope-port.ts';
@@ -34,7 +35,7 @@ export interface TransportRequest {
 
 /** Factories for all I/O dependencies of a node, so that tests can control a daemon's disk and network. */
 export interface MemberAdapters {
-  openStore(path: string): Promise<Store>;
+  openStore(options: StoreOptions): Promise<Store>;
   /** Reads the stored identity. @throws Error if there is none */
   loadIdentity(path: string): Promise<DaemonIdentity>;
   /** Generates and stores an identity, replacing any existing one. */

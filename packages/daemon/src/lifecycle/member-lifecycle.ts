@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { dirname } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '@holdfast/node';
 import type { LogRecord, Store, StoredState } from '@holdfast/ports';
@@ -20,7 +21,10 @@ export interface MemberLifecycleOptions {
   readonly adapters: MemberAdapters;
   readonly paths: StatePaths;
   /** Daemon components that outlive an incarnation of the node. */
-  readonly shared: Pick<MemberOptions, 'filter' | 'history' | 'logger' | 'metrics' | 'events' | 'onActivity'>;
+  readonly shared: Pick<
+    MemberOptions,
+    'filter' | 'history' | 'logger' | 'metrics' | 'events' | 'faults' | 'onActivity'
+  >;
   /** Logger for the joiner's transport, which exists before the node does. */
   readonly logger: DaemonLogger;
   /** @default the default of `joinByToken` */
@@ -84,7 +88,12 @@ export class MemberLifecycle {
   /** Opens and reads the store, whose lock excludes other daemons from the state directory. */
   async openStore(): Promise<StoredState> {
     await this.#store?.close();
-    this.#store = await this.#options.adapters.openStore(this.#options.paths.store);
+    const { adapters, paths, configuration, shared } = this.#options;
+    this.#store = await adapters.openStore({
+      path: paths.store,
+      scratch: dirname(configuration.socket),
+      onCondition: (condition) => shared.faults.onStoreCondition(condition),
+    });
     return this.#store.load();
   }
 

@@ -1,16 +1,6 @@
-import { join } from 'node:path';
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import { type FirstRecord, hasBootedSince, SPARSE_MESH_LEVEL, secretReferenceError } from '@holdfast/node';
-import {
-  AlertDispatcher,
-  DrillCoordinator,
-  EarlyWarningMonitor,
-  type EventSource,
-  type History,
-  IncidentManager,
-  LeaderlessWatch,
-  OutOfBandRunner,
-} from '@holdfast/observe';
+import { type FirstRecord, hasBootedSince, secretReferenceError } from '@holdfast/node';
+import { EarlyWarningMonitor, type EventSource, type History, OutOfBandRunner } from '@holdfast/observe';
 import { type Cluster, FenceQueryRunner } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
 import {
@@ -27,15 +17,12 @@ import {
   type PageAuthority,
   type PageToken,
   type StatusReport,
-  type StatusWarning,
   type StoreTrialRequest,
   type StoreTrialsReport,
-  statusWarning,
 } from '@holdfast/protocol';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import type { MachineQuery } from '../machines/machine-directory.ts';
 import { PeerProbe } from '../machines/peer-probe.ts';
@@ -46,14 +33,15 @@ import { SYSTEM_CLOCK } from '../member/monotonic-clock.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { PolicyThread } from '../policy/policy-thread.ts';
 import { PrivateParameters } from '../secrets/private-parameters.ts';
-import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
 import { createClusterView } from './cluster-view.ts';
 import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 import { identityWitnesses, linkedPeers, memberReach, pingPeer } from './member-reach.ts';
+import type { NodeFaults } from './node-faults.ts';
 import { nodeOptions } from './node-options.ts';
+import { Observers } from './observers.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { RequestRelay } from './request-relay.ts';
 import { stopPart } from './stop-part.ts';
@@ -71,6 +59,7 @@ export interface MemberOptions {
   readonly logger: Logger;
   readonly metrics: DaemonMetrics;
   readonly events: EventSource;
+  readonly faults: NodeFaults;
   readonly onExit: (exit: MemberExit) => void;
   readonly onFatal: (error: unknown) => void;
   readonly onActivity: () => void;
@@ -88,8 +77,7 @@ const UNLINKED_TIMEOUT_MS = 5000;
 export class Member implements MeasuredMember {
   /** This node's view of the cluster, for agent commands and metrics. */
   readonly seen: Cluster;
-  readonly alerts: AlertDispatcher;
-  readonly drills: DrillCoordinator;
+  readonly observers: Observers;
   readonly early: EarlyWarningMonitor;
   readonly #privateParameters = new PrivateParameters((request) => this.agents(request));
   readonly #options: MemberOptions;
@@ -102,14 +90,10 @@ export class Member implements MeasuredMember {
   readonly #relay: RequestRelay;
   readonly #peerRequests: PeerRequests;
   readonly #agentCommands: AgentCommandServer;
-  readonly #leaderless: LeaderlessWatch;
-  readonly #incidents: IncidentManager;
-  readonly #drbd: DrbdWatcher;
-  #unsubscribe: (() => void) | undefined;
   readonly #replacementWatch: ReplacementWatch;
 
   private constructor(options: MemberOptions, transport: Transport) {
-    const { adapters, configuration, logger, first, paths, metrics } = options;
+    const { adapters, configuration, logger, first, paths, metrics, faults } = options;
     this.#options = options;
     this.#transport = transport;
     const runners = adapters.createRunners({ configuration, paths, logger });
@@ -119,7 +103,7 @@ export class Member implements MeasuredMember {
       stateDir: paths.root,
       seen: () => this.seen,
       publish: (topic, payload) => this.#peers.asDriverPort().publish(topic, payload),
-      raise: (facts) => this.alerts.raise(facts),
+      raise: (facts) => this.observers.alerts.raise(facts),
     });
     const agents = new OutOfBandRunner(
       this.early.wrapAgentRunner(metrics.agents.wrapAgentRunner(runners.agents)),
@@ -145,13 +129,11 @@ export class Member implements MeasuredMember {
       onLeftBehind: options.onLeftBehind,
       onMessage: (from, link, message) => {
         const nowMs = now();
-        this.early.onMessage(from, link, message, nowMs);
+        faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
         this.#driver.feed({ kind: 'message', nowMs, from, link, message });
       },
       onGossip: (from, topic, payload) => {
-        this.#observeGossip(topic, payload);
-        this.alerts.onGossip(from, topic, payload);
-        this.early.onGossip(from, topic, payload);
+        this.observers.onGossip(from, topic, payload);
         this.#driver.feed({ kind: 'gossip', nowMs: now(), from, topic, payload });
       },
       verifyIdentity: (members) => {
@@ -179,7 +161,7 @@ export class Member implements MeasuredMember {
           ...peers,
           publish: (topic, payload) => {
             peers.publish(topic, payload);
-            this.#observeGossip(topic, payload);
+            this.observers.onPublished(topic, payload);
           },
         },
         logger: {
@@ -192,8 +174,9 @@ export class Member implements MeasuredMember {
       },
       onExit: options.onExit,
       onFatal: options.onFatal,
+      guard: (part, work) => faults.guard(part, work),
       onActivity: () => {
-        this.#drbd.wake();
+        this.observers.onActivity();
         options.onActivity();
       },
       onConfigured: (change) => options.history.configured(change),
@@ -217,7 +200,7 @@ export class Member implements MeasuredMember {
       transport,
       relay,
       history: options.history,
-      drills: () => this.drills,
+      drills: () => this.observers.drills,
       cluster: () => this.seen,
       applied: () => this.configuration?.configuration,
       peers: () => this.#peers.peers,
@@ -239,48 +222,15 @@ export class Member implements MeasuredMember {
       socket: configuration.socket,
       cluster: this.seen,
     });
-    const isVoter = () => this.voters.includes(first.name);
-    this.alerts = new AlertDispatcher({
+    this.observers = new Observers(options, {
       seen: this.seen,
-      sender: new ResolvingAlertSender({
-        seen: this.seen,
-        clusterName: first.clusterName,
-        clusterUuid: first.clusterUuid,
-        runner: runners.alerts,
-        builtInProgram: adapters.alertProgram,
-      }),
-      isLeader: () => this.#core.inspect().leader === first.name,
-      isVoter,
-      publish: (topic, payload) => peers.publish(topic, payload),
-      logger,
-      count: (alert, result, events) => metrics.alerts.add({ alert, result }, events),
-    });
-    this.drills = new DrillCoordinator({
-      seen: this.seen,
-      isLeader: () => this.#core.inspect().leader === first.name,
-      featureLevel: () => this.#core.inspect().featureLevel,
-      request: (request) => this.queryPeer(request),
+      core: this.#core,
+      early: this.early,
       monitors: agents,
       runner: runners.alerts,
-      policyWorker: adapters.policyWorker,
-      socket: configuration.socket,
-      logger,
+      publish: peers.publish,
+      queryPeer: (request) => this.queryPeer(request),
     });
-    this.#leaderless = new LeaderlessWatch({
-      seen: this.seen,
-      raise: (facts) => this.alerts.raise(facts),
-      hasOlderNodes: () => this.#core.inspect().featureLevel < SPARSE_MESH_LEVEL,
-    });
-    this.#incidents = new IncidentManager({
-      seen: this.seen,
-      delivery: this.alerts,
-      warnings: () => this.warnings(),
-      file: join(paths.history, 'incidents.json'),
-      isVoter,
-      publish: (topic, payload) => peers.publish(topic, payload),
-      logger,
-    });
-    this.#drbd = new DrbdWatcher({ seen: this.seen, runner: runners.alerts });
   }
 
   /** Starts all components. The node core is last, so that the adapters are ready for its first outputs. */
@@ -294,14 +244,6 @@ export class Member implements MeasuredMember {
     const member = new Member(options, transport);
     await member.#start();
     return member;
-  }
-
-  /** Returns this node's own warnings, which are not in the leader's status. */
-  warnings(): StatusWarning[] {
-    return [
-      ...this.alerts.warnings().map((text) => statusWarning('ALERT_UNDELIVERED', text)),
-      ...this.early.warnings(),
-    ];
   }
 
   get cluster(): { readonly name: string; readonly uuid: string } {
@@ -358,16 +300,9 @@ export class Member implements MeasuredMember {
   }
 
   #withIncidents(response: ApiResponse): ApiResponse {
-    const incidents = this.#incidents.open;
+    const incidents = this.observers.openIncidents;
     if (!response.ok || incidents.length === 0) return response;
     return { ...response, value: { ...(response.value as StatusReport), incidents } };
-  }
-
-  /** Passes on what this node or another has published. */
-  #observeGossip(topic: string, payload: unknown): void {
-    const status = this.#options.metrics.onGossip(topic, payload);
-    if (status) this.#incidents.onStatus(status.report, status.outages);
-    else this.#incidents.onGossip(topic, payload);
   }
 
   async #send(request: ApiRequest): Promise<ApiResponse> {
@@ -414,18 +349,17 @@ export class Member implements MeasuredMember {
     this.#driver.shutdown(timeoutMs);
   }
 
+  /** Stops the node core at once, so that the node sends no more heartbeats and feeds no watchdog. */
+  halt(): void {
+    void this.#driver.stop();
+  }
+
   /** Stops all components in reverse start order. */
   async stop(): Promise<void> {
     const { logger } = this.#options;
     this.#agentCommands.stop();
     this.#replacementWatch.stop();
-    this.#unsubscribe?.();
-    this.#leaderless.stop();
-    const incidentsSaved = this.#incidents.stop();
-    this.#drbd.stop();
-    this.alerts.stop();
-    this.drills.stop();
-    this.early.stop();
+    const incidentsSaved = this.observers.stop();
     await stopPart(logger, 'driver', () => this.#driver.stop());
     this.#peers.stop();
     await stopPart(logger, 'policy thread', () => this.#policy.stop());
@@ -453,17 +387,11 @@ export class Member implements MeasuredMember {
       onLinkChange: () => this.#options.onActivity(),
     });
     this.#runners.alerts.start();
-    this.#unsubscribe = this.#options.events.subscribe((event) => {
-      this.alerts.onEvent(event);
-      this.#leaderless.onEvent(event);
-      this.#incidents.onEvent(event);
-    });
+    this.observers.listen();
     this.#agentCommands.start();
     this.#driver.start(this.#options.stored);
     this.#replacementWatch.start();
-    this.drills.start();
-    this.early.start();
-    this.#incidents.start();
+    this.observers.start();
   }
 
   /** Counts the running nodes with which this node keeps no links, because neither has a vote. */

@@ -14,33 +14,30 @@ const REAL_TIME_BELOW_MS = 1000;
 
 /**
  * Runs the daemon in this process, with configuration, logging, signals and exit codes. SIGTERM and SIGINT start a
- * clean shutdown, and a second one exits at once. SIGHUP reopens the log file. Any uncaught error logs a fatal record
- * and exits immediately, because a node in an unknown state must not keep running.
+ * clean shutdown, and a second one exits at once. SIGHUP reopens the log file. An error of the node core, the store or the
+ * watchdog logs a fatal record and exits, because a node in an unknown state must not keep running. Other uncaught
+ * exceptions are only reported: safety never depends on an adapter making progress, and an exit gets the node fenced.
  */
 export async function runDaemon(configurationPath: string, adapters: MemberAdapters): Promise<void> {
   let logger: DaemonLogger | undefined;
   const manager = new ServiceManager();
-  const fatal = (thrown: unknown): never => {
+  let running: Daemon | undefined;
+  let isExiting = false;
+  const fatal = (thrown: unknown): void => {
+    if (isExiting) return;
+    isExiting = true;
     const error = asDiskError(thrown);
-    const exitCode = exitCodeOf(error);
-    if (logger) {
-      logger.log({
-        level: 'fatal',
-        event: 'daemon-failed',
-        message: error instanceof Error ? error.message : String(error),
-        fields: {
-          code: codeOf(error),
-          ...(error instanceof AssertionFailure ? { details: error.details } : {}),
-          stack: error instanceof Error ? error.stack : undefined,
-        },
-      });
-      logger.flush();
-    }
-    process.stderr.write(`${describe(error)}\n`);
-    process.exit(exitCode);
+    logFatal(error, logger);
+    // A node whose identity another host uses must not speak for it.
+    if (!running || /^MEMBER_(COPIED|REPLACED)$/.test(codeOf(error))) process.exit(exitCodeOf(error));
+    void running.announceExit(messageOf(error)).finally(() => process.exit(exitCodeOf(error)));
   };
-  process.on('uncaughtException', fatal);
-  process.on('unhandledRejection', fatal);
+  const uncaught = (error: unknown): void => {
+    if (!running || error instanceof AssertionFailure) fatal(error);
+    else running.faults.report('a background task', error);
+  };
+  process.on('uncaughtException', uncaught);
+  process.on('unhandledRejection', uncaught);
   try {
     const socketGroup = keepGroupForSocket();
     const configuration = loadLocalConfiguration(configurationPath);
@@ -59,16 +56,36 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
       notifyStatus: (status) => manager.notify(status),
       onStopped: (exitCode) => {
         flushed.flush();
-        process.exit(exitCode);
+        if (!isExiting) process.exit(exitCode);
       },
       onFatal: fatal,
     });
     stopOnSignals(daemon, flushed);
     await daemon.start();
+    running = daemon;
     if (configuration.detectionTimeoutMs < REAL_TIME_BELOW_MS) requestRealTime(flushed);
   } catch (error) {
     fatal(error);
   }
+}
+
+function logFatal(error: unknown, logger: DaemonLogger | undefined): void {
+  logger?.log({
+    level: 'fatal',
+    event: 'daemon-failed',
+    message: messageOf(error),
+    fields: {
+      code: codeOf(error),
+      ...(error instanceof AssertionFailure ? { details: error.details } : {}),
+      stack: error instanceof Error ? error.stack : undefined,
+    },
+  });
+  logger?.flush();
+  process.stderr.write(`${describe(error)}\n`);
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function requestRealTime(logger: DaemonLogger): void {

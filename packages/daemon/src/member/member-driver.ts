@@ -55,6 +55,16 @@ const AFFECTS_STATUS: ReadonlySet<string> = new Set([
  */
 const BATCHED: ReadonlySet<string> = new Set(['message', 'request', 'persisted']);
 
+/** The outputs that the node core can do without, with the parts that carry them out. */
+const SIDE_OUTPUTS: ReadonlyMap<NodeOutput['kind'], string> = new Map([
+  ['gossip', 'gossip'],
+  ['log', 'the log'],
+  ['configured', 'the history'],
+  ['keepInput', 'the history'],
+  ['foresee', 'the forecast'],
+  ['prepare', 'the preparation of failovers'],
+]);
+
 /** The I/O adapters that the driver uses. Sending must not block. */
 export interface DriverPorts {
   readonly store: Store;
@@ -88,8 +98,10 @@ export interface MemberDriverOptions {
   readonly ports: DriverPorts;
   /** Called when the node core requests an exit. */
   readonly onExit: (exit: MemberExit) => void;
-  /** Called when an assertion or a durable write has failed. The process must exit immediately. */
+  /** Called when the node core, the store or the watchdog has thrown. The process must exit. */
   readonly onFatal: (error: unknown) => void;
+  /** Runs work on which no decision of the node depends. An exception in it must not reach the caller. */
+  readonly guard: (part: string, work: () => void) => void;
   /** Called after processing anything that may have changed the status. */
   readonly onActivity: () => void;
   /** Called when a configuration change has been applied. */
@@ -197,7 +209,7 @@ export class MemberDriver {
     }
     const tookMs = this.#now() - startMs;
     if (tookMs > SLOW_LOOP_MS) this.#logSlow('main-loop-busy', 'the main loop was busy', tookMs);
-    if (this.#statusMayHaveChanged) this.#options.onActivity();
+    if (this.#statusMayHaveChanged) this.#options.guard('the status stream', this.#options.onActivity);
     this.#statusMayHaveChanged = false;
   }
 
@@ -205,7 +217,9 @@ export class MemberDriver {
     if (AFFECTS_STATUS.has(input.kind)) this.#statusMayHaveChanged = true;
     for (const output of this.#core.step(input)) {
       if (AFFECTS_STATUS.has(output.kind)) this.#statusMayHaveChanged = true;
-      this.#execute(output);
+      const part = SIDE_OUTPUTS.get(output.kind);
+      if (part === undefined) this.#execute(output);
+      else this.#options.guard(part, () => this.#execute(output));
     }
   }
 
@@ -365,6 +379,6 @@ export class MemberDriver {
     if (nowMs < slow.nextLogMs) return;
     const fields = { durationMs: slow.longestMs, times: slow.count };
     this.#slow[event] = { count: 0, longestMs: 0, nextLogMs: nowMs + SLOW_LOG_INTERVAL_MS };
-    this.#ports.logger.log({ level: 'warn', event, message, fields });
+    this.#options.guard('the log', () => this.#ports.logger.log({ level: 'warn', event, message, fields }));
   }
 }

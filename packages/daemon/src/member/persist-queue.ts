@@ -1,13 +1,4 @@
-import { HoldfastError } from '@holdfast/model';
 import type { Store, StoreOperation } from '@holdfast/ports';
-
-/**
- * A write that takes this long counts as failed, because the node can do no work and others must take over. It is
- * longer than a multipath failover takes. Milliseconds.
- */
-const WRITE_TIMEOUT_MS = 90_000;
-/** The write timeout is counted in steps of this length, so a pause of the whole host adds at most one step. */
-const STEP_MS = 10_000;
 
 /** Writes batches in order. Those that arrive while the disk is busy share the next fsync (group commit). */
 export class PersistQueue {
@@ -15,14 +6,16 @@ export class PersistQueue {
   readonly #onPersisted: (token: number) => void;
   readonly #onFailure: (error: unknown) => void;
   #tokens: number[] = [];
-  #operations: StoreOperation[] = [];
+  #logOperations: StoreOperation[] = [];
+  /** Only the newest change of each record is kept, so that a disk that stalls for days does not fill the memory. */
+  #records = new Map<string, StoreOperation>();
   #writing: Promise<void> | undefined;
   #failed = false;
 
   constructor(options: {
     store: Store;
     onPersisted: (token: number) => void;
-    /** Called when a write fails. The failure is fatal (rule 3), and nothing more is written. */
+    /** Called when the store has given up on a write. That is fatal, and nothing more is written. */
     onFailure: (error: unknown) => void;
   }) {
     this.#store = options.store;
@@ -33,7 +26,10 @@ export class PersistQueue {
   add(token: number, batch: readonly StoreOperation[]): void {
     if (this.#failed) return;
     this.#tokens.push(token);
-    for (const operation of batch) this.#operations.push(operation);
+    for (const operation of batch) {
+      if ('key' in operation) this.#records.set(operation.key, operation);
+      else this.#logOperations.push(operation);
+    }
     this.#writing ??= this.#writeAll();
   }
 
@@ -48,43 +44,21 @@ export class PersistQueue {
     // are queued after the batch is added, and are flushed one microtask later.
     await Promise.resolve();
     await Promise.resolve();
-    while (this.#tokens.length > 0 && !this.#failed) {
+    while (this.#tokens.length > 0) {
       const tokens = this.#tokens;
-      const operations = this.#operations;
+      const operations = [...this.#logOperations, ...this.#records.values()];
       this.#tokens = [];
-      this.#operations = [];
-      const overdue = this.#startWriteTimer();
+      this.#logOperations = [];
+      this.#records = new Map();
       try {
         await this.#store.write(operations);
       } catch (error) {
-        this.#fail(error);
+        this.#failed = true;
+        this.#onFailure(error);
         return;
-      } finally {
-        clearInterval(overdue);
       }
-      // A write that was already reported as timed out must not be reported as successful.
-      if (this.#failed) return;
       for (const token of tokens) this.#onPersisted(token);
     }
     this.#writing = undefined;
   }
-
-  #startWriteTimer(): NodeJS.Timeout {
-    let waitedMs = 0;
-    return setInterval(() => {
-      waitedMs += STEP_MS;
-      if (waitedMs >= WRITE_TIMEOUT_MS) this.#fail(writeTimeoutError());
-    }, STEP_MS);
-  }
-
-  #fail(error: unknown): void {
-    if (this.#failed) return;
-    this.#failed = true;
-    this.#onFailure(error);
-  }
-}
-
-function writeTimeoutError(): HoldfastError {
-  const problem = `timed out after ${WRITE_TIMEOUT_MS / 1000} s waiting for the disk`;
-  return new HoldfastError('STORE_WRITE_FAILED', { problem });
 }

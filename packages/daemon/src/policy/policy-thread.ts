@@ -102,14 +102,19 @@ export class PolicyThread {
   #next(): void {
     const [next] = this.#waiting;
     if (this.#current || next === undefined) return;
-    this.#worker ??= this.#spawn(next.input);
     this.#current = this.#waiting.shift()!;
     this.#timer = setTimeout(() => {
       this.#fail(`timed out after ${this.#options.timeoutMs} ms`);
     }, this.#options.timeoutMs);
     const { token, input } = this.#current;
     this.#configuration = input.configuration;
-    this.#post({ kind: 'compute', token, ...this.#pack(input) });
+    try {
+      this.#worker ??= this.#spawn(input);
+      this.#post({ kind: 'compute', token, ...this.#pack(input) });
+    } catch (error) {
+      // A thread cannot be created while the host is out of processes or memory.
+      this.#fail(error instanceof Error ? error.message : String(error));
+    }
   }
 
   /** Encodes an input as a delta. The caller must send it to the worker, because the next delta builds on it. */

@@ -378,7 +378,7 @@ export const CATALOGUE = {
   },
   STORE_WRITE_FAILED: {
     what: 'cannot write to disk: {problem}',
-    why: 'the daemon has exited because it cannot save its state; systemd restarts it until it can write again',
+    why: 'the daemon cannot start without saving its state; systemd restarts it until it can write again',
     action: 'free up space on the disk that holds the state directory, or repair the disk',
     exitCode: EXIT.unavailable,
   },
@@ -485,7 +485,7 @@ export const CATALOGUE = {
   ASSERTION: {
     what: 'internal error: {problem}',
     why: '',
-    action: 'the daemon has stopped; report this as a bug and include its log',
+    action: 'report this as a bug and include its log',
     exitCode: EXIT.error,
   },
 } as const satisfies Record<string, CatalogueEntry>;

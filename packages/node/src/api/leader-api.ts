@@ -1,5 +1,11 @@
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
-import type { ApiRequest, ReadIndexAnswer, ReadIndexRequest, SiteTicketChange } from '@holdfast/protocol';
+import type {
+  ApiRequest,
+  ApiResponse,
+  ReadIndexAnswer,
+  ReadIndexRequest,
+  SiteTicketChange,
+} from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/resource-cleanup.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -14,7 +20,7 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
-import { refusal } from './refusal.ts';
+import { orInternalError, refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
@@ -39,15 +45,9 @@ export class LeaderApi {
   }
 
   handle(leadership: Leadership, request: ApiRequest | ReadIndexRequest, respond: Respond): void {
-    const operations = operationsOf(request);
-    const { configuration, featureLevel } = this.#context.replica.state;
-    const validationError =
-      proposalError(operations) ??
-      unsafeRecoveryError(this.#context, operations) ??
-      unsupportedError(configuration.configuration, operations) ??
-      secretReferenceError(request, configuration.configuration, featureLevel);
-    if (validationError) {
-      respond({ ok: false, error: validationError.toJSON() });
+    const invalid = orInternalError(() => this.#validate(request));
+    if (invalid) {
+      respond(invalid);
       return;
     }
     switch (request.kind) {
@@ -58,7 +58,10 @@ export class LeaderApi {
         respond({ ok: true, value: statusReport(this.#context, leadership) });
         return;
       case 'change':
-        if (request.dryRun) respond(dryRunChange(this.#context.replica.state.configuration, request.change));
+        if (request.dryRun)
+          respond(
+            orInternalError(() => dryRunChange(this.#context.replica.state.configuration, request.change)),
+          );
         else
           this.#write(
             {
@@ -145,7 +148,9 @@ export class LeaderApi {
       case 'preview':
         afterTicketCheck(leadership, respond, () =>
           respond(
-            previewChange(leadership.planner, this.#context.replica.state.configuration, request.change),
+            orInternalError(() =>
+              previewChange(leadership.planner, this.#context.replica.state.configuration, request.change),
+            ),
           ),
         );
         return;
@@ -163,6 +168,17 @@ export class LeaderApi {
   }
 
   /** Raft ReadIndex (S4): returns an index confirmed by a majority. The requesting node then reads its own state. */
+  #validate(request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
+    const operations = operationsOf(request);
+    const { configuration, featureLevel } = this.#context.replica.state;
+    const error =
+      proposalError(operations) ??
+      unsafeRecoveryError(this.#context, operations) ??
+      unsupportedError(configuration.configuration, operations) ??
+      secretReferenceError(request, configuration.configuration, featureLevel);
+    return error ? { ok: false, error: error.toJSON() } : undefined;
+  }
+
   #readIndex(respond: Respond): void {
     const { replica, nowMs } = this.#context;
     replica.read((index) => {

@@ -1,6 +1,7 @@
 import { StreamableConfiguration } from '@holdfast/model';
 import type { ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
+import { isDiskStalled } from '../stalled-disks.ts';
 import { refusal } from './refusal.ts';
 
 interface WaitingRead {
@@ -30,16 +31,18 @@ export class LocalReads {
 
   advance(): void {
     if (this.#waiting.length === 0) return;
-    const { nowMs, replica, timing } = this.#context;
+    const { nowMs, replica, timing, options } = this.#context;
+    const isStalled = isDiskStalled(this.#context, options.name);
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const read of waiting) {
       if (replica.appliedIndex >= read.index) {
         const value = new StreamableConfiguration(replica.state.configuration);
         this.#respond(read.requestId, { ok: true, value });
-      } else if (nowMs >= read.deadlineMs) {
-        const problem = 'this node is behind on the replicated log; try another node';
-        const details = { operation: 'the read', timeoutMs: timing.requestMs, problem };
+      } else if (nowMs >= read.deadlineMs || isStalled) {
+        const problem = `this node ${isStalled ? 'cannot write' : 'is behind on'} the replicated log; try another node`;
+        const timeoutMs = Math.round(timing.requestMs - Math.max(0, read.deadlineMs - nowMs));
+        const details = { operation: 'the read', timeoutMs, problem };
         this.#respond(read.requestId, refusal('TIMEOUT', details));
       } else this.#waiting.push(read);
     }

@@ -53,7 +53,10 @@ export class TieBreak {
     this.#context = context;
     this.#member = member;
     this.#fencing = new TieFencing(context, runIds, () => {
-      this.#bans ??= ownFenceBans(context, member.operations);
+      this.#bans ??=
+        context.boundaries.attempt('the bans of fence devices', () =>
+          ownFenceBans(context, member.operations),
+        ) ?? {};
       return this.#bans;
     });
     this.#claim = new TieClaim(context);

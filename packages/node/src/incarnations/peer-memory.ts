@@ -23,6 +23,8 @@ export class PeerMemory {
   #stored: ReadonlyMap<string, RememberedPeer>;
   readonly #persist: (batch: readonly StoreOperation[], done: () => void) => void;
   #flushAtMs = NEVER;
+  /** Number of writes in flight. Acknowledged state waits for them, so that a stalled disk collects no backlog. */
+  #writing = 0;
 
   constructor(options: {
     records: ReadonlyMap<string, unknown>;
@@ -65,17 +67,19 @@ export class PeerMemory {
   }
 
   advance(nowMs: number): void {
-    if (nowMs >= this.#flushAtMs) this.#write(() => undefined);
+    if (nowMs >= this.nextDeadlineMs()) this.#write(() => undefined);
   }
 
   nextDeadlineMs(): number {
-    return this.#flushAtMs;
+    return this.#writing > 0 ? NEVER : this.#flushAtMs;
   }
 
   #write(done: () => void): void {
     this.#flushAtMs = NEVER;
+    this.#writing++;
     const value = [...this.#peers];
     this.#persist([{ op: 'put', key: PEER_INCARNATIONS_KEY, value }], () => {
+      this.#writing--;
       this.#stored = new Map(value);
       done();
     });

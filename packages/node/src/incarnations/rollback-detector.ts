@@ -5,6 +5,7 @@ import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { LeaderRole } from '../leader/leader-role.ts';
 import type { MemberList } from '../member-list.ts';
 import type { NodeContext } from '../node-context.ts';
+import { isDiskStalled } from '../stalled-disks.ts';
 import type { IncarnationHistory } from './incarnation-history.ts';
 import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
 
@@ -216,7 +217,11 @@ export class RollbackDetector {
   }
 
   #compare(from: string, seen: SeenIncarnation): void {
-    if (seen.persisting) return;
+    if (seen.persisting) {
+      // Writes are ordered, so this node acknowledges nothing before the incarnation is on disk. It still needs leases.
+      if (isDiskStalled(this.#context, this.#context.options.name)) this.#admit(seen);
+      return;
+    }
     const expected = this.#expected(from);
     if (expected === undefined || expected.life === seen.life) this.#recordIncarnation(from, seen);
     else this.#challenge(from, seen);

@@ -1,7 +1,14 @@
 import type { Configuration } from '@holdfast/model';
 import { readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
-import type { FenceAnswer, Hello, LeaveWish, MemberReport, StatusReport } from '@holdfast/protocol';
+import type {
+  FenceAnswer,
+  Hello,
+  LeaveWish,
+  LostService,
+  MemberReport,
+  StatusReport,
+} from '@holdfast/protocol';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import { DrainCoordinator } from '../drain/drain-coordinator.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
@@ -36,6 +43,9 @@ import { TransitionSchedule } from './transitions/computation-schedule.ts';
 import { FailoverPreparation } from './transitions/failover-preparation.ts';
 import { hasSamePlacement } from './transitions/placement-attributes.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
+
+const FORECAST = 'the forecast';
+const DRAINS = 'node drains';
 
 /** The leader's state for one term: collects reports, computes and runs transitions, fences, and writes the log. */
 export class Leadership {
@@ -73,6 +83,7 @@ export class Leadership {
     this.degradedSince = new DegradedTracker(earlier);
     this.term = context.replica.consensus.term;
     const { reports } = this;
+    const { boundaries } = context;
     this.hosts = new FenceHosts(context, reports, new DeviceHealth(earlier?.fencing.unreached));
     const { hosts } = this;
     this.fencing = new FenceCoordinator(context, hosts, earlier?.fencing.history);
@@ -110,12 +121,14 @@ export class Leadership {
     this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
-        readCluster(planner.view()).instances.some(
-          // Only admitted nodes count: a resource left running on a node without its daemon may have lost power since.
-          (each) =>
-            usesTicket(each, ticket) &&
-            context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
-        ),
+        boundaries
+          .attempt('the check for ticket users', () => readCluster(planner.view()))
+          ?.instances.some(
+            // Only admitted nodes count: a resource left running on a node without its daemon may have lost power since.
+            (each) =>
+              usesTicket(each, ticket) &&
+              context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
+          ) ?? true,
       replan,
     });
     const unsafeAcks = new UnsafeRecoveryAcks(context, reports);
@@ -134,10 +147,10 @@ export class Leadership {
       this.#deviceChecks,
       fencing,
       ownership,
-      this.drains,
+      boundaries.around(DRAINS, this.drains),
       this.planner,
-      new FailoverPreparation(context, reports, planner),
-      this.losses,
+      boundaries.around('the preparation of failovers', new FailoverPreparation(context, reports, planner)),
+      boundaries.around(FORECAST, this.losses),
       new ReportResync(context, reports, current),
     ];
   }
@@ -201,6 +214,13 @@ export class Leadership {
       if (report.results.length === 0) this.schedule.invalidateAndRetry(cause);
       else this.schedule.invalidate(cause);
     }
+  }
+
+  /** Passes on the result of a forecast. */
+  foreseen(token: number, idle: readonly LostService[]): void {
+    const { boundaries } = this.#context;
+    boundaries.attempt(FORECAST, () => this.losses.handleResult(token, idle));
+    boundaries.attempt(DRAINS, () => this.drains.forecast.handleResult(token, idle));
   }
 
   fenceAnswer(answer: FenceAnswer): void {

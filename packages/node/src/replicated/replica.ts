@@ -74,6 +74,8 @@ export class Replica {
   readonly consensus: Consensus;
   readonly state = new ReplicatedState();
   appliedIndex = 0;
+  /** When an entry was last applied. */
+  appliedAtMs = Number.NEGATIVE_INFINITY;
   facts = new ConfigurationFacts(this.state.configuration.configuration);
   #factsIndex = 0;
   /** The time at which `facts` evaluates date rules. */
@@ -229,7 +231,7 @@ export class Replica {
     }
     if (applied && this.#confirmed.length > 0) this.#completeReads();
     this.#sliceDueMs = this.#committed.isBehind ? nowMs : Number.POSITIVE_INFINITY;
-    if (applied) this.#afterApply();
+    if (applied) this.#afterApply(nowMs);
     // A daemon that restarts without quorum applies only the entries that its store marks as committed.
     if (consensus.commitIndex > this.#storedCommit)
       this.#commitDueMs = Math.min(this.#commitDueMs, nowMs + COMMIT_WRITE_DELAY_MS);
@@ -342,7 +344,8 @@ export class Replica {
     this.#options.outbox.emit({ kind: 'configured', change });
   }
 
-  #afterApply(): void {
+  #afterApply(nowMs: number): void {
+    this.appliedAtMs = nowMs;
     this.#refreshFacts();
     // Defer the snapshot while changes are staged: every snapshot would rewrite their parts, which will soon be gone.
     if (this.state.staged.size > 0 && this.#appliedBytes < MAX_STAGED_TOGETHER_CHARS) return;

@@ -5,7 +5,7 @@ import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { NewestReport } from './newest-report.ts';
 import { type OwnRecords, ownResources, withLastSeen } from './own-resources.ts';
-import { statusReport } from './status-report.ts';
+import { statusReport, unknownResources } from './status-report.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Gossip topic on which the leader publishes the status. */
@@ -86,11 +86,19 @@ export class StatusPublisher {
     // Until its first transition, a new leader may lack this node's report and so know of no resources here.
     const isIncomplete = status.transition?.id === `${status.term}.0`;
     if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
-    return this.#withOwnSuspensions({ ...status, resources: ownResources(this.#context, this.#sources.own) });
+    return this.#withOwnSuspensions({ ...status, resources: this.#ownResources() });
   }
 
   #withOwnSuspensions(status: StatusReport): StatusReport {
-    return withOwnSuspensions(status, this.#context, (name) => this.#sources.own.attributes.get(name));
+    const suspended = () =>
+      withOwnSuspensions(status, this.#context, (name) => this.#sources.own.attributes.get(name));
+    return this.#context.boundaries.attempt('the local status of DRBD', suspended) ?? status;
+  }
+
+  #ownResources(): StatusReport['resources'] {
+    const context = this.#context;
+    const read = () => ownResources(context, this.#sources.own);
+    return context.boundaries.attempt('the status of local resources', read) ?? unknownResources(context);
   }
 
   /** Returns the newest received status with its age or, without a majority, this node's local knowledge. */
@@ -102,7 +110,7 @@ export class StatusPublisher {
     const ageMs = newest.ageMs(context.nowMs);
     if (lacksMajority(own)) {
       const { appliedIndex } = received ?? own;
-      const resources = withLastSeen(ownResources(context, this.#sources.own), own, received);
+      const resources = withLastSeen(this.#ownResources(), own, received);
       return { ...own, ageMs, appliedIndex, resources };
     }
     if (!received || received.term < own.term) return own;

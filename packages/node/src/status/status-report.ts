@@ -3,15 +3,18 @@ import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdf
 import type { NodeModes } from '@holdfast/policy-engine';
 import {
   type NodeReport,
+  type ResourceReport,
   type StatusReport,
   type StatusWarning,
   statusWarning,
   warningFields,
+  warningsOf,
 } from '@holdfast/protocol';
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { isMerelyExpired } from '../replicated/member-record.ts';
+import { isDiskStalled, stalledAtMs, unwrittenSinceMs } from '../stalled-disks.ts';
 import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
@@ -30,31 +33,36 @@ import { witnessObjectWarnings } from './witness-object-warnings.ts';
 
 const WARNING_DETAILS_LEVEL = 7;
 
-/** Builds the cluster status: in full on the leader, on a follower only from the replicated state and heartbeats. */
+/**
+ * Builds the cluster status: in full on the leader, on a follower only from the replicated state and heartbeats. An
+ * exception costs as little as possible, because agents and load balancers act on the status.
+ */
 export function statusReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
+  const { boundaries } = context;
+  const part = leadership ? 'the cluster status' : 'the local status';
+  const report =
+    boundaries.attempt(part, () => fullReport(context, leadership)) ??
+    ({
+      ...outline(context, new Map()),
+      resources: unknownResources(context),
+      ageMs: leadership ? 0 : null,
+    } as const);
+  const failures = boundaries.warnings();
+  const shown =
+    failures.length === 0 ? report : { ...report, ...warningFields([...warningsOf(report), ...failures]) };
+  // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.
+  if (!leadership || context.replica.state.featureLevel >= WARNING_DETAILS_LEVEL) return shown;
+  const { warningDetails: _, ...withoutDetails } = shown;
+  return withoutDetails;
+}
+
+/** Returns the part of the status that needs neither the policy engine nor anything that agents have reported. */
+function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>): StatusReport {
   const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
-  const nodeStates = leadership?.reading.latest().nodes ?? new Map<string, NodeModes>();
   const isHere = (name: string) => isVotePresent(context, name);
-  // Omit the forecast while the policy engine is failing, because nothing would be recovered whatever it says.
-  const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
-  const unreached = leadership?.hosts.health.unreached() ?? [];
-  const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
-  const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
-  const resources = leadership
-    ? withLiveMigration(resourceReports(context, leadership), context, leadership)
-    : [];
-  const databases = leadership && databaseHealth(context, leadership.reports, resources);
-  const drbd = leadership && drbdHealth(context, leadership.reports, resources);
-  const shown = resources.map((each) =>
-    withAwaitedTicket(
-      withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases),
-      tickets,
-      awaited,
-    ),
-  );
-  const report: StatusReport = {
+  return {
     cluster: {
       name: options.clusterName,
       uuid: options.clusterUuid,
@@ -71,13 +79,73 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       ...(object === undefined ? {} : { object: object.store }),
     },
     appliedIndex: replica.appliedIndex,
-    ageMs: leadership ? 0 : null,
+    ageMs: null,
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
-    resources: shown,
-    ...(tickets.length === 0 ? {} : { tickets }),
+    resources: [],
     fencing: {
       configured: context.fenceSetup.enabled,
       unsafe: replica.facts.value('unsafe-recovery'),
+      pending: [],
+      history: [],
+    },
+    failures: [],
+    transition: null,
+    ...warningFields([]),
+  };
+}
+
+/** Returns the configured resources, for a status that cannot say anything about them. */
+export function unknownResources({ replica }: StatusView): ResourceReport[] {
+  return [...replica.facts.primitives].map(([id, { primitive, parents }]) => ({
+    id,
+    parents,
+    agent: [primitive.class, primitive.provider, primitive.type].filter(Boolean).join(':'),
+    role: 'Unknown',
+    nodes: [],
+    managed: true,
+    disabled: false,
+    failed: false,
+    blocked: false,
+    reason: 'its state could not be determined because of an internal error',
+  }));
+}
+
+function fullReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
+  const { replica, boundaries } = context;
+  const base = outline(context, leadership?.reading.latest().nodes ?? new Map());
+  // Omit the forecast while the policy engine is failing, because nothing would be recovered whatever it says.
+  const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
+  const unreached = leadership?.hosts.health.unreached() ?? [];
+  const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
+  const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
+  const resources = leadership
+    ? withLiveMigration(resourceReports(context, leadership), context, leadership)
+    : [];
+  const databases =
+    leadership &&
+    boundaries.attempt('the status of databases', () =>
+      databaseHealth(context, leadership.reports, resources),
+    );
+  const drbd =
+    leadership &&
+    boundaries.attempt('the status of DRBD', () => drbdHealth(context, leadership.reports, resources));
+  const shown = resources.map((each) =>
+    withAwaitedTicket(
+      withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases),
+      tickets,
+      awaited,
+    ),
+  );
+  const general = boundaries.attempt(leadership ? 'the cluster warnings' : 'the local warnings', () =>
+    warnings(context, leadership),
+  );
+  const report: StatusReport = {
+    ...base,
+    ageMs: leadership ? 0 : null,
+    resources: shown,
+    ...(tickets.length === 0 ? {} : { tickets }),
+    fencing: {
+      ...base.fencing,
       pending: leadership?.fencing.pendingReports() ?? [],
       history: leadership?.fencing.history ?? tieFencings(context),
       ...(unreached.length === 0 ? {} : { unreached }),
@@ -93,7 +161,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       : null,
     ...warningFields([
       ...voteWarnings(context),
-      ...warnings(context, leadership).filter((each) => isRelevantHere(each, shown)),
+      ...(general ?? []).filter((each) => isRelevantHere(each, shown)),
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
       ...ticketWarnings(tickets, shown),
@@ -105,10 +173,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       : {}),
   };
   if (!leadership) return report;
-  // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.
-  const { warningDetails: _, ...withoutDetails } = report;
-  const visible = replica.state.featureLevel < WARNING_DETAILS_LEVEL ? withoutDetails : report;
-  const joined = { ...visible, resources: joinBundles(context, visible.resources) };
+  const joined = { ...report, resources: joinBundles(context, report.resources) };
   return leadership.degradedSince.stamp(joined, context.wallMs);
 }
 
@@ -161,13 +226,11 @@ function stateWithoutLeader(context: StatusView, name: string): 'unknown' | 'pen
   return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
 }
 
-/** Time without a completed write after which a disk counts as hung, in detection timeouts. */
-const HUNG_DETECTIONS = 5;
 /** How long a multiply-active incident stays in the status, so that an operator sees it the next morning. */
 const TWICE_SHOWN_MS = 24 * 3_600_000;
 
 function warnings(context: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
-  const { replica, nowMs, wallMs, membership, timing, options } = context;
+  const { replica, nowMs, wallMs } = context;
   const found: StatusWarning[] = [];
   const warn = (...args: Parameters<typeof statusWarning>) => found.push(statusWarning(...args));
   const { state, facts } = replica;
@@ -209,11 +272,12 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
   }
-  const undecidedMs = nowMs - (replica.consensus.commitStalledSinceMs ?? nowMs);
-  if (undecidedMs >= HUNG_DETECTIONS * timing.detectionMs)
+  const timeOf = (sinceMs = nowMs) => new Date(wallMs - (nowMs - sinceMs)).toISOString();
+  const { commitStalledSinceMs } = replica.consensus;
+  if (nowMs >= stalledAtMs(context, commitStalledSinceMs))
     warn(
       'COMMITS_STALLED',
-      `Nothing has been committed to the replicated log since ${new Date(wallMs - undecidedMs).toISOString()}: ` +
+      `Nothing has been committed to the replicated log since ${timeOf(commitStalledSinceMs)}: ` +
         'too few voters can write to disk to form a majority. No failover is possible, ' +
         'and the status of nodes and resources may be stale.',
     );
@@ -225,13 +289,11 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
           'Check the host and its network.',
         { nodes: [name] },
       );
-    const isHere = name === options.name || membership.stateOf(name) === 'alive';
-    const hungMs = nowMs - (replica.consensus.writeStalledSinceMs(name) ?? nowMs);
-    if (!isHere || hungMs < HUNG_DETECTIONS * timing.detectionMs) continue;
+    if (!isDiskStalled(context, name)) continue;
     warn(
       'DISK_STALLED',
-      `The disk of ${name} has not completed a write since ${new Date(wallMs - hungMs).toISOString()}: ` +
-        'resources on that node keep running, but the cluster cannot change anything there. Check the disk.',
+      `The disk of ${name} has not completed a write since ${timeOf(unwrittenSinceMs(context, name))}: ` +
+        'resources on that node keep running, but no others are started there, and it cannot vote. Check the disk.',
       { nodes: [name] },
     );
   }

@@ -28,5 +28,6 @@ export interface StatusView
   readonly oneWayPeers: Part<'oneWayPeers', 'problem'>;
   readonly witnessObjects: Part<'witnessObjects', 'problemOf'>;
   readonly wonObjects: Part<'wonObjects', 'vanishedAgainst'>;
+  readonly boundaries: Part<'boundaries', 'attempt' | 'warnings'>;
   readonly tie: Readonly<Context['tie']>;
 }

@@ -129,24 +129,38 @@ export class DeliveryQueue {
   async #deliver(due: readonly QueuedEvent[]): Promise<void> {
     const outcome: { refused?: RefusedAddresses } = {};
     const events = due.map(({ event }) => event);
-    const problem = await this.#options.deliver(events, {
-      addresses: due[0]?.addresses,
-      onRefused: (refused) => {
-        outcome.refused = refused;
-      },
-    });
+    const onRefused = (refused: RefusedAddresses) => {
+      outcome.refused = refused;
+    };
+    let problem: string | undefined;
+    try {
+      problem = await this.#options.deliver(events, { addresses: due[0]?.addresses, onRefused });
+    } catch (error) {
+      problem = `internal error: ${error instanceof Error ? error.message : String(error)}`;
+    }
     if (this.#stopped) return;
+    try {
+      this.#conclude(due, problem, outcome.refused);
+    } finally {
+      this.#busy = false;
+    }
+    this.#next();
+  }
+
+  #conclude(
+    due: readonly QueuedEvent[],
+    problem: string | undefined,
+    refused: RefusedAddresses | undefined,
+  ): void {
     this.#problem = problem;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
-    if (problem === undefined || outcome.refused)
+    if (problem === undefined || refused)
       this.#notBeforeMs = performance.now() + (this.#options.minIntervalMs ?? 0);
     if (problem === undefined) {
       for (const { event, isDropped } of due) if (!isDropped) this.#options.onDelivered(event);
       this.#settle(due);
-    } else if (outcome.refused) this.#retryDeferred(due, outcome.refused, problem);
+    } else if (refused) this.#retryDeferred(due, refused, problem);
     else this.#retryLater(due, problem);
-    this.#busy = false;
-    this.#next();
   }
 
   /** Drops the events for the addresses that were rejected, and retries them for those that were deferred. */

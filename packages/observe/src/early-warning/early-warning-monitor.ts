@@ -64,7 +64,8 @@ export class EarlyWarningMonitor {
         runner.start((result) => {
           const run = running.get(result.runId);
           running.delete(result.runId);
-          if (run && !result.notExecuted) this.#measurements.agent(run, result.execTimeMs);
+          if (run && !result.notExecuted)
+            queueMicrotask(() => this.#measurements.agent(run, result.execTimeMs));
           onResult(result);
         }, onProcessEnded),
       run: (run) => {

@@ -27,6 +27,8 @@ const BATCH_SIZE = 20;
 /** Key of the store's write times in `#samples`. While the store is idle, a write of `PROBE_FILE` is timed. */
 const WRITE = 'write ';
 const PROBE_FILE = 'disk-probe';
+/** Minutes between probes of a disk whose last probe was quick. Each probe writes some 30 kB, which wears flash. */
+const HEALTHY_PROBE_MINUTES = 15;
 /** A disk that has not completed the probe write within this time counts as hung. */
 const DISK_TIMEOUT_MS = 10_000;
 /** Maximum number of samples per series and minute. */
@@ -64,6 +66,7 @@ export class Measurements {
   #maxDelayMs = 0;
   #diskError: string | undefined;
   #diskProbe: Promise<string | undefined> | undefined;
+  #minutesToProbe = 0;
 
   constructor(options: MeasurementOptions) {
     this.#options = options;
@@ -128,8 +131,8 @@ export class Measurements {
       const roundTripMs = Math.max(0, median(roundTrips) - heartbeatIntervalMs);
       this.#addPoint('way', subject, roundTripMs / detectionTimeoutMs, atMs);
     }
-    const isIdle = !this.#samples.has(WRITE);
-    const probeError = isIdle ? await this.#probeDisk() : undefined;
+    const isProbed = --this.#minutesToProbe <= 0 && !this.#samples.has(WRITE);
+    const probeError = isProbed ? await this.#probeDisk() : undefined;
     const samples = [...this.#samples.values()];
     this.#samples.clear();
     for (const [at, { kind, subject, parts }] of samples.entries()) {
@@ -143,7 +146,7 @@ export class Measurements {
     const [disk, diskError] = await Promise.all([
       this.#diskProbe ? undefined : statfs(stateDir).catch(() => undefined),
       // Check write access, because the file system may have become read-only since the last write.
-      isIdle || this.#diskProbe
+      isProbed || this.#diskProbe
         ? probeError
         : access(stateDir, constants.W_OK).then(() => undefined, problemOf),
     ]);
@@ -171,7 +174,10 @@ export class Measurements {
     } catch (error) {
       return problemOf(error);
     }
-    this.write(performance.now() - startMs);
+    const tookMs = performance.now() - startMs;
+    this.write(tookMs);
+    if (tookMs / this.#options.detectionTimeoutMs < THRESHOLDS.write.floor)
+      this.#minutesToProbe = HEALTHY_PROBE_MINUTES;
     return undefined;
   }
 

@@ -35,10 +35,7 @@ export function withoutMeasurements(text: string): string {
 
 /** Formats the warning for a state directory that is not writable. */
 export function diskErrorText(node: string, problem: string): string {
-  return (
-    `${node}: cannot write to the state directory (${problem}): ` +
-    'the daemon will exit at the next cluster change. Free space on the disk or repair it.'
-  );
+  return `${node}: cannot write to the state directory (${problem}). Free space on the disk or repair it.`;
 }
 
 /** A health value for `node-health-strategy`, or null if there is no finding. */

@@ -133,10 +133,8 @@ export class IncidentManager {
     if (this.#isStopped) return;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      this.#check().catch((error: Error) => {
-        const message = `incidents could not be evaluated: ${error.message}`;
-        this.#options.logger.log({ level: 'error', event: 'incidents-failed', message, fields: {} });
-      });
+      // An exception is reported like any other uncaught one, and the next status schedules another check.
+      void this.#check();
     }, afterMs);
   }
 

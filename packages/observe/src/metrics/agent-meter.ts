@@ -22,7 +22,8 @@ export class AgentMeter {
         runner.start((result) => {
           const run = running.get(result.runId);
           running.delete(result.runId);
-          if (run) this.#record(run, result);
+          // Measure in a task of its own, so that an exception cannot lose the result.
+          if (run) queueMicrotask(() => this.#record(run, result));
           onResult(result);
         }, onProcessEnded),
       run: (run) => {
@@ -41,11 +42,7 @@ export class AgentMeter {
         runner.start((result) => {
           const run = running.get(result.runId);
           running.delete(result.runId);
-          if (run) {
-            const { agent, action } = run;
-            for (const each of ['ok', 'failed']) this.#fencings.initialize({ agent, action, result: each });
-            this.#fencings.add({ agent, action, result: result.rcCode === 0 ? 'ok' : 'failed' });
-          }
+          if (run) queueMicrotask(() => this.#recordFencing(run, result.rcCode === 0));
           onResult(result);
         }),
       run: (run) => {
@@ -84,6 +81,11 @@ export class AgentMeter {
         samples: this.#fencings.samples(),
       },
     ];
+  }
+
+  #recordFencing({ agent, action }: FenceRun, ok: boolean): void {
+    for (const result of ['ok', 'failed']) this.#fencings.initialize({ agent, action, result });
+    this.#fencings.add({ agent, action, result: ok ? 'ok' : 'failed' });
   }
 
   #record(run: AgentRun, { opStatus, rcCode, execTimeMs, notExecuted }: AgentResult): void {

@@ -7,7 +7,9 @@ export function measuredStore(store: Store, onWrite: (tookMs: number) => void): 
     write: async (batch) => {
       const startMs = performance.now();
       await store.write(batch);
-      onWrite(performance.now() - startMs);
+      const tookMs = performance.now() - startMs;
+      // Outside this call, where an exception would look like a failed write.
+      queueMicrotask(() => onWrite(tookMs));
     },
     close: () => store.close(),
   };

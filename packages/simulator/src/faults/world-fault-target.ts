@@ -136,9 +136,9 @@ export class WorldFaultTarget implements FaultTarget {
 
   fillDisk(name: string, lastsMs: number): void {
     const host = this.#world.host(name);
-    host.diskFull = true;
+    host.diskRefuses = true;
     this.after(lastsMs, () => {
-      host.diskFull = false;
+      host.diskRefuses = false;
     });
   }
 

@@ -41,6 +41,7 @@ export interface HostEnvironment {
  */
 const EXPECTED_EXIT_ERRORS: ReadonlySet<string> = new Set(['STORE_OUTDATED', 'MEMBER_TOO_OLD']);
 const FIRST_MS = 1000;
+const WRITE_RETRY_MS = 1000;
 
 /** A simulated machine with power, a disk, services, its own clock and, while it is up, a daemon. */
 export class SimulatedHost {
@@ -57,7 +58,8 @@ export class SimulatedHost {
   readonly connections = new Map<string, Connection>();
   /** Highest feature level that the host's software supports; undefined for the current release. */
   featureLevel: number | undefined;
-  diskFull = false;
+  /** Whether the disk refuses writes: it is read-only, or full with the store's reserve used up. */
+  diskRefuses = false;
   /** Time until which all disk writes block. */
   diskHungUntilMs = 0;
   node: ClusterNode | null = null;
@@ -141,7 +143,7 @@ export class SimulatedHost {
   terminateDaemon(reason: string, clean: boolean): void {
     if (!this.node) return;
     this.#environment.beforeDaemonExit(this);
-    if (clean && this.#environment.flushesOnCleanExit) this.#writes.sync();
+    if (clean && this.#environment.flushesOnCleanExit && !this.diskRefuses) this.#writes.sync();
     else this.#writes.crash();
     this.node = null;
     this.generation++;
@@ -298,9 +300,8 @@ export class SimulatedHost {
         this.#scheduleWrite();
         return;
       }
-      if (this.diskFull) {
-        // Rule 3: the store reports the error and the process exits.
-        this.terminateDaemon('a write failed', false);
+      if (this.diskRefuses) {
+        queue.after(WRITE_RETRY_MS, () => generation === this.generation && this.#scheduleWrite());
         return;
       }
       let done: readonly (() => void)[];

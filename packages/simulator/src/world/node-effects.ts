@@ -78,6 +78,9 @@ export class NodeEffects {
         return;
       case 'log':
         this.#world.note(`${host.name}: [${output.record.level}] ${output.record.message}`);
+        // An error boundary keeps the daemon running, but what it catches is still a bug.
+        if (output.record.event === 'part-failed')
+          this.#world.checkers.report('assertion', `${host.name}: ${output.record.fields.stack}`);
         for (const listener of this.#world.logListeners) listener(host.name, output.record);
         return;
       default:

@@ -30,6 +30,8 @@ interface Dispatched {
 /** Operations that activate an instance. They require the node's probes (rule 6) and a grant (S2). */
 const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
+const STOPPING: ReadonlySet<string> = new Set(['stop', 'demote']);
+
 /** Operations that delete a resource's history on a node. */
 const DELETES_HISTORY: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
 
@@ -47,6 +49,8 @@ export class ActionDispatcher {
   #unannounced: Dispatched[] = [];
   /** Actions that found the same migration step already in progress. */
   readonly #overtaken = new Set<number>();
+  /** Whether the log is known to accept entries. */
+  #logCheck: 'due' | 'pending' | 'passed' = 'due';
 
   constructor(context: NodeContext, transition: number, parts: DispatchParts) {
     this.#transition = transition;
@@ -114,6 +118,7 @@ export class ActionDispatcher {
     if (record?.status !== 'admitted' || !this.#reports.current(node, record.incarnation))
       return 'impossible';
     const { incarnation } = record;
+    if (STOPPING.has(action.operation) && !this.#mayStop()) return 'wait';
     if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
     // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded. An aborted transition
     // starts no more probes, so an action that survives the abort would wait for ever.
@@ -131,6 +136,22 @@ export class ActionDispatcher {
       }
     }
     return { action, node, incarnation, holding };
+  }
+
+  /**
+   * Returns whether what is stopped now could be granted a start again. Disks that have become read-only show only at the
+   * next write, so an empty entry is committed first unless one has just been.
+   */
+  #mayStop(): boolean {
+    const { replica, nowMs, timing } = this.#context;
+    if (this.#logCheck !== 'due') return this.#logCheck === 'passed';
+    this.#logCheck = nowMs - replica.appliedAtMs > timing.detectionMs ? 'pending' : 'passed';
+    if (this.#logCheck === 'passed') return true;
+    replica.propose([], (outcomes) => {
+      this.#logCheck = 'passed';
+      if (outcomes === null) this.#schedule.invalidate('the log does not accept entries');
+    });
+    return false;
   }
 
   #grantAndSend(walker: GraphWalker, all: readonly Dispatched[]): void {

@@ -1,6 +1,7 @@
 import type { GraphAction } from '@holdfast/model';
 import type { Command } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
+import { isDiskStalled } from '../../stalled-disks.ts';
 
 interface Outstanding {
   readonly to: string;
@@ -32,7 +33,8 @@ export class CommandSender {
     const command: Command = {
       kind: 'command',
       token: { term, transition, configIndex: replica.state.configIndex, incarnation },
-      afterIndex: replica.appliedIndex,
+      // A node with a stalled disk would wait in vain. It still starts only what its own log assigns to it.
+      afterIndex: isDiskStalled(this.#context, to) ? 0 : replica.appliedIndex,
       action,
     };
     this.#outstanding.set(action.id, { to, command, received: false, repeatAtMs: nowMs + timing.repeatMs });

@@ -9,10 +9,12 @@ import type { PolicyAnswer } from '../../io.ts';
 import { utcOffsetOf } from '../../local-time.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import type { TimedPart } from '../../timed-part.ts';
 import { clusterView } from '../engine-input/cluster-view.ts';
 import { FailedProbes } from '../engine-input/failed-probes.ts';
 import { sentByLostNodes } from '../engine-input/interrupted-migrations.ts';
 import { activeRetired } from '../engine-input/removed-resources.ts';
+import { StalledMembers } from '../engine-input/stalled-members.ts';
 import { TrackedInstances } from '../engine-input/tracked-instances.ts';
 import {
   isNonBlockingProbe,
@@ -75,6 +77,8 @@ export class TransitionPlanner {
   readonly #awaited: AwaitedReports;
   readonly #tracked: TrackedInstances;
   readonly #failedProbes: FailedProbes;
+  readonly #stalled: StalledMembers;
+  readonly #guardedRetries: Required<TimedPart>;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
   #beingProbed: readonly string[] = [];
   #walks: readonly TransitionWalk[] = [];
@@ -89,9 +93,11 @@ export class TransitionPlanner {
     this.#context = context;
     this.#parts = parts;
     this.retries = new StartRetries(context, {
-      view: () => withNodesBanned(this.view(), this.#beingProbed),
+      view: () => this.#placementView(),
       compute: (input) => this.#emit(input),
     });
+    this.#guardedRetries = context.boundaries.around('the retry of failed starts', this.retries);
+    this.#stalled = new StalledMembers(context);
     this.migrations = new MigrationHolds(context, parts.reports);
     this.#probes = new ProbeTracker(context, parts.reports);
     this.#awaited = new AwaitedReports(context, parts.reports);
@@ -121,12 +127,13 @@ export class TransitionPlanner {
     const { schedule, planned } = this.#parts;
     schedule.advance();
     this.#failedProbes.advance();
+    if (this.#stalled.update()) schedule.invalidateAndRetry('a disk has stalled or recovered');
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
     this.#noteFencedSources();
     if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
-    if (this.#isQuiet) this.retries.advance();
+    if (this.#isQuiet) this.#guardedRetries.advance();
     if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete()) return;
     if (this.#walks.length === 0) {
       if (schedule.isTransitionDue && !this.#probes.isRecording) this.#compute();
@@ -145,7 +152,8 @@ export class TransitionPlanner {
     return Math.min(
       this.#parts.schedule.nextDeadlineMs(this.#walks.length === 0 && !this.#computing),
       ...this.#walks.map((walk) => walk.nextDeadlineMs()),
-      this.retries.nextDeadlineMs(),
+      this.#guardedRetries.nextDeadlineMs(),
+      this.#stalled.nextDeadlineMs(),
       this.#failedProbes.nextDeadlineMs(),
       this.#awaited.nextDeadlineMs(),
     );
@@ -168,12 +176,11 @@ export class TransitionPlanner {
       if (this.#walks.length > 0 && answer.error === undefined) this.#applyLookahead(computing, answer);
       return;
     }
-    this.problem = answer.error;
     if (answer.error !== undefined) {
-      this.#context.outbox.log('error', 'policy-failed', answer.error, {});
-      schedule.failed();
+      this.#failed(answer.error);
       return;
     }
+    this.problem = undefined;
     if (schedule.discards()) return;
     this.#start(computing, answer, this.#withoutWaits(answer.graph));
     schedule.started(answer);
@@ -291,10 +298,28 @@ export class TransitionPlanner {
     this.#tracked.scan();
     this.#failedProbes.scan();
     this.#beingProbed = nodesBeingProbed(this.#context, reports);
-    const input = this.migrations.begin(withNodesBanned(this.view(), this.#beingProbed));
+    let input: ClusterInformation;
+    try {
+      input = this.migrations.begin(this.#placementView());
+    } catch (error) {
+      this.#failed(error instanceof Error ? error.message : String(error));
+      return;
+    }
     this.#heldMigrations = sentByLostNodes(replica.state).length;
     this.#isRemoving = activeRetired(replica.state, reports).size > 0;
     this.#computing = { token: this.#emit(input), input, reportsVersion: reports.version, isLookahead };
+  }
+
+  /** Holds still until the next attempt. Changes are still accepted, so that the operator can remove the cause. */
+  #failed(problem: string): void {
+    this.problem = problem;
+    this.#context.outbox.log('error', 'policy-failed', problem, {});
+    this.#parts.schedule.failed();
+  }
+
+  /** Returns the current input, without the nodes that cannot take resources at present. */
+  #placementView(): ClusterInformation {
+    return this.#stalled.restrict(withNodesBanned(this.view(), this.#beingProbed));
   }
 
   #emit(input: ClusterInformation): number {

@@ -1,0 +1,86 @@
+import {
+  bundleOfPart,
+  type ClusterInformation,
+  type Constraint,
+  holdingSubject,
+  type Primitive,
+  primitivesOf,
+} from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { NodeContext } from '../../node-context.ts';
+import { isDiskStalled, stalledAtMs, unwrittenSinceMs } from '../../stalled-disks.ts';
+
+/**
+ * Tracks the nodes whose disks have stalled. Such a node cannot record a new grant, so it would refuse every start or
+ * promotion except of what it already owns. The policy engine must place those elsewhere.
+ */
+export class StalledMembers {
+  readonly #context: NodeContext;
+  #names: readonly string[] = [];
+  #dueMs = NEVER;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  /** Returns true if the set of nodes has changed. */
+  update(): boolean {
+    const context = this.#context;
+    const names: string[] = [];
+    this.#dueMs = NEVER;
+    for (const { name, status, witness } of context.replica.state.members.values()) {
+      if (status !== 'admitted' || witness) continue;
+      if (isDiskStalled(context, name)) names.push(name);
+      else this.#dueMs = Math.min(this.#dueMs, stalledAtMs(context, unwrittenSinceMs(context, name)));
+    }
+    // No event announces that a node has caught up.
+    if (names.length > 0) this.#dueMs = Math.min(this.#dueMs, context.nowMs + context.timing.detectionMs);
+    const hasChanged = names.join() !== this.#names.join();
+    this.#names = names;
+    return hasChanged;
+  }
+
+  nextDeadlineMs(): number {
+    return this.#dueMs;
+  }
+
+  /** Returns the policy engine input with those nodes closed to whatever they do not own. */
+  restrict(input: ClusterInformation): ClusterInformation {
+    if (this.#names.length === 0) return input;
+    const { configuration } = input;
+    const bans = this.#names.flatMap((node) => this.#bans(input, node));
+    return {
+      ...input,
+      configuration: { ...configuration, constraints: [...configuration.constraints, ...bans] },
+    };
+  }
+
+  #bans({ configuration }: ClusterInformation, node: string): Constraint[] {
+    const { state, facts } = this.#context.replica;
+    const held = [...state.holdings.heldAt(node)].map(holdingSubject);
+    const idsOf = (subjects: typeof held) =>
+      new Set(subjects.flatMap(({ resource }) => [resource, bundleOfPart(resource)]));
+    const [owned, promoted] = [idsOf(held), idsOf(held.filter(({ promotedRole }) => promotedRole))];
+    // The ban of a disabled resource would still drive away the resources with which it is colocated.
+    const needsGrant = ({ id, class: standard }: Primitive) =>
+      standard !== 'stonith' && facts.resolved.meta(id).get('target-role')?.toLowerCase() !== 'stopped';
+    return configuration.resources.flatMap((top): Constraint[] => {
+      const primitives = primitivesOf(top);
+      const ids = [top.id, ...primitives.map(({ id }) => id)];
+      const id = `holdfast-${node}-cannot-write-${top.id}`;
+      const ban: Constraint = {
+        kind: 'location',
+        id,
+        resource: top.id,
+        node,
+        score: '-INFINITY',
+        sets: [],
+        rules: [],
+      };
+      if (!ids.some((each) => owned.has(each)))
+        return top.kind === 'bundle' || primitives.some(needsGrant) ? [ban] : [];
+      const isPromotable = ids.some((each) => facts.promotedRole(each) !== undefined);
+      return isPromotable && !ids.some((each) => promoted.has(each)) ? [{ ...ban, role: 'Promoted' }] : [];
+    });
+  }
+}

@@ -1,0 +1,23 @@
+import type { StatusView } from './status/status-view.ts';
+
+/** Time without a completed write after which a disk counts as stalled, in detection timeouts. */
+const STALLED_DETECTIONS = 5;
+
+type View = Pick<StatusView, 'replica' | 'membership' | 'options' | 'timing' | 'nowMs'>;
+
+/** Returns when writes that have been waiting since `sinceMs` count as stalled. Infinity if none are waiting. */
+export function stalledAtMs({ timing }: Pick<View, 'timing'>, sinceMs = Number.POSITIVE_INFINITY): number {
+  return sinceMs + STALLED_DETECTIONS * timing.detectionMs;
+}
+
+/** Returns since when a reachable node has left entries of the log unwritten. Only the leader knows that of others. */
+export function unwrittenSinceMs({ replica, membership, options }: View, name: string): number | undefined {
+  const sinceMs = replica.consensus.writeStalledSinceMs(name);
+  if (sinceMs === undefined) return undefined;
+  return name === options.name || membership.stateOf(name) === 'alive' ? sinceMs : undefined;
+}
+
+/** Returns whether a reachable node's disk hangs or refuses writes. Such a node applies no more of the log (rule 3). */
+export function isDiskStalled(context: View, name: string): boolean {
+  return context.nowMs >= stalledAtMs(context, unwrittenSinceMs(context, name));
+}

@@ -1,0 +1,95 @@
+import { warningsOf } from '@holdfast/protocol';
+import { afterEach, expect, test, vi } from 'vitest';
+import * as unsupported from '../src/api/unsupported-error.ts';
+import { DrainCoordinator } from '../src/drain/drain-coordinator.ts';
+import * as engineInput from '../src/leader/engine-input/cluster-view.ts';
+import { FailoverPreparation } from '../src/leader/transitions/failover-preparation.ts';
+import { StartRetries } from '../src/leader/transitions/start-retries.ts';
+import * as databases from '../src/status/database-health.ts';
+import * as dlm from '../src/status/dlm-warnings.ts';
+import * as drbd from '../src/status/drbd-health.ts';
+import { LossForecaster } from '../src/status/loss-forecaster.ts';
+import * as resources from '../src/status/resource-reports.ts';
+import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+
+vi.mock('../src/api/unsupported-error.ts', { spy: true });
+vi.mock('../src/leader/engine-input/cluster-view.ts', { spy: true });
+vi.mock('../src/status/database-health.ts', { spy: true });
+vi.mock('../src/status/dlm-warnings.ts', { spy: true });
+vi.mock('../src/status/drbd-health.ts', { spy: true });
+vi.mock('../src/status/resource-reports.ts', { spy: true });
+
+afterEach(() => {
+  vi.resetAllMocks();
+  vi.restoreAllMocks();
+});
+
+function fail(): never {
+  throw new TypeError('injected');
+}
+
+const codesOf = (cluster: CrmCluster) => warningsOf(cluster.status()).map(({ code }) => code);
+
+test.each([
+  ['the status of databases', () => vi.mocked(databases.databaseHealth), 'Started'],
+  ['the status of DRBD', () => vi.mocked(drbd.drbdHealth), 'Started'],
+  ['the cluster warnings', () => vi.mocked(dlm.dlmWarnings), 'Started'],
+  ['the cluster status', () => vi.mocked(resources.resourceReports), 'Unknown'],
+  ['the forecast', () => vi.spyOn(LossForecaster.prototype, 'advance'), 'Started'],
+  ['node drains', () => vi.spyOn(DrainCoordinator.prototype, 'advance'), 'Started'],
+  ['the preparation of failovers', () => vi.spyOn(FailoverPreparation.prototype, 'advance'), 'Started'],
+  ['the retry of failed starts', () => vi.spyOn(StartRetries.prototype, 'advance'), 'Started'],
+])('an exception in %s is reported and retried, and does not prevent a failover', (part, spy, role) => {
+  const cluster = new CrmCluster(`${FENCING}\n${service('web')}`);
+  const broken = spy();
+  broken.mockImplementation(fail);
+  cluster.run(12_000);
+  const [host = ''] = cluster.where('web');
+  cluster.kill(host, true);
+  cluster.run(15_000);
+  expect(cluster.where('web')).toHaveLength(1);
+  expect(cluster.resource('web')?.role).toBe(role);
+  expect(warningsOf(cluster.status())).toContainEqual(
+    expect.objectContaining({ code: 'PART_FAILED', cause: part }),
+  );
+  broken.mockRestore();
+  cluster.run(70_000);
+  expect(codesOf(cluster)).not.toContain('PART_FAILED');
+  expect(cluster.resource('web')?.role).toBe('Started');
+});
+
+test('a leader that cannot build the input of the policy engine holds still, and accepts the change that repairs it', () => {
+  const cluster = new CrmCluster(`${FENCING}\n${service('web')}`);
+  const build = vi.mocked(engineInput.clusterView);
+  const poison = (options: engineInput.ClusterViewOptions) => {
+    if (options.facts.primitives.has('poison')) fail();
+    build.mockReset();
+    const view = build(options);
+    build.mockImplementation(poison);
+    return view;
+  };
+  build.mockImplementation(poison);
+  cluster.takeOperations();
+  cluster.load(service('poison'), 30_000);
+  expect(cluster.takeOperations()).toEqual([]);
+  expect(cluster.resource('web')?.role).toBe('Unknown');
+  expect(codesOf(cluster)).toContain('PART_FAILED');
+  expect(cluster.logged('policy-failed').length).toBeGreaterThan(1);
+  const preview = cluster.request('n1', { kind: 'preview' });
+  cluster.run(100);
+  expect(cluster.answers.get(preview)).toMatchObject({ ok: false, error: { code: 'ASSERTION' } });
+  cluster.edit((draft) => draft.delete(['poison']), 10_000);
+  cluster.load(service('db'), 10_000);
+  expect([cluster.where('web').length, cluster.where('db').length]).toEqual([1, 1]);
+  expect(NODES.map((name) => cluster.host(name).node?.inspect().incarnation)).toEqual([1, 1, 1]);
+});
+
+test('an exception in the validation of a change fails only that request', () => {
+  const cluster = new CrmCluster(FENCING);
+  vi.mocked(unsupported.unsupportedError).mockImplementationOnce(fail);
+  const request = cluster.request('n1', { kind: 'change', change: { operations: [] }, origin: 'test' });
+  cluster.run(100);
+  expect(cluster.answers.get(request)).toMatchObject({ ok: false, error: { code: 'ASSERTION' } });
+  cluster.load(service('web'));
+  expect(cluster.where('web')).toHaveLength(1);
+});
