@@ -39,7 +39,7 @@ export async function readLinesInChunks(text: string): Promise<JournalLine[]> {
 export function readLines(text: string): JournalLine[] {
   const lines: JournalLine[] = [];
   for (const line of text.split('\n')) {
-    const match = /^([0-9a-f]{8}) ((\S+) (\d+) (\S+) (.*))$/.exec(line);
+    const match = /^([0-9a-f]{8}) ((\S+) (\d+) (\S+) (.*))$/s.exec(line);
     if (!match || Number.parseInt(match[1] ?? '', 16) !== crc32(match[2] ?? '')) continue;
     lines.push({ kind: match[3] ?? '', atMs: Number(match[4]), id: match[5] ?? '', text: match[6] ?? '' });
   }
