@@ -1,6 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { HOST_ACTION, type HostedRequest, type HostedResponse } from '@holdfast/model';
+import {
+  escapeControlCharacters,
+  HOST_ACTION,
+  type HostedRequest,
+  type HostedResponse,
+} from '@holdfast/model';
 import { LineSplitter } from './line-splitter.ts';
 import { killMarked } from './process-control.ts';
 
@@ -65,7 +70,8 @@ export class AgentHost {
   /** Sends a request. The callback gets undefined if the process exits before responding. */
   send(request: HostedRequest, onResponse: (response: HostedResponse | undefined) => void): void {
     this.#waiting.set(request.id, onResponse);
-    this.#child?.stdin?.write(`${JSON.stringify(request)}\n`);
+    // The agent reads with Node's readline, which also ends a line at U+2028 and U+2029.
+    this.#child?.stdin?.write(`${escapeControlCharacters(JSON.stringify(request))}\n`);
     this.#idle.refresh();
   }
 

@@ -142,3 +142,8 @@ describe('monitors of an agent that supports hosting', () => {
     await expect.poll(living).toEqual([]);
   });
 });
+
+test('a parameter with a line separator reaches the host process in one piece', async () => {
+  await monitor('separated', 'one\u2028two\u2029three');
+  expect(runsOf('separated')).toEqual([expect.stringContaining('hosted')]);
+});
