@@ -47,7 +47,7 @@ const CLUSTER_COMMANDS = [
 /** Stub script for the cluster commands, so that a test cannot affect a real cluster on this host. */
 const COMMAND_STUB = '#!/bin/sh\ncase "${0##*/} $*" in "crm_node -n"*) uname -n ;; esac\n';
 
-const REASON = /^ocf-exit-reason:(.*)$/gm;
+const REASON = /(?<=^|\n)ocf-exit-reason:([^\n]*)/g;
 
 /** Runs an agent in the environment that a cluster would provide, but without a cluster. */
 export class AgentProgram {

@@ -45,7 +45,7 @@ function parseTarget(cursor: TokenCursor): Readonly<Record<string, string>> {
 }
 
 function parseAttribute(cursor: TokenCursor): Readonly<Record<string, string>> {
-  const found = /^attr(?:ibute)?:(.+)$/i.exec(cursor.peek()?.text ?? '');
+  const found = /^attr(?:ibute)?:(.+)$/is.exec(cursor.peek()?.text ?? '');
   if (!found?.[1]) return {};
   cursor.take('the attribute');
   // If several attributes are given, the last one wins.

@@ -46,7 +46,7 @@ function parseLocated(cursor: TokenCursor): Pick<LocationConstraint, 'resource' 
     if (cursor.take('"}"').text !== '}') throw cursor.error('expected "}"');
     return { sets: written.kind === 'sets' ? written.sets : [] };
   }
-  const pattern = /^\/(.*)\/$/.exec(token.text);
+  const pattern = /^\/(.*)\/$/s.exec(token.text);
   if (pattern?.[1] === '') throw cursor.error('the pattern is empty', token);
   if (pattern?.[1] !== undefined) return { pattern: pattern[1], sets: [] };
   if (token.text.startsWith('/')) throw cursor.error('the pattern is missing its closing "/"', token);

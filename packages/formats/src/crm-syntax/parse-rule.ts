@@ -79,7 +79,7 @@ function parseSimple(cursor: TokenCursor): RuleExpression {
   if (!COMPARISONS.includes(operation) || (type !== undefined && !VALUE_TYPES.includes(type)))
     throw cursor.error(`"${operator.text}" is not an operator (${COMPARISONS.join(', ')})`, operator);
   const value = cursor.take('the value');
-  const sourced = /^(literal|param|meta)\{(.*)\}$/.exec(value.text);
+  const sourced = /^(literal|param|meta)\{(.*)\}$/s.exec(value.text);
   return {
     kind: 'attribute',
     attribute,

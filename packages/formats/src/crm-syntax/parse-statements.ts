@@ -45,6 +45,8 @@ export const STATEMENT_KEYWORDS: readonly string[] = Object.keys(PARSERS);
 export interface ParseStatementsOptions {
   /** Name of the input for error positions, such as a file name. */
   readonly source?: string;
+  /** A sticky pattern for lines that are skipped between statements. */
+  readonly ignored?: RegExp;
 }
 
 /**
@@ -52,7 +54,7 @@ export interface ParseStatementsOptions {
  * @throws HoldfastError CONFIG_SYNTAX with the statement, line and column; CONFIG_TOO_LARGE
  */
 export function parseStatements(text: string, options: ParseStatementsOptions = {}): ParsedStatement[] {
-  return tokenize(text, options.source).map((each) => parseOne(each, options.source));
+  return tokenize(text, options.source, options.ignored).map((each) => parseOne(each, options.source));
 }
 
 /** Parses exactly one statement. @throws HoldfastError as `parseStatements`, or if there is not exactly one */

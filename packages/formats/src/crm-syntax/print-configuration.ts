@@ -4,6 +4,7 @@ import {
   entitiesOf,
   factsOf,
   type Group,
+  objectsIn,
   type Primitive,
   type Resource,
 } from '@holdfast/model';
@@ -153,7 +154,9 @@ function secondaryRank({ statement }: ShownObject): number {
 export function printObject(shown: ShownObject, options: PrintOptions = {}): string {
   try {
     const text = printStatement(shown.statement, options);
-    if (shown.statement.kind !== 'constraint' || roundTrips(text, shown.statement)) return text;
+    // A carriage return does not survive in a file, whose line endings are normalized.
+    if (!text.includes('\r') && (isPlain(shown.statement) || roundTrips(shown.statement, options)))
+      return text;
   } catch (error) {
     if (!(error instanceof NotPrintable)) throw error;
   }
@@ -161,9 +164,22 @@ export function printObject(shown: ShownObject, options: PrintOptions = {}): str
   return printXmlStatement(shown.entity, options);
 }
 
-/** Returns whether the printed text parses back to the statement. Only constraints with sets can fail this. */
-function roundTrips(text: string, statement: Statement): boolean {
+/** Returns whether a statement is certain to parse back: it is no constraint, and none of its names is like syntax. */
+function isPlain(statement: Statement): boolean {
+  const isWord = (name: unknown) => typeof name !== 'string' || /^[\w#][\w.@-]*$/.test(name);
+  return (
+    statement.kind !== 'constraint' &&
+    objectsIn(statement).every(
+      ({ id, name, type, provider, attribute, valueSource, value }) =>
+        [id, name, type, provider, attribute].every(isWord) && (valueSource === undefined || isWord(value)),
+    )
+  );
+}
+
+/** Returns whether the printed text parses back to the statement. */
+function roundTrips(statement: Statement, options: PrintOptions): boolean {
   try {
+    const text = printStatement(statement, { ...options, hide: [] });
     return canonicalStatement(parseStatement(text).statement) === canonicalStatement(statement);
   } catch {
     return false;

@@ -40,7 +40,10 @@ export function printStatement(statement: Statement, options: PrintOptions = {})
     isReferenced: options.isReferenced ?? (() => false),
     isSecret: nameMatcher(options.hide ?? []),
   };
-  const comments = commentsOf(statement).map((each) => `# ${each}`.trimEnd());
+  const comments = commentsOf(statement)
+    // The rest of a comment would otherwise be read back as a statement.
+    .flatMap((each) => each.split(/\r\n?|\n/))
+    .map((each) => `# ${each}`.trimEnd());
   const { head, parts } =
     statement.kind === 'fencing-topology'
       ? printFencingTopology(statement.levels, options.nodes ?? [])

@@ -28,10 +28,10 @@ export interface TokenizedStatement {
  * next statement.
  * @throws HoldfastError CONFIG_SYNTAX (unclosed quote), CONFIG_TOO_LARGE
  */
-export function tokenize(source: string, sourceName?: string): TokenizedStatement[] {
+export function tokenize(source: string, sourceName?: string, ignored?: RegExp): TokenizedStatement[] {
   if (source.length > LIMITS.sourceTextBytes)
     throw new HoldfastError('CONFIG_TOO_LARGE', { size: source.length, limit: LIMITS.sourceTextBytes });
-  return new Tokenizer(source, sourceName).statements();
+  return new Tokenizer(source, sourceName).statements(ignored);
 }
 
 // Patterns for runs of characters that have no special meaning in their context.
@@ -55,7 +55,7 @@ class Tokenizer {
     this.#hasNonAscii = /[^\t\n\r -~]/.test(source);
   }
 
-  statements(): TokenizedStatement[] {
+  statements(ignored: RegExp | undefined): TokenizedStatement[] {
     const found: TokenizedStatement[] = [];
     let comments: string[] = [];
     while (this.#at < this.#source.length) {
@@ -68,6 +68,7 @@ class Tokenizer {
         );
         continue;
       }
+      if (ignored) this.#consumeMatch(ignored);
       const statement = this.#statement(comments);
       if (statement.tokens.length === 0) continue;
       found.push(statement);

@@ -7,12 +7,8 @@ import type { ParsedStatement } from '../crm-syntax/statement.ts';
 import { ConfigurationDraft } from '../edit/configuration-draft.ts';
 
 /** Matches crmsh script lines that navigate or commit. They are ignored, as a script is applied in one commit. */
-const SHELL_LINE = /^[ \t]*(?:configure|commit(?:[ \t]+force)?|verify|quit|exit|bye|end|up|cd\b.*)[ \t]*$/gm;
-
-/** Blanks the control lines of a crmsh script. They are not removed, so that error positions still match. */
-function scriptStatements(text: string): string {
-  return text.replace(SHELL_LINE, '');
-}
+const SHELL_LINE =
+  /(?:configure|commit(?:[ \t]+force)?|verify|quit|exit|bye|end|up|cd\b[^\n]*)[ \t\r]*(?=\n|$)/y;
 
 /** Options for parsing crm statements, a crmsh script or CIB XML. */
 export interface ReadTextOptions {
@@ -32,7 +28,7 @@ export function isXml(text: string): boolean {
 /** Parses the input into statements to apply to an existing configuration. @throws HoldfastError with the position */
 export function readStatements(text: string, options: ReadTextOptions = {}): ParsedStatement[] {
   const source = options.source === undefined ? {} : { source: options.source };
-  if (!isXml(text)) return parseStatements(scriptStatements(text), source);
+  if (!isXml(text)) return parseStatements(text, { ...source, ignored: SHELL_LINE });
   const position = { ...source, line: 1, column: 1 };
   return showObjects(parseCib(text, source).configuration).map(({ statement }) => ({ statement, position }));
 }
