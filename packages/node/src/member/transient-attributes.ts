@@ -1,4 +1,4 @@
-import { INFINITY_SCORE, nextAttributeValue } from '@holdfast/model';
+import { INFINITY_SCORE, nextAttributeValue, scoreOr } from '@holdfast/model';
 
 /**
  * This node's attributes that last until its host reboots: fail counts, and those set with the `reboot` lifetime. They
@@ -60,7 +60,7 @@ export class TransientAttributes {
     const { resource, operation, intervalMs, fatal, wallSeconds } = options;
     const suffix = `${resource}#${operation}_${intervalMs}`;
     const known = this.#values.get(`fail-count-${suffix}`);
-    const next = known === 'INFINITY' || fatal ? INFINITY_SCORE : Number(known ?? 0) + 1;
+    const next = fatal ? INFINITY_SCORE : scoreOr(known, 0) + 1;
     this.set(`fail-count-${suffix}`, next >= INFINITY_SCORE ? 'INFINITY' : String(next));
     this.set(`last-failure-${suffix}`, String(wallSeconds));
   }

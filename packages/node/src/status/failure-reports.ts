@@ -1,4 +1,4 @@
-import { OCF, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import { OCF, type OperationRecord, type ResourceHistory, scoreOr } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
 import type { ReportedState } from '../leader/members/report-registry.ts';
 import { isFailedMigration } from '../member/operation-history.ts';
@@ -63,12 +63,13 @@ function onlyCounted(node: string, { histories, attributes }: ReportedState): Fa
       rcCode: OCF.unknown,
       exitReason: null,
       failCount: countOf(value),
-      atMs: Number(attributes[`last-failure-${key}`] ?? 0) * 1000,
+      atMs: Number(/^\d{1,12}$/.exec(attributes[`last-failure-${key}`] ?? '')?.[0] ?? 0) * 1000,
     });
   }
   return failures;
 }
 
+/** Anyone can set the attribute, so it is read as the policy engine reads it. */
 function countOf(value: string | undefined): number {
-  return value === 'INFINITY' ? 1_000_000 : Number(value ?? 0);
+  return scoreOr(value, 0);
 }
