@@ -24,11 +24,16 @@ const record = {
 };
 
 /** Evaluates a primary on n1 and replicas on n2 and n3, whose healthy reports are overridden by `changes`. */
-function health(changes: Record<string, Partial<CopyReport>>, params = '', inMaintenance = '') {
+function health(
+  changes: Record<string, Partial<CopyReport>>,
+  params = '',
+  inMaintenance = '',
+  damage = (text: string) => text,
+) {
   const draft = new ConfigurationDraft();
   draft.update(
     parseStatements(
-      `primitive db ocf:holdfast:mariadb ${params}\nproperty replication-of-db="${replicationRecordToText(record)}"`,
+      `primitive db ocf:holdfast:mariadb ${params}\nproperty replication-of-db="${damage(replicationRecordToText(record))}"`,
     ),
   );
   const configuration = draft.configuration();
@@ -66,6 +71,22 @@ function health(changes: Record<string, Partial<CopyReport>>, params = '', inMai
 describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
   test('healthy replicas make every node safe to lose', () => {
     expect(health({})).toEqual({ warnings: [], harmful: [] });
+  });
+
+  test.each([' promotion-1=n1,1,0,/srv/kept%2', ' since=0/5', ' term=x'])(
+    'a record that ends in "%s" is named',
+    (end) => {
+      expect(health({}, '', '', (text) => text + end)).toEqual({
+        warnings: [expect.stringContaining('the cluster option replication-of-db is malformed')],
+        harmful: ['n1'],
+      });
+    },
+  );
+
+  test('a malformed report is named', () => {
+    expect(health({ n2: { atMs: Number.NaN } }).warnings).toEqual([
+      expect.stringContaining('on n2: its state is unknown'),
+    ]);
   });
 
   test('the primary is unsafe to lose if even one replica may have lost acknowledged commits', () => {

@@ -1,3 +1,4 @@
+import { accepts, lenient, list, number, oneOf, optional, text as string } from '../json/codec.ts';
 import { privateAttribute } from '../values/node-attribute.ts';
 import { COMPACT_PREFIX, decodeCompactPoolState, encodeCompactPoolState } from './compact-pool-state.ts';
 import type { PoolState } from './pool-state-types.ts';
@@ -24,6 +25,17 @@ export function poolStateToText(state: PoolState): string {
   return plain.length <= MAX_JSON_ENCODING_LENGTH ? plain : encodeCompactPoolState(state);
 }
 
+const SERVER = lenient({
+  name: string,
+  place: string,
+  weight: number,
+  state: oneOf('up', 'down', 'off', 'sorry'),
+  sinceMs: number,
+  connections: optional(number),
+  problem: optional(string),
+});
+const POOL = lenient({ service: string, backend: optional(string), servers: list(SERVER, Infinity) });
+
 /** Decodes a pool state. Returns undefined if the string is not one. */
 export function poolStateFromText(text: string): PoolState | undefined {
   try {
@@ -31,7 +43,7 @@ export function poolStateFromText(text: string): PoolState | undefined {
     const state = isCompact
       ? decodeCompactPoolState(text)
       : (JSON.parse(decodeURIComponent(text)) as PoolState);
-    return typeof state.service === 'string' && Array.isArray(state.servers) ? state : undefined;
+    return accepts(POOL, state) ? state : undefined;
   } catch {
     return undefined;
   }

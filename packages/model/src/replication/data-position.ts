@@ -63,7 +63,8 @@ export function dataPositionFromText(text: string): DataPosition | undefined {
   const streams = text.split(':').map((stream) => {
     const [, name = '', at = '', list = ''] = /^([^/]*)\/(\d+)\/(.*)$/.exec(stream) ?? [];
     const branches = list.split(',').map((branch) => /^(.+)@(\d+)$/.exec(branch));
-    if (at === '' || (list !== '' && branches.includes(null))) return undefined;
+    // Positions are plain objects, in which a name such as `constructor` would seem to be a stream of each.
+    if (at === '' || name in Object.prototype || (list !== '' && branches.includes(null))) return undefined;
     const read = branches.flatMap((each) =>
       each ? { name: each[1] ?? '', from: BigInt(each[2] ?? 0) } : [],
     );

@@ -11,21 +11,24 @@ export function encodeKeyValues(fields: Readonly<Record<string, string | undefin
 /** Decodes the output of `encodeKeyValues`. For duplicate names, the last value wins. */
 export function decodeKeyValues(text: string): Readonly<Record<string, string>> {
   const pairs = text.split(' ').map((token) => /^([\w-]+)=(\S*)$/.exec(token));
-  return Object.fromEntries(pairs.flatMap((pair) => (pair ? [[pair[1], unescapeValue(pair[2] ?? '')]] : [])));
+  return Object.fromEntries(
+    pairs.flatMap((pair) => (pair ? [[pair[1], percentDecoded(pair[2] ?? '') ?? pair[2]]] : [])),
+  );
 }
 
 /** Percent-encodes spaces, quotes and shell, XML and XPath metacharacters. Keeps `/`, `:`, `@` and `,`. */
 function escapeValue(value: string): string {
   const kept: Readonly<Record<string, string>> = { '%2F': '/', '%3A': ':', '%40': '@', '%2C': ',' };
-  return encodeURIComponent(value)
+  return encodeURIComponent(value.toWellFormed())
     .replace(/%(?:2F|3A|40|2C)/g, (code) => kept[code] ?? code)
     .replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
 }
 
-function unescapeValue(token: string): string {
+/** Decodes percent-encoded text. Returns undefined if an escape is invalid. */
+export function percentDecoded(token: string): string | undefined {
   try {
     return decodeURIComponent(token);
   } catch {
-    return token;
+    return undefined;
   }
 }

@@ -1,7 +1,7 @@
 import { privateAttribute } from '../values/node-attribute.ts';
 import { type Acknowledgement, PRIMARY_ALONE } from './acknowledgement.ts';
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
-import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
+import { decodeKeyValues, encodeKeyValues, percentDecoded } from './key-value-encoding.ts';
 
 /** One past promotion and the data loss that it caused. */
 export interface PromotionNote {
@@ -78,7 +78,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
   const { revision, term, primary, since, acknowledgement, promotions } = record;
   const notes = promotions.map(({ term: number, node, atMs, lost, keptIn }) => [
     `promotion-${number}`,
-    [node, atMs, lost ?? '', encodeURIComponent(keptIn ?? '')].join(','),
+    [node, atMs, lost ?? '', encodeURIComponent(keptIn?.toWellFormed() ?? '')].join(','),
   ]);
   return encodeKeyValues({
     revision: String(revision),
@@ -93,13 +93,16 @@ export function replicationRecordToText(record: ReplicationRecord): string {
   });
 }
 
-/** Decodes a record. Returns undefined if the string is not one. */
+/** Decodes a record. Returns undefined if any part is malformed, because a missing part could allow a promotion. */
 export function replicationRecordFromText(text: string): ReplicationRecord | undefined {
   const fields = decodeKeyValues(text);
   const { revision, term, wait, primary, among = '' } = fields;
   const [number, termNumber, count] = [revision, term, wait].map((each) => Number(each || Number.NaN));
   if (!primary || !isCount(number) || !isCount(termNumber) || !isCount(count)) return undefined;
   const since = fields.since === undefined ? undefined : dataPositionFromText(fields.since);
+  const notes = Object.entries(fields).filter(([name]) => name.startsWith('promotion-'));
+  const promotions = notes.flatMap(([name, value]) => promotionFromText(name, value));
+  if ((fields.since && !since) || promotions.length < notes.length) return undefined;
   return {
     revision: number,
     term: termNumber,
@@ -108,21 +111,27 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
     acknowledgement: { count, among: among.split(',').filter((each) => each !== '') },
     ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
     ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
-    promotions: Object.entries(fields).flatMap(([name, value]) => promotionFromText(name, value)),
+    promotions,
   };
+}
+
+/** Returns whether an option's value is neither a record nor the note with which a replica set marks its creation. */
+export function isUnreadableRecord(text: string | undefined): boolean {
+  return text !== undefined && !/^initiat(ed|or)=/.test(text) && !replicationRecordFromText(text);
 }
 
 function promotionFromText(name: string, value: string): PromotionNote[] {
   const term = /^promotion-(\d+)$/.exec(name)?.[1];
-  const [node = '', atMs = '', lost = '', keptIn = ''] = value.split(',');
-  if (term === undefined || node === '' || !/^\d+$/.test(atMs)) return [];
+  const [node = '', atMs = '', lost = '', place = ''] = value.split(',');
+  const keptIn = percentDecoded(place);
+  if (term === undefined || node === '' || !/^\d{1,15}$/.test(atMs) || keptIn === undefined) return [];
   return [
     {
       term: Number(term),
       node,
       atMs: Number(atMs),
       ...(/^\d+$/.test(lost) ? { lost: BigInt(lost) } : {}),
-      ...(keptIn === '' ? {} : { keptIn: decodeURIComponent(keptIn) }),
+      ...(keptIn === '' ? {} : { keptIn }),
     },
   ];
 }

@@ -1,5 +1,10 @@
 import { isMajority } from '@holdfast/consensus';
-import { catchUpProblem, replicationRecordFromText, replicationRecordName } from '@holdfast/model';
+import {
+  catchUpProblem,
+  isUnreadableRecord,
+  replicationRecordFromText,
+  replicationRecordName,
+} from '@holdfast/model';
 import type { ResourceReport, StatusReport } from '@holdfast/protocol';
 import { copyReportsOf } from '../status/database-health.ts';
 import type { LeaderView } from '../status/leader-view.ts';
@@ -46,6 +51,7 @@ function laggingReplicas(
 ): string[] {
   const text = replica.facts.option(replicationRecordName(id));
   const record = text === undefined ? undefined : replicationRecordFromText(text);
+  if (isUnreadableRecord(text) && !maintenance) return [`the replication record of ${id} is malformed`];
   // Nothing is monitored in maintenance. Such a database holds up only the nodes on which it runs.
   if (!record || maintenance) return [];
   // A standby site has no primary that its replicas could follow.

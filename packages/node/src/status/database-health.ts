@@ -3,6 +3,7 @@ import {
   blocksCommits,
   type CopyReport,
   choiceWithoutPrimary,
+  isUnreadableRecord,
   privateAttribute,
   replicaProblem,
   replicaReportFromText,
@@ -61,6 +62,14 @@ export function databaseHealth(
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
     const text = facts.option(name);
     const record = text === undefined ? undefined : replicationRecordFromText(text);
+    if (isUnreadableRecord(text)) {
+      const problem = `the cluster option ${name} is malformed, so no replica can be promoted`;
+      warn(id, `${problem}. Correct it with crm_attribute`);
+      for (const { node, role } of reports) if (role === 'primary') addLoss(node, id, problem);
+    }
+    for (const [node] of reportTextsOf(state, registry, id))
+      if (!reports.some((each) => each.node === node))
+        warn(id, `its state is unknown, because the attribute ${name} is malformed`, node);
     for (const report of reports) {
       const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '') ?? '';
       if (report.hasLostCommits) warn(id, problem, report.node, 'DATABASE_LOST_COMMITS');
@@ -93,15 +102,24 @@ export function databaseHealth(
 
 /** Returns what the instances of a database on the admitted nodes have last reported about themselves. */
 export function copyReportsOf(
-  { members }: StatusView['replica']['state'],
+  state: StatusView['replica']['state'],
   registry: Pick<ReportRegistry, 'current'>,
   id: string,
 ): CopyReport[] {
+  return reportTextsOf(state, registry, id).flatMap(
+    ([node, text]) => replicaReportFromText(node, text) ?? [],
+  );
+}
+
+function reportTextsOf(
+  { members }: StatusView['replica']['state'],
+  registry: Pick<ReportRegistry, 'current'>,
+  id: string,
+): (readonly [node: string, text: string])[] {
   const attribute = privateAttribute(replicationRecordName(id));
-  return [...members.values()].flatMap(({ name: node, status, incarnation }): CopyReport[] => {
+  return [...members.values()].flatMap(({ name: node, status, incarnation }) => {
     const reportText = status === 'admitted' && registry.current(node, incarnation)?.attributes[attribute];
-    const report = reportText ? replicaReportFromText(node, reportText) : undefined;
-    return report ? [report] : [];
+    return reportText ? [[node, reportText] as const] : [];
   });
 }
 

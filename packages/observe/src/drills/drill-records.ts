@@ -1,6 +1,7 @@
 import {
   type AttributeBlock,
   type Configuration,
+  codec,
   DRILL_CALENDAR_PREFIX,
   DRILLS_SET,
   HoldfastError,
@@ -21,6 +22,19 @@ export interface DrillRecords {
   readonly calendar: ReadonlyMap<string, CalendarRecord>;
 }
 
+const { accepts, lenient, list, number, text } = codec;
+const AUTHOR = lenient({ user: text, host: text, command: text });
+const RUNNING = lenient({
+  id: text,
+  by: AUTHOR,
+  runner: text,
+  beganAtMs: number,
+  forecast: list(text),
+  source: text,
+  homes: list(lenient({ resource: text, node: text })),
+  targets: list(text),
+});
+
 /** Reads the drill records from the configuration. Malformed values, such as manual edits, are ignored. */
 export function drillRecords({ options }: Configuration): DrillRecords {
   const pairs = options.find(({ id }) => id === DRILLS_SET)?.pairs ?? [];
@@ -29,7 +43,7 @@ export function drillRecords({ options }: Configuration): DrillRecords {
   for (const { name = '', value = '' } of pairs) {
     const record = parsed(value);
     if (record === undefined) continue;
-    if (name === RUNNING_DRILL && Array.isArray(record.homes)) running = record as unknown as DrillRecord;
+    if (name === RUNNING_DRILL && accepts(RUNNING, record)) running = record as unknown as DrillRecord;
     else if (name.startsWith(DRILL_CALENDAR_PREFIX) && isCalendarRecord(record))
       calendar.set(name.slice(DRILL_CALENDAR_PREFIX.length), record);
   }
@@ -65,8 +79,7 @@ function isCalendarRecord(
   record: Readonly<Record<string, unknown>>,
 ): record is Record<string, unknown> & CalendarRecord {
   const { when, zone, handledMs, by } = record;
-  if (typeof when !== 'string' || typeof zone !== 'string' || typeof by !== 'object' || by === null)
-    return false;
+  if (typeof when !== 'string' || typeof zone !== 'string' || !accepts(AUTHOR, by)) return false;
   try {
     nextTime(when, zone, handledMs as number);
     return Number.isFinite(handledMs);
@@ -85,9 +98,9 @@ function withPair(configuration: Configuration, name: string, record: object | n
   return { ...configuration, options: pairs.length === 0 ? others : [...others, block] };
 }
 
-function parsed(text: string): Record<string, unknown> | undefined {
+function parsed(json: string): Record<string, unknown> | undefined {
   try {
-    const value = JSON.parse(text) as unknown;
+    const value = JSON.parse(json) as unknown;
     if (typeof value !== 'object' || value === null) return undefined;
     const record = value as Record<string, unknown>;
     parseDrillSpec(record);

@@ -157,7 +157,8 @@ function isEntry(entry: Partial<LedgerEntry> | null): boolean {
     [nodes, resources, entry.keys, entry.released].every(
       (list) => Array.isArray(list) && list.every(isText),
     ) &&
-    [sinceMs, resolvedMs, ...Object.values(entry.progress)].every(Number.isFinite)
+    [sinceMs, resolvedMs].every((each) => Number.isFinite(each) && !Number.isNaN(new Date(each).getTime())) &&
+    Object.values(entry.progress).every(Number.isFinite)
   );
 }
 
