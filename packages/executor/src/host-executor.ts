@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { baseEnvironment } from '@holdfast/formats';
+import type { Configuration } from '@holdfast/model';
 import type { AgentRunner, AlertRunner, FenceRunner, Logger } from '@holdfast/ports';
 import { AgentDescriptions } from './agents/agent-descriptions.ts';
 import { AgentLocator } from './agents/agent-locator.ts';
@@ -9,6 +10,7 @@ import { MetadataCache } from './agents/metadata-cache.ts';
 import { FENCE_DIRECTORIES } from './agents/missing-agents.ts';
 import { HostAlertRunner } from './alerts/host-alert-runner.ts';
 import { HostFenceRunner } from './fencing/host-fence-runner.ts';
+import { ClusterSecrets } from './secrets/cluster-secrets.ts';
 import { OutputRedactor } from './secrets/output-redactor.ts';
 import type { SecretHost } from './secrets/resource-secrets.ts';
 import { SpawnerClient } from './spawner/spawner-client.ts';
@@ -42,6 +44,8 @@ export interface HostExecutorOptions {
   readonly unitDirectory?: string;
   /** The name of this node and the directories of its secrets. @default the host name and the usual directories */
   readonly secretHost?: SecretHost;
+  /** Returns the cluster's configuration, whose secrets are masked in every agent's output. @default none */
+  readonly applied?: () => Configuration | undefined;
 }
 
 /** The agent, fence and alert runners of a host, and access to its installed agents. */
@@ -86,10 +90,9 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
     fenceDirectories: options.fenceDirectories ?? FENCE_DIRECTORIES,
   });
   const metadata = new MetadataCache(descriptions);
-  const secrets = {
-    redactor: new OutputRedactor(metadata),
-    secretHost: options.secretHost ?? { node: hostname() },
-  };
+  const { secretHost = { node: hostname() }, applied = () => undefined } = options;
+  const redactor = new OutputRedactor(metadata, new ClusterSecrets(applied, metadata, secretHost));
+  const secrets = { redactor, secretHost };
   return {
     agentRunner: new HostAgentRunner({
       spawner,

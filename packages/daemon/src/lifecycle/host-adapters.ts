@@ -40,13 +40,14 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       programs.alertProgram ??
       fileURLToPath(new URL('../../../observe/src/alerts/program/main.ts', import.meta.url)),
     openStore: (path) => openStore({ path }),
-    createRunners: ({ configuration, paths, logger }) => {
+    createRunners: ({ configuration, paths, logger, applied }) => {
       const executor = createHostExecutor({
         logger,
         ocfRoot: configuration.ocfRoot,
         ocfDirectories: configuration.agentDirs,
         fenceDirectories: configuration.fenceAgentDirs,
         runFolder: paths.agents,
+        applied,
         secretHost: { node: configuration.name },
         journalDirectory: paths.operations,
         commandDirectory: paths.commands,

@@ -1,3 +1,4 @@
+import type { Configuration } from '@holdfast/model';
 import type { FirstRecord, NodeOptions } from '@holdfast/node';
 import type {
   AgentRunner,
@@ -50,7 +51,12 @@ export interface MemberAdapters {
     members: readonly TransportPeer[],
     timeoutMs?: number,
   ): Promise<readonly IdentityStanding[]>;
-  createRunners(options: { configuration: LocalConfiguration; paths: StatePaths; logger: Logger }): {
+  createRunners(options: {
+    configuration: LocalConfiguration;
+    paths: StatePaths;
+    logger: Logger;
+    applied: () => Configuration | undefined;
+  }): {
     readonly agents: AgentRunner;
     readonly fences: FenceRunner;
     readonly alerts: AlertRunner;

@@ -112,7 +112,8 @@ export class Member implements MeasuredMember {
     const { adapters, configuration, logger, first, paths, metrics } = options;
     this.#options = options;
     this.#transport = transport;
-    const runners = adapters.createRunners({ configuration, paths, logger });
+    const applied = () => this.configuration?.configuration;
+    const runners = adapters.createRunners({ configuration, paths, logger, applied });
     this.early = new EarlyWarningMonitor({
       heartbeatIntervalMs: configuration.heartbeatIntervalMs,
       detectionTimeoutMs: configuration.detectionTimeoutMs,
@@ -219,7 +220,7 @@ export class Member implements MeasuredMember {
       history: options.history,
       drills: () => this.drills,
       cluster: () => this.seen,
-      applied: () => this.configuration?.configuration,
+      applied,
       peers: () => this.#peers.peers,
       others: () => this.others,
       voters: () => this.voters,

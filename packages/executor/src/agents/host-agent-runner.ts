@@ -217,14 +217,16 @@ export class HostAgentRunner implements AgentRunner {
       },
       [raw.stderr, raw.exitReason ?? '', run.operation === 'meta-data' ? '' : (own.output ?? '')],
     );
-    const errorOutput = redact(raw.stderr.trimEnd()).slice(-LOGGED_ERROR_LENGTH);
+    const errorOutput = redact.message(raw.stderr.trimEnd()).slice(-LOGGED_ERROR_LENGTH);
     this.#logOutput(run, raw.code, errorOutput);
     const outcome = {
       ...own,
       ...(raw.exitReason !== undefined && own.exitReason !== undefined
-        ? { exitReason: redact(own.exitReason) }
+        ? { exitReason: redact.message(own.exitReason) }
         : {}),
-      ...(own.output !== undefined && run.operation !== 'meta-data' ? { output: redact(own.output) } : {}),
+      ...(own.output !== undefined && run.operation !== 'meta-data'
+        ? { output: redact.data(own.output) }
+        : {}),
       ...(errorOutput === '' ? {} : { errorOutput }),
     };
     const problem = resolved?.problem;

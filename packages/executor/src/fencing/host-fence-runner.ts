@@ -307,8 +307,8 @@ export class HostFenceRunner implements FenceRunner {
     entry.spawnId = undefined;
     void this.#options.redactor.after(given, [output, reason ?? '']).then((redact) => {
       const redacted = {
-        output: redact(output),
-        ...(reason === undefined ? {} : { reason: shortenReason(redact(reason)) }),
+        output: (entry.run.action === 'list' && result.rcCode === 0 ? redact.data : redact.message)(output),
+        ...(reason === undefined ? {} : { reason: shortenReason(redact.message(reason)) }),
       };
       this.#report(entry, entry.run.action === 'metadata' ? result : { ...result, ...redacted });
     });

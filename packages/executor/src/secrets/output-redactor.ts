@@ -1,5 +1,6 @@
-import { redactOutput, secretParameterValues, secretTest } from '@holdfast/model';
+import { redactOutput, secretParameterValues, secretTest, withoutSecrets } from '@holdfast/model';
 import type { Agent, MetadataCache } from '../agents/metadata-cache.ts';
+import type { ClusterSecrets } from './cluster-secrets.ts';
 
 /** An agent and what it is given. */
 export interface GivenParameters {
@@ -11,6 +12,14 @@ export interface GivenParameters {
   readonly resolved: readonly string[];
 }
 
+/** The functions that redact the output of one run. */
+export interface Redaction {
+  /** For output that the cluster parses, such as a list of nodes. It loses only the secrets of its own resource. */
+  readonly data: (text: string) => string;
+  /** For output that people read. It loses all secrets of the cluster, and whatever looks like one. */
+  readonly message: (text: string) => string;
+}
+
 /** Maximum number of earlier secrets that are remembered for one resource. */
 const MAX_REMEMBERED = 32;
 /** How long a result may wait for the metadata that says which parameters are private. */
@@ -19,15 +28,17 @@ const METADATA_WAIT_MS = 1000;
 /** Removes secrets from the output of agents, so that no other part of the daemon ever receives them. */
 export class OutputRedactor {
   readonly #metadata: MetadataCache;
+  readonly #cluster: ClusterSecrets;
   /** The secrets that each resource has been given, oldest first. A service may still print one after a change. */
   readonly #remembered = new Map<string, readonly string[]>();
 
-  constructor(metadata: MetadataCache) {
+  constructor(metadata: MetadataCache, cluster: ClusterSecrets) {
+    this.#cluster = cluster;
     this.#metadata = metadata;
   }
 
-  /** Returns the function that redacts `texts`, the output of one run. Must be called for runs without output too. */
-  async after(given: GivenParameters, texts: readonly string[]): Promise<(text: string) => string> {
+  /** Prepares to redact `texts`, the output of one run. Must be called for runs without output too. */
+  async after(given: GivenParameters, texts: readonly string[]): Promise<Redaction> {
     const { agent, owner, resolved } = given;
     const own = Object.entries(given.parameters).filter(
       ([name]) => !/^(CRM_meta_|crm_feature_set$)/.test(name),
@@ -47,7 +58,10 @@ export class OutputRedactor {
     if (all.length > 0) this.#remembered.set(owner, all);
     // Any parameter may be private as long as the metadata has not arrived.
     const hidden = isKnown ? all : [...all, ...repeated.map(([, value]) => value)];
-    return (text) => redactOutput(text, hidden);
+    const data = (text: string) => redactOutput(text, hidden);
+    if (texts.every((text) => text === '')) return { data, message: data };
+    const others = await this.#cluster.redactorFor(texts, [...this.#remembered.values()].flat());
+    return { data, message: (text) => withoutSecrets(data(others(text))) };
   }
 
   /** Returns false if the agent is too slow to print its metadata. */

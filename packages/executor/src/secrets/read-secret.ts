@@ -41,13 +41,14 @@ let reading = 0;
 /** Reads the secret of a parameter. Never rejects. `owner` is the resource or instance that has the parameter. */
 export async function readSecret(
   use: ParameterReference,
-  options: SecretDirectories & { readonly owner: string | undefined; readonly timeoutMs: number },
+  options: SecretDirectories & { readonly owner: string | undefined; readonly timeoutMs?: number },
 ): Promise<SecretRead> {
   const file = fileOf(use, options.owner, options);
   if (typeof file !== 'string') return file;
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<SecretRead>((resolve) => {
-    timer = setTimeout(resolve, options.timeoutMs, { problem: `reading ${file} timed out` });
+    if (options.timeoutMs !== undefined)
+      timer = setTimeout(resolve, options.timeoutMs, { problem: `reading ${file} timed out` });
   });
   const read = await Promise.race([use.reference.kind === 'lrm' ? readSigned(file) : readShared(file), late]);
   clearTimeout(timer);
