@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, freemem, loadavg, release, totalmem, uptime, version } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { type Configuration, secretsToSearchFor, textRedactor } from '@holdfast/model';
+import { type Configuration, secretsToSearchFor, textRedactor, withoutSecrets } from '@holdfast/model';
 import type { FactsRequest } from '@holdfast/observe';
 import type { MemberFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
@@ -23,7 +23,14 @@ export async function memberFacts(
   const redact = textRedactor(secretsToSearchFor(configuration));
   const texts: string[] = [];
   for (let from = 0; from < lines.length; from += LINES_PER_CHUNK) {
-    texts.push(redact(lines.slice(from, from + LINES_PER_CHUNK).join('\n')));
+    texts.push(
+      redact(
+        lines
+          .slice(from, from + LINES_PER_CHUNK)
+          .map(maskRecord)
+          .join('\n'),
+      ),
+    );
     await setImmediate();
   }
   return {
@@ -46,4 +53,14 @@ export async function memberFacts(
     log: texts.join('\n'),
     logProblem: problem,
   };
+}
+
+/** Masks what looks secret, which an earlier version may have logged. A record is parsed, so that it stays JSON. */
+function maskRecord(line: string): string {
+  if (!/=|--|:\/\//.test(line)) return line;
+  try {
+    return JSON.stringify(withoutSecrets(JSON.parse(line)));
+  } catch {
+    return withoutSecrets(line);
+  }
 }

@@ -6,6 +6,8 @@ import {
   resourceIdOf,
   resourceParts,
   revisionedConfigurationFromJson,
+  secretsToSearchFor,
+  textRedactor,
   withoutSecrets,
 } from '@holdfast/model';
 import type { ConfiguredOperation, OperationResult, ResourceDetails } from '../view/resource-details.ts';
@@ -19,7 +21,8 @@ const MAX_WORDS = 50;
 /** Reads the constraints, operations and recent results of a resource. It also works without quorum. */
 export async function resourceDetails(client: ControlClient, id: string): Promise<ResourceDetails> {
   const [json, status] = await Promise.all([client.localConfiguration(), client.status()]);
-  const configuration = withoutSecrets(revisionedConfigurationFromJson(json).configuration);
+  const whole = revisionedConfigurationFromJson(json).configuration;
+  const configuration = withoutSecrets(whole);
   const parts = status.resources.filter((each) => each.id === id || each.parents.includes(id));
   const isConfigured = configuration.resources.flatMap(resourceParts).some((each) => each.id === id);
   // The containers and addresses of a bundle are not configured themselves, and follow the bundle's constraints.
@@ -32,7 +35,7 @@ export async function resourceDetails(client: ControlClient, id: string): Promis
       .filter((each) => each.statement.kind === 'constraint' && sources.has(each.id))
       .map((each) => printObject(each)),
     operations: operationsOf(configuration, ids),
-    results: await readResults(client, ids),
+    results: await readResults(client, ids, whole),
   };
 }
 
@@ -63,6 +66,7 @@ function operationsOf(
 async function readResults(
   client: ControlClient,
   ids: ReadonlySet<string>,
+  configuration: Configuration,
 ): Promise<OperationResult[] | null> {
   const untilMs = Date.now();
   const words = ids.size <= MAX_WORDS ? [...ids] : ['operation-ended', 'fence-run-ended'];
@@ -70,16 +74,19 @@ async function readResults(
   const isOwn = ({ event, fields }: HistoryEvent): boolean =>
     (event === 'operation-ended' && ids.has(resourceIdOf(String(fields.resource)))) ||
     (event === 'fence-run-ended' && ids.has(String(fields.device)));
-  return report?.events.filter(isOwn).slice(-MAX_RESULTS).reverse().map(viewResult) ?? null;
+  // An event may have been written by an earlier version, or before a value was known to be secret.
+  const redact = textRedactor(secretsToSearchFor(configuration));
+  const events = report?.events.filter(isOwn).slice(-MAX_RESULTS).reverse();
+  return events?.map((event) => viewResult(event, redact)) ?? null;
 }
 
-function viewResult(event: HistoryEvent): OperationResult {
+function viewResult(event: HistoryEvent, redact: (text: string) => string): OperationResult {
   const { failed, ok, output } = event.fields;
   return {
     id: event.id,
     atMs: event.atMs,
-    text: eventText(event),
+    text: redact(eventText(event)),
     failed: failed === true || ok === false,
-    ...(typeof output === 'string' && output !== '' ? { output } : {}),
+    ...(typeof output === 'string' && output !== '' ? { output: redact(output) } : {}),
   };
 }
