@@ -1,7 +1,14 @@
 import { ControlClient } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
-import { revisionedConfiguration, revisionedConfigurationToJson } from '@holdfast/model';
+import {
+  changeFromJson,
+  HoldfastError,
+  revisionedConfiguration,
+  revisionedConfigurationToJson,
+} from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
+import type { Permission } from '../../access/src/access-rules.ts';
+import { permittedOperations } from '../../access/src/permitted-change.ts';
 import { EditSessions } from '../src/server/edit-sessions.ts';
 import { applyEdit, openConfiguration, previewEdit } from '../src/tasks/edit-configuration.ts';
 import { sampleStatus } from './sample-status.ts';
@@ -14,13 +21,19 @@ property no-quorum-policy=stop db_REPL_INFO=n1
 `);
 
 /** Opens an editor on a daemon that records the committed changes. */
-async function open() {
+async function open(permissions?: readonly Permission[]) {
   const commits: string[] = [];
   const answer = async (route: string, body: unknown) => {
     if (route === 'GET /v1/configuration')
       return revisionedConfigurationToJson(revisionedConfiguration(configuration, 1));
     if (route.endsWith('/status')) return sampleStatus();
     if (route.endsWith('/agents')) return { node: 'n1', missing: [], descriptions: [] };
+    if (permissions && !route.endsWith('/preview')) {
+      const { operations } = changeFromJson((body as { change: unknown }).change);
+      const verdict = permittedOperations(configuration, operations, permissions);
+      if (verdict.kind === 'refused')
+        throw new HoldfastError('ACCESS_DENIED', { user: 'bob', problem: verdict.problem });
+    }
     if (!route.endsWith('/preview') && !(body as { dryRun?: boolean }).dryRun)
       commits.push(JSON.stringify(body));
     return null;
@@ -63,6 +76,36 @@ describe('an edit of the configuration', () => {
       code: 'CONFIG_INVALID',
       position: { line: expect.any(Number) },
     });
+  });
+
+  const READ: Permission = { id: 'r', kind: 'read', xpath: '/cib' };
+  const WRITE_IP: Permission = { id: 'w', kind: 'write', xpath: "//nvpair[@name='ip']" };
+
+  it.each([[[READ]], [[READ, WRITE_IP]]])(
+    'does not tell %j whether a guess is right',
+    async (permissions) => {
+      const { text, preview } = await open(permissions);
+      const guesses: [string, (guess: string) => string][] = [
+        ['first-secret', (guess) => text.replace(/password=\S+/, `password=${guess}`)],
+        ['second-secret', (guess) => text.replace(/--token \S+/, `--token ${guess}`)],
+        ['third-secret', (guess) => text.replace(/example\/\*+\d/, `example/${guess}`)],
+        ['first-secret', (guess) => `${text}group g ${guess}`],
+      ];
+      for (const [right, edit] of guesses) {
+        const answer = (guess: string) =>
+          preview(edit(guess)).then(JSON.stringify, ({ message }) => message.replaceAll(guess, 'GUESS'));
+        expect(await answer(right)).toBe(await answer(right.replace('secret', 'wrongs')));
+      }
+    },
+  );
+
+  it('lets a user change what is next to a secret, and an operator replace the secret', async () => {
+    const limited = await open([READ, WRITE_IP]);
+    await limited.apply(limited.text.replace('bmc1', 'bmc2'));
+    expect(limited.commits[0]).toContain('first-secret');
+    const { text, commits, apply } = await open();
+    await apply(text.replace(/password=\S+/, 'password=new-one'));
+    expect(commits).toEqual([expect.stringContaining('"new-one"')]);
   });
 
   it('applies only the text that was previewed', async () => {

@@ -9,6 +9,7 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import {
   ConfigurationDraft,
+  type ParsedStatement,
   preserveRuntimeRecords,
   privateParameterNames,
   readStatements,
@@ -16,6 +17,8 @@ import {
 import {
   agentsIn,
   type Configuration,
+  changeToJson,
+  diffConfigurations,
   HoldfastError,
   revisionedConfigurationFromJson,
   secretsToSearchFor,
@@ -25,7 +28,7 @@ import {
 } from '@holdfast/model';
 import { previewLines, type TransitionPreview } from '@holdfast/simulate';
 import type { EditPreview } from '../view/configuration-edit.ts';
-import { SecretPlaceholders } from './secret-placeholders.ts';
+import { SecretPlaceholders, stringsIn } from './secret-placeholders.ts';
 
 /** The configuration from which an edit starts. It contains secrets, and must not be sent to the browser. */
 export interface EditBase {
@@ -87,11 +90,23 @@ export async function applyEdit(
 async function commit(client: ControlClient, { base, text }: Edit, options: CommitOptions) {
   const revisioned = revisionedConfigurationFromJson(base.json);
   const before = revisioned.configuration;
-  const statements = placeholdersOf(before, base).restore(readStatements(text));
-  const redact = textRedactor(secretsToSearchFor(before, secretTest(base.privateNames)));
-  try {
+  const placeholders = placeholdersOf(before, base);
+  const typed = readStatements(text);
+  const draftOf = (statements: readonly ParsedStatement[]) => {
     const draft = new ConfigurationDraft(before);
-    preserveRuntimeRecords(draft, () => draft.replaceSelection(selectedIds(before, []), statements));
+    const restored = placeholders.restore(statements);
+    preserveRuntimeRecords(draft, () => draft.replaceSelection(selectedIds(before, []), restored));
+    return draft;
+  };
+  // Masking a word that the user has typed would confirm that it is a secret.
+  const words = stringsIn(typed).join('\n');
+  const secrets = secretsToSearchFor(before, secretTest(base.privateNames));
+  const redact = textRedactor(secrets.filter((each) => !words.includes(each)));
+  try {
+    const blind = placeholders.withoutTyped(typed);
+    const tried = draftOf(blind);
+    await requirePermission(client, before, tried.result(before));
+    const draft = stringsIn(blind).join('\n') === words ? tried : draftOf(typed);
     const result = await commitDraft(client, revisioned, draft, options);
     return { result, before, after: draft.result(before), redact };
   } catch (error) {
@@ -103,6 +118,15 @@ async function commit(client: ControlClient, { base, text }: Edit, options: Comm
     ]);
     throw new HoldfastError(error.code, Object.fromEntries(details), error.position);
   }
+}
+
+/** Has the cluster check that the user may make a change. Other errors are left to the real change. */
+async function requirePermission(client: ControlClient, before: Configuration, after: Configuration) {
+  const change = diffConfigurations(before, after);
+  if (change.operations.length === 0) return;
+  await client.change({ change: changeToJson(change), dryRun: true, force: true }).catch((error: unknown) => {
+    if (!(error instanceof HoldfastError) || !error.code.startsWith('CONFIG_')) throw error;
+  });
 }
 
 function placeholdersOf(configuration: Configuration, { privateNames }: EditBase): SecretPlaceholders {

@@ -7,6 +7,9 @@ import {
   withoutSecrets,
 } from '@holdfast/model';
 
+/** Stands for a secret that was typed. */
+const TYPED = 'typed-secret';
+
 /**
  * Replaces the secrets of a configuration with placeholders such as `******2`, and restores them in edited statements.
  * The number keeps a secret with its parameter when statements are reordered, renamed or copied.
@@ -17,12 +20,11 @@ export class SecretPlaceholders {
   /** The original values, by parameter name and displayed value. Under another name, a secret would be displayed. */
   readonly #values = new Map<string, string>();
 
+  readonly #isSecret: SecretTest;
+
   constructor(configuration: Configuration, isSecret: SecretTest) {
-    const originals: string[] = [];
-    mapStrings(configuration, (value) => {
-      originals.push(value);
-      return value;
-    });
+    this.#isSecret = isSecret;
+    const originals = stringsIn(configuration);
     let index = 0;
     let count = 0;
     this.hidden = mapStrings(withoutSecrets(configuration, isSecret), (value, name) => {
@@ -31,6 +33,19 @@ export class SecretPlaceholders {
         value === original ? value : value.replaceAll(HIDDEN_VALUE, () => `${HIDDEN_VALUE}${++count}`);
       if (hasPlaceholder(shown)) this.#values.set(`${name}\n${shown}`, original);
       return shown;
+    });
+  }
+
+  /** Replaces the secrets that the user has typed, so that no result depends on whether one is the present value. */
+  withoutTyped(statements: readonly ParsedStatement[]): ParsedStatement[] {
+    return statements.map(({ statement, position }) => {
+      const masked = stringsIn(withoutSecrets(statement, this.#isSecret, TYPED));
+      let index = 0;
+      const map = (value: string) => {
+        const other = masked[index++] ?? value;
+        return hasPlaceholder(value) ? value : other;
+      };
+      return { position, statement: mapStrings(statement, map) };
     });
   }
 
@@ -50,6 +65,16 @@ export class SecretPlaceholders {
 
 function hasPlaceholder(value: string): boolean {
   return value === HIDDEN_VALUE || /\*{6}\d/.test(value);
+}
+
+/** Returns all strings in plain data, in order. */
+export function stringsIn(data: unknown): string[] {
+  const strings: string[] = [];
+  mapStrings(data, (value) => {
+    strings.push(value);
+    return value;
+  });
+  return strings;
 }
 
 /** Maps each string in plain data. The name is that of its parameter, or else of its field. */
