@@ -18,6 +18,17 @@ test.each([
   expect(recorded).toContain('(hidden)');
 });
 
+test.each([
+  [['ipmitool', '-P', 's3cret'], 'ipmitool'],
+  [['mysql', '-ps3cret'], 'mysql'],
+  [['/bin/curl', '-H', 'Authorization: Bearer s3cret'], '/bin/curl'],
+  [['curl -u ann:s3cret'], "'curl"],
+])('a drain that runs %j is recorded without the arguments', (words, program) => {
+  expect(commandLine(['node', 'drain', '--within', '1h', '--', ...words])).toBe(
+    `holdfast node drain --within 1h -- ${program} (hidden)`,
+  );
+});
+
 test('a command without secrets is recorded in full, quoted so that it can be run again', () => {
   expect(commandLine(['configure', 'primitive p Dummy params fake="a b"'])).toBe(
     `holdfast configure 'primitive p Dummy params fake="a b"'`,

@@ -1,4 +1,4 @@
-import { HIDDEN_IN_AUDIT, quoteForShell, redactArguments } from '@holdfast/model';
+import { HIDDEN_IN_AUDIT, quoteForShell, redactArguments, redactForAudit } from '@holdfast/model';
 
 /** Longer arguments are masked because they may be join tokens. */
 const MAX_ARGUMENT_CHARS = 80;
@@ -10,7 +10,7 @@ let shellInput: string | undefined;
 
 /** Formats a command line for the audit log, masking secret parameters and tokens. */
 export function commandLine(words: readonly string[]): string {
-  return [process.env.HOLDFAST_CALLED_AS || 'holdfast', ...maskedArguments(words)].join(' ');
+  return redactForAudit([process.env.HOLDFAST_CALLED_AS || 'holdfast', ...maskedArguments(words)].join(' '));
 }
 
 /** Masks secret parameters and tokens. Arguments that contain whitespace are quoted, so that they can be used again. */

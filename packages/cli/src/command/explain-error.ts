@@ -1,17 +1,18 @@
 import { escapeControlCharacters, type HoldfastError } from '@holdfast/model';
+import { maskError } from './source-secrets.ts';
 
 /**
  * Formats an error for the user: the message, the offending source line with a caret, the cause, and the suggested
  * action. `text` is the source that the error's position refers to.
  */
-export function explainError(error: HoldfastError, text?: string): string[] {
+export function explainError(unmasked: HoldfastError, text?: string): string[] {
+  const { error, quoted } = maskError(unmasked, text);
   const lines = [`error: ${error.message}`];
-  const { position } = error;
-  const line = position && text !== undefined ? text.split('\n')[position.line - 1] : undefined;
-  if (position && line !== undefined) {
+  if (quoted) {
+    const { line, offset } = quoted;
     // Truncate a long line so that the caret stays visible.
-    const from = Math.max(0, position.column - 60);
-    lines.push(`  ${line.slice(from, from + 100)}`, `  ${' '.repeat(position.column - 1 - from)}^`);
+    const from = Math.max(0, offset - 59);
+    lines.push(`  ${line.slice(from, from + 100)}`, `  ${' '.repeat(offset - from)}^`);
   }
   if (error.why) lines.push(`  Detail: ${error.why}`);
   const { meant } = error.details;
@@ -31,6 +32,6 @@ export interface CommandOutput {
 /** Prints an error as text or JSON and sets the exit code. `text` is what the error's position refers to. */
 export function reportError(error: HoldfastError, output: CommandOutput, text?: string): void {
   process.exitCode = error.exitCode;
-  if (output.jsonEnabled()) output.logJson({ error: error.toJSON() });
+  if (output.jsonEnabled()) output.logJson({ error: maskError(error, text).error.toJSON() });
   else for (const line of explainError(error, text)) output.logToStderr(line);
 }

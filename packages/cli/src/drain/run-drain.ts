@@ -98,9 +98,9 @@ async function cancel(session: DrainSession, signal: Signal, log: DrainPlan['log
 function endOf(child: ChildProcess): Promise<CommandEnd> {
   return new Promise((resolve) => {
     child.once('exit', (code, signal) => resolve({ code, signal }));
-    child.on('error', ({ message }) => {
+    child.on('error', ({ code = 'unknown error' }: NodeJS.ErrnoException) => {
       // A process that has started reports here only that it could not be sent a signal.
-      if (child.pid === undefined) resolve({ code: null, signal: null, startError: message });
+      if (child.pid === undefined) resolve({ code: null, signal: null, startError: code });
     });
   });
 }

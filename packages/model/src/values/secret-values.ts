@@ -18,6 +18,8 @@ const DISTINCT_LENGTH = 8;
 const MIN_FRAGMENT_LENGTH = 6;
 /** Values of switches with secret-looking names, and the placeholders themselves. */
 const HARMLESS = /^(true|false|yes|off|none|null|auto|\*+|\(hidden\))$/i;
+/** The arguments of the program that a drain runs. Every program has its own way to take a password. */
+const DRAIN_ARGUMENTS = /^((?:\S+ ){1,8}?(?:node:)?drain (?:\S+ ){0,8}?-- '?[^\s=]*)[\s=].*/s;
 /** Properties that describe an object. They are not hidden if an agent has a private parameter of the same name. */
 const STRUCTURE: ReadonlySet<string> = new Set([
   'id',
@@ -117,7 +119,8 @@ export function redactForAudit(
     (result, each) => withoutFragments(result, each, HIDDEN_IN_AUDIT),
     textRedactor(secrets, HIDDEN_IN_AUDIT)(text),
   );
-  return replaceInText(withoutValues, hiding(isSecret, HIDDEN_IN_AUDIT));
+  const withoutArguments = withoutValues.replace(DRAIN_ARGUMENTS, `$1 ${HIDDEN_IN_AUDIT}`);
+  return replaceInText(withoutArguments, hiding(isSecret, HIDDEN_IN_AUDIT));
 }
 
 /** Redacts the arguments of a command for an audit record. One argument may contain a whole statement or XML. */
