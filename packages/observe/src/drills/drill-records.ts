@@ -43,7 +43,9 @@ export function drillRecords({ options }: Configuration): DrillRecords {
   for (const { name = '', value = '' } of pairs) {
     const record = parsed(value);
     if (record === undefined) continue;
-    if (name === RUNNING_DRILL && accepts(RUNNING, record)) running = record as unknown as DrillRecord;
+    // A drill can be undone without these fields.
+    const drill = { beganAtMs: 0, forecast: [], source: '', targets: [], ...record };
+    if (name === RUNNING_DRILL && accepts(RUNNING, drill)) running = drill as unknown as DrillRecord;
     else if (name.startsWith(DRILL_CALENDAR_PREFIX) && isCalendarRecord(record))
       calendar.set(name.slice(DRILL_CALENDAR_PREFIX.length), record);
   }
