@@ -17,6 +17,8 @@ const ROOT = dirname(HERE);
 const NODE_FLAGS = '--no-warnings';
 /** Only a long-lived process gets a small heap, because any V8 flag makes Node compile its own modules again. */
 const HOST_FLAGS = `--max-semi-space-size=1 ${NODE_FLAGS}`;
+/** See `STARTUP_SIGNS` in the package `model`. */
+const ANNOUNCE_LOADING = `[ "$HOLDFAST_LAUNCHER" != "$0" ] || { HOLDFAST_LAUNCHER=$$; printf '\\002' >&2; }\n`;
 
 /** Builds all agents, replacing the contents of `dist`. */
 export async function buildAgents(dist = join(HERE, 'dist')) {
@@ -86,13 +88,16 @@ function launcherText({ name, kind, lib, pinned, first }) {
 behind=
 ${first}# Runs the agent on the daemon's own Node, else on the one it was built with, else on any.
 # Folders may be links as well: where the agent is installed, those of the daemon's settings are.
-if [ -L "$0" ]; then here=$(dirname "$(readlink -f "$0")"); else here=$(cd -P "\${0%/*}" && pwd); fi
+# Without a link, nothing forks, so a host that is short of processes cannot fail here.
+here=$0
+[ ! -L "$0" ] || here=$(readlink -f "$0")
+cd -P "\${here%/*}" && here=$PWD && cd "$OLDPWD" 2>/dev/null
 ${metadata}node=\${HOLDFAST_NODE_BINARY:-$here/${pinned}}
 [ -x "$node" ] || node=node
 [ -z "$behind" ] || [ -z "$HOLDFAST_BACKGROUND_EXIT" ] || exit "$HOLDFAST_BACKGROUND_EXIT"
 [ -z "$behind" ] || { "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@" </dev/null >/dev/null 2>&1 & exit 0; }
 [ "$1" != host ] || exec "$node" ${HOST_FLAGS} "$here/${lib}/${name}.mjs" host
-exec "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@"
+${kind === 'ocf' ? ANNOUNCE_LOADING : ''}exec "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@"
 `;
 }
 

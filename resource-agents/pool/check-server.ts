@@ -5,6 +5,7 @@ import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
 import { isGoodStatus } from '@holdfast/model';
 import { checkTcp } from '../service/readiness.ts';
+import { startCheck } from '../track-script/start-check.ts';
 
 /** Maximum number of characters kept of a check command's stderr. */
 const MAX_STDERR_CHARS = 1000;
@@ -81,19 +82,22 @@ async function runDnsCheck(host: string, port: number, check: ServerCheck): Prom
   }
 }
 
-function checkCommand(
+async function checkCommand(
   command: string,
   timeoutMs: number,
   env: Readonly<Record<string, string>>,
 ): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    // The command is passed in the environment, or a check with `pgrep -f` would find its own shell.
-    const child = spawn('/bin/sh', ['-c', 'eval "$POOL_CHECK"'], {
+  // The command is passed in the environment, or a check with `pgrep -f` would find its own shell.
+  const child = await startCheck(() =>
+    spawn('/bin/sh', ['-c', 'eval "$POOL_CHECK"'], {
       stdio: ['ignore', 'ignore', 'pipe'],
       env: { ...process.env, ...env, POOL_CHECK: command },
       // Use a separate process group and kill it afterwards, or each check of a hung server would leak a process.
       detached: true,
-    });
+    }),
+  );
+  if (typeof child === 'string') return child;
+  return new Promise((resolve) => {
     const killGroup = () => {
       try {
         process.kill(-child.pid!, 'SIGKILL');
@@ -110,7 +114,6 @@ function checkCommand(
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       errorOutput = (errorOutput + text).slice(-MAX_STDERR_CHARS);
     });
-    child.once('error', (error) => resolve(error.message));
     child.once('exit', killGroup);
     child.once('close', (code) => {
       clearTimeout(timer);

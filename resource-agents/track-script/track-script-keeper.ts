@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ScriptResult, writeRunFile } from '../tracker/run-files.ts';
 import { spawnScript } from './script.ts';
+import { startCheck } from './start-check.ts';
 import type { TrackScriptSettings } from './track-script.ts';
 
 /** Time between SIGTERM and SIGKILL for a run that has timed out. */
@@ -10,9 +11,10 @@ const KILL_DELAY_MS = 2000;
 const settings = JSON.parse(process.env.HOLDFAST_KEEPER_SETTINGS ?? '') as TrackScriptSettings;
 
 /** Runs the script once. @returns why it failed, or undefined if it succeeded */
-function runOnce(): Promise<string | undefined> {
+async function runOnce(): Promise<string | undefined> {
+  const child = await startCheck(() => spawnScript(settings.script));
+  if (typeof child === 'string') return child;
   return new Promise((resolve) => {
-    const child = spawnScript(settings.script);
     const signalGroup = (signal: NodeJS.Signals) => {
       try {
         process.kill(-child.pid!, signal);
@@ -31,10 +33,6 @@ function runOnce(): Promise<string | undefined> {
         resolve(timedOut);
       }, KILL_DELAY_MS);
     }, settings.timeoutMs);
-    child.once('error', (error) => {
-      clearTimeout(timer);
-      resolve(error.message);
-    });
     child.once('exit', (code, signal) => {
       clearTimeout(timer);
       if (hasTimedOut) signalGroup('SIGKILL');

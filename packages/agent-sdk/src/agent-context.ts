@@ -104,7 +104,8 @@ export class AgentContext<P extends Parameters = Parameters> {
   run(command: string, args: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     const { timeoutMs = COMMAND_TIMEOUT_MS, env, cwd, input = '' } = options;
     const { command: file, args: all, ...ids } = asIdentity(command, args, options);
-    return runCommand(file, all, { ...ids, cwd, env: { ...this.environment, ...env }, timeoutMs, input });
+    const limits = { timeoutMs, startWaitMs: this.remainingMs };
+    return runCommand(file, all, { ...ids, cwd, env: { ...this.environment, ...env }, ...limits, input });
   }
 
   /** Runs a command and returns its stdout. @throws AgentError with its last output line if it fails */

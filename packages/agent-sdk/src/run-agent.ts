@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
-import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
+import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction, STARTUP_SIGNS } from '@holdfast/model';
 import type { Agent } from './define-agent.ts';
 import { executeAction } from './execute-action.ts';
 import { hostAgent, reasonLine } from './host-agent.ts';
@@ -13,6 +13,8 @@ import type { Parameters } from './parameter.ts';
 export async function runAgent<P extends Parameters>(agent: Agent<P>): Promise<never> {
   if (agent.hosted && process.argv[2] === HOST_ACTION) return hostAgent(agent);
   if (agent.prestarted && process.argv[2] === PRESTART_ACTION) await receiveAction();
+  if (process.env[STARTUP_SIGNS.variable] === String(process.pid)) writeSync(2, STARTUP_SIGNS.begun);
+  delete process.env[STARTUP_SIGNS.variable];
   const result = await executeAction(agent, {
     action: process.argv[2],
     environment: process.env,

@@ -37,3 +37,15 @@ export type PrestartedAction = Omit<HostedRequest, 'id'>;
  * background.
  */
 export const BACKGROUND_EXIT = { variable: 'HOLDFAST_BACKGROUND_EXIT', code: 200 } as const;
+
+/**
+ * Node.js aborts or hangs at startup if it cannot create its threads. If this variable names an agent's launcher, the
+ * launcher therefore sets it to its pid and writes `loading` to stderr, and the agent writes `begun` before it acts. A
+ * process that ends between the two has done nothing.
+ */
+export const STARTUP_SIGNS = { variable: 'HOLDFAST_LAUNCHER', loading: '\x02', begun: '\x06' } as const;
+
+/** Whether an error code of a spawn means that the host has run out of processes, memory or file descriptors. */
+export function isShortage(code: unknown): boolean {
+  return code === 'EAGAIN' || code === 'ENOMEM' || code === 'EMFILE' || code === 'ENFILE';
+}

@@ -1,8 +1,10 @@
 import { type ExecFileOptions, execFile } from 'node:child_process';
+import { isShortage } from '@holdfast/model';
+import { retrySpawn } from './retry-spawn.ts';
 
 /** Result of a command. */
 export interface CommandResult {
-  /** Exit code; 127 if the command was not found, 128 if it was killed by a signal or timed out. */
+  /** Exit code; 127 if the command was not found, 128 if it was killed, timed out or could not be started. */
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -11,24 +13,37 @@ export interface CommandResult {
 type RunOptions = Pick<ExecFileOptions, 'cwd' | 'env' | 'uid' | 'gid'> & {
   readonly timeoutMs: number;
   readonly input?: string;
+  /** How long to keep trying if the host is too short of resources to start the command. @default `timeoutMs` */
+  readonly startWaitMs?: number;
 };
 
 const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
 
-/**
- * Runs a command and reads its output to the end. The `timeout` of `execFile` is not used, because it discards unread
- * output: after a stall of this process, a command that exited in time would succeed with empty output.
- */
-export function runCommand(
+/** Runs a command and reads its output to the end. */
+export async function runCommand(
   file: string,
   args: readonly string[],
-  options: RunOptions,
+  { startWaitMs, ...options }: RunOptions,
 ): Promise<CommandResult> {
+  try {
+    return await retrySpawn(startWaitMs ?? options.timeoutMs, () => runOnce(file, args, options));
+  } catch (error) {
+    if (!isShortage((error as NodeJS.ErrnoException).code)) throw error;
+    return { code: 128, stdout: '', stderr: (error as Error).message };
+  }
+}
+
+/**
+ * The `timeout` of `execFile` is not used, because it discards unread output: after a stall of this process, a command
+ * that exited in time would succeed with empty output.
+ */
+function runOnce(file: string, args: readonly string[], options: RunOptions): Promise<CommandResult> {
   const { timeoutMs, input = '', ...spawnOptions } = options;
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const settings = { ...spawnOptions, killSignal: 'SIGKILL' as const, maxBuffer: MAX_OUTPUT_BYTES };
     const child = execFile(file, args, settings, (error, stdout, stderr) => {
       clearTimeout(timer);
+      if (child.pid === undefined && isShortage(error?.code)) return reject(error);
       const code = error === null ? 0 : typeof error.code === 'number' ? error.code : 128;
       resolve({ code: error?.code === 'ENOENT' ? 127 : code, stdout, stderr });
     });

@@ -1,4 +1,5 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname } from 'node:path';
@@ -7,6 +8,7 @@ import { unlessAbsent } from '../absence.ts';
 import { AgentError } from '../exit-code.ts';
 import { asIdentity } from './identity.ts';
 import { findByEnvironment, findProcess, type HostProcess, listProcesses } from './list-processes.ts';
+import { retrySpawn } from './retry-spawn.ts';
 
 /** Program to run in the background. */
 export interface BackgroundCommand {
@@ -31,7 +33,8 @@ const CLOCK_MARGIN_MS = 100;
 const MARK = 'HOLDFAST_PID_FILE';
 const POLL_MS = 20;
 const KILL_WAIT_MS = 5000;
-const SPAWN_WAIT_MS = 2000;
+/** How long a start waits for processes or memory to become available, unless its operation times out first. */
+const SHORTAGE_WAIT_MS = 60_000;
 
 /**
  * A program that runs in its own session and outlives the agent. It is tracked in two ways. A pid file includes the
@@ -62,34 +65,31 @@ export class SupervisedProcess {
   async start(command: BackgroundCommand): Promise<void> {
     mkdirSync(dirname(this.#pidFile), { recursive: true });
     mkdirSync(dirname(command.logFile), { recursive: true });
-    const log = openSync(command.logFile, 'a', 0o640);
-    const { cwd } = command;
-    const { command: file, args, ...ids } = asIdentity(command.command, command.args, command);
-    const child = spawn(file, args, {
-      detached: true,
-      stdio: ['ignore', log, log],
-      env: { ...command.env, [MARK]: this.#pidFile },
-      ...(cwd === undefined ? {} : { cwd }),
-      ...ids,
-    });
-    closeSync(log);
-    await new Promise<void>((resolve, reject) => {
-      const timer = setTimeout(
-        () => reject(new AgentError('timed out waiting for the program to start')),
-        SPAWN_WAIT_MS,
-      );
-      child.once('spawn', () => {
-        clearTimeout(timer);
-        resolve();
-      });
-      child.once('error', (error) => {
-        clearTimeout(timer);
-        reject(new AgentError(`cannot run ${command.command}: ${error.message}`));
-      });
+    const child = await retrySpawn(SHORTAGE_WAIT_MS, () => this.#spawn(command)).catch((error: Error) => {
+      throw new AgentError(`cannot run ${command.command}: ${error.message}`);
     });
     child.unref();
     const started = findProcess(child.pid!);
     if (started !== undefined) this.#record(started);
+  }
+
+  async #spawn(command: BackgroundCommand): Promise<ChildProcess> {
+    const { cwd } = command;
+    const { command: file, args, ...ids } = asIdentity(command.command, command.args, command);
+    const log = openSync(command.logFile, 'a', 0o640);
+    try {
+      const child = spawn(file, args, {
+        detached: true,
+        stdio: ['ignore', log, log],
+        env: { ...command.env, [MARK]: this.#pidFile },
+        ...(cwd === undefined ? {} : { cwd }),
+        ...ids,
+      });
+      await once(child, 'spawn');
+      return child;
+    } finally {
+      closeSync(log);
+    }
   }
 
   /** Returns the pids of the program's leftover processes. Useful once the main process has exited. */

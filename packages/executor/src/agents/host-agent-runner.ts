@@ -184,8 +184,9 @@ export class HostAgentRunner implements AgentRunner {
       run.operation === 'meta-data' ? METADATA_MAX_BYTES : (this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
     const reuse = { hosted: this.#isHosted(run), prestarted: this.#prestartCount(run) };
+    const isRepeatable = run.operation === 'monitor';
     entry.spawnId = this.#options.spawner.run(
-      { file, args, env, timeoutMs, ...limits, maxOutputBytes, ...reuse },
+      { file, args, env, timeoutMs, ...limits, maxOutputBytes, ...reuse, isRepeatable },
       (report) => {
         if (report.cutShort && entry.mayRetry) {
           // Retry: a run lost with the spawner shows nothing about the service, and a failure would cause a restart or

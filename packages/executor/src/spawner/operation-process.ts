@@ -1,8 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { STARTUP_SIGNS } from '@holdfast/model';
 import { BoundedOutput } from './bounded-output.ts';
 import { actionInput } from './prestarted-agents.ts';
 import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
+import { StartupWatch } from './startup-watch.ts';
 
 /** Maximum `setTimeout` delay, about 24 days. A longer one fires immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -32,6 +34,7 @@ export class OperationProcess {
   readonly #stderr: BoundedOutput;
   #child: ChildProcess | undefined;
   #scope: OperationScope | undefined;
+  #startup: StartupWatch | undefined;
   #phase: Phase = 'running';
   #timer: NodeJS.Timeout | undefined;
   #exit: { code: number | null; signal: string | null; atMs: number } | undefined;
@@ -68,7 +71,8 @@ export class OperationProcess {
   }
 
   cancel(): void {
-    if (this.#phase !== 'running' || this.#exit !== undefined) return;
+    // Without a scope the spawn has failed, and its report is on the way.
+    if (this.#phase !== 'running' || this.#exit !== undefined || this.#scope === undefined) return;
     this.#cancelled = true;
     this.#terminate();
   }
@@ -84,7 +88,7 @@ export class OperationProcess {
       const child = spawn(file, args, {
         detached: true,
         stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-        env: { ...baseEnvironment, ...env, [OPERATION_MARK]: mark },
+        env: { ...baseEnvironment, ...env, [OPERATION_MARK]: mark, [STARTUP_SIGNS.variable]: file },
         cwd: cwd ?? '/',
       });
       child.on('error', (error: NodeJS.ErrnoException) => {
@@ -108,8 +112,10 @@ export class OperationProcess {
   }
 
   #listen(child: ChildProcess): void {
+    const startup = new StartupWatch(child.pid!, () => child.kill('SIGKILL'));
+    this.#startup = startup;
     child.stdout!.on('data', (chunk: Buffer) => this.#collect(this.#stdout, chunk));
-    child.stderr!.on('data', (chunk: Buffer) => this.#collect(this.#stderr, chunk));
+    child.stderr!.on('data', (chunk: Buffer) => this.#collect(this.#stderr, startup.read(chunk)));
     child.stdout!.on('close', () => this.#streamClosed());
     child.stderr!.on('close', () => this.#streamClosed());
     child.on('exit', (code, signal) => {
@@ -211,6 +217,10 @@ export class OperationProcess {
     this.#child!.stderr!.destroy();
     const unknown = forced && (this.#exit === undefined || this.#control.members(this.#scope!).length > 0);
     const { code, signal } = this.#exit ?? { code: null, signal: null };
+    if (this.#startup!.end(signal, this.#stderr.text()) && !forced) {
+      this.#report({ error: 'EAGAIN' });
+      return;
+    }
     this.#report({
       ...(code === null ? {} : { code }),
       ...(signal === null ? {} : { signal }),

@@ -20,6 +20,8 @@ export interface SpawnRequest {
   readonly hosted?: boolean;
   /** How many processes of this agent to keep started, one of which may run the request. Absent or 0: none. */
   readonly prestarted?: number;
+  /** Whether the program only observes, so that it may be run again if it could not fork. */
+  readonly isRepeatable?: boolean;
   readonly timeoutMs: number;
   /** Delay from SIGTERM to SIGKILL. */
   readonly graceMs: number;
@@ -61,7 +63,7 @@ export interface SpawnReport {
   /** Exit code; absent if the program was killed by a signal, could not be run, or is still running. */
   readonly code?: number;
   readonly signal?: string;
-  /** Error code of a failed spawn, for instance ENOENT. */
+  /** Error code of a failed spawn, for instance ENOENT. EAGAIN also stands for an agent that could not load. */
   readonly error?: string;
   readonly timedOut?: boolean;
   readonly cancelled?: boolean;

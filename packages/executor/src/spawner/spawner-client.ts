@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { isShortage } from '@holdfast/model';
 import { assert, type Logger } from '@holdfast/ports';
 import { LineSplitter } from './line-splitter.ts';
 import {
@@ -32,10 +33,15 @@ export interface SpawnerClientOptions {
 
 interface InFlight {
   readonly request: SpawnRequest;
-  readonly line: string;
   readonly onDone: (report: SpawnReport) => void;
+  /** The end of the run's timeout, which includes the time spent waiting for a shortage to pass. */
+  readonly deadlineMs: number;
   /** Deadline for the spawner's report. If it passes, the spawner is considered hung. */
   readonly overdueAtMs: number;
+  line: string;
+  isCancelled?: true;
+  /** Set if the run has to wait for a shortage to pass. It is the result if the timeout ends first. */
+  setback?: SpawnReport;
 }
 
 const DEFAULT_FLAGS = [
@@ -53,10 +59,19 @@ const GUARD_INTERVAL_MS = 1000;
 const OVERDUE_MARGIN_MS = 10_000;
 const RESTART_DELAY_MS = 500;
 const STOP_WAIT_MS = 4000;
+/** Delay before a program that could not be started is tried again. */
+const RETRY_MS = 250;
+/** Time for the first spawner to become ready. Node.js hangs at startup if it gets only some of its threads. */
+const READY_WAIT_MS = 4000;
+/** The messages of dash, bash and BusyBox when they cannot fork. */
+const FORK_FAILED =
+  /: (Cannot fork|(can't )?v?fork: (Resource temporarily unavailable|Cannot allocate memory))$/m;
 
 /**
  * The daemon's client of the spawner process. Starts the spawner, restarts it if it dies or hangs, and gives every run
  * exactly one report. Runs in flight when the spawner dies are killed by their mark and reported as `cutShort`.
+ * A program that cannot be started because the host is short of processes, memory or descriptors is tried again until
+ * its timeout.
  */
 export class SpawnerClient {
   readonly #options: SpawnerClientOptions;
@@ -72,7 +87,12 @@ export class SpawnerClient {
   #startedAtMs = 0;
   /** Whether the spawner has reported that it accepts runs. */
   #ready = false;
-  /** Runs queued until the spawner is ready. */
+  /** Whether the latest attempt to start a spawner has failed. */
+  #isFailing = false;
+  /** Doubles whenever it is exceeded, so that a spawner on a very slow host starts in the end. */
+  #readyWaitMs = READY_WAIT_MS;
+  #retryTimer: NodeJS.Timeout | undefined;
+  /** Runs queued until the spawner is ready, or until their next attempt. */
   readonly #waiting = new Map<number, InFlight>();
   /** Watched pid files, by resource. */
   readonly #watched = new Map<string, string>();
@@ -116,9 +136,10 @@ export class SpawnerClient {
     this.#nextId += 1;
     const request: SpawnRequest = { type: 'run', id, mark: `${this.#markPrefix}-${id}`, ...run };
     const margin = this.#options.overdueMarginMs ?? OVERDUE_MARGIN_MS;
-    const overdueAtMs = performance.now() + run.timeoutMs + run.graceMs + run.killWaitMs + margin;
+    const deadlineMs = performance.now() + run.timeoutMs;
+    const overdueAtMs = deadlineMs + run.graceMs + run.killWaitMs + margin;
     const line = JSON.stringify(request);
-    const entry = { request, line, onDone, overdueAtMs };
+    const entry = { request, line, onDone, deadlineMs, overdueAtMs };
     if (line.length > MAX_REQUEST_LENGTH || this.#stopping) {
       setImmediate(() => onDone({ ...ending(id), error: this.#stopping ? 'SPAWNER_LOST' : 'E2BIG' }));
     } else if (this.#ready) this.#sendRun(entry);
@@ -134,7 +155,11 @@ export class SpawnerClient {
 
   /** Cancels a run, which still gets its report. Unknown ids are ignored. */
   cancel(id: number): void {
-    if (this.#inFlight.has(id)) this.#send({ type: 'cancel', id });
+    const running = this.#inFlight.get(id);
+    if (running !== undefined) {
+      running.isCancelled = true;
+      this.#send({ type: 'cancel', id });
+    }
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) return;
     this.#waiting.delete(id);
@@ -160,6 +185,7 @@ export class SpawnerClient {
     this.#stopping = true;
     clearInterval(this.#overdueTimer);
     clearTimeout(this.#restartTimer);
+    clearTimeout(this.#retryTimer);
     const child = this.#child;
     if (child?.pid !== undefined && child.exitCode === null && child.signalCode === null) {
       const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
@@ -178,27 +204,13 @@ export class SpawnerClient {
   }
 
   #launch(): void {
-    const script = this.#options.spawnerPath ?? defaultSpawnerPath();
-    const flags = this.#options.nodeFlags ?? (script.endsWith('.ts') ? DEFAULT_FLAGS : BUILT_FLAGS);
-    const { NODE_OPTIONS: _dropped, ...environment } = process.env;
-    // Use a separate session so that terminal signals sent to the daemon do not reach the spawner.
-    const child = spawn(process.execPath, [...flags, script], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-      detached: true,
-      env: environment,
-    });
-    this.#child = child;
     this.#startedAtMs = performance.now();
-    const splitter = new LineSplitter({
-      maxLineLength: MAX_FRAME_LENGTH,
-      onLine: (line) => this.#receive(JSON.parse(line) as FromSpawner),
-    });
-    child.stdout!.setEncoding('utf8').on('data', (text: string) => splitter.push(text));
-    child.stdin!.on('error', () => {});
-    child.on('error', (error) => {
-      if (child.pid === undefined) this.#onSpawnerLost(child, error.message);
-    });
-    child.on('close', (code, signal) => this.#onSpawnerLost(child, `exit code ${code}, signal ${signal}`));
+    try {
+      this.#child = this.#spawn();
+    } catch (error) {
+      this.#onSpawnerLost(undefined, (error as Error).message);
+      return;
+    }
     this.#outgoing = '';
     const { baseEnvironment: env, journalDirectory } = this.#options;
     this.#send({ type: 'base', env, ...(journalDirectory === undefined ? {} : { journalDirectory }) });
@@ -208,35 +220,56 @@ export class SpawnerClient {
     }
   }
 
-  #onSpawnerLost(child: ChildProcess, how: string): void {
+  /** @throws Error for some causes, such as ENOMEM; Node.js reports the others as an event */
+  #spawn(): ChildProcess {
+    const script = this.#options.spawnerPath ?? defaultSpawnerPath();
+    const flags = this.#options.nodeFlags ?? (script.endsWith('.ts') ? DEFAULT_FLAGS : BUILT_FLAGS);
+    const { NODE_OPTIONS: _dropped, ...environment } = process.env;
+    // Use a separate session so that terminal signals sent to the daemon do not reach the spawner.
+    const child = spawn(process.execPath, [...flags, script], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+      detached: true,
+      env: environment,
+    });
+    const splitter = new LineSplitter({
+      maxLineLength: MAX_FRAME_LENGTH,
+      onLine: (line) => this.#receive(JSON.parse(line) as FromSpawner),
+    });
+    // The streams are missing if there were no descriptors for them.
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => splitter.push(text));
+    child.stdin?.on('error', () => {});
+    child.on('error', (error) => {
+      if (child.pid === undefined) this.#onSpawnerLost(child, error.message);
+    });
+    child.on('close', (code, signal) => this.#onSpawnerLost(child, `exit code ${code}, signal ${signal}`));
+    return child;
+  }
+
+  #onSpawnerLost(child: ChildProcess | undefined, how: string): void {
     if (this.#stopping || this.#child !== child) return;
     this.#child = undefined;
+    this.#isFailing = !this.#ready;
     this.#ready = false;
     this.#orphans.push(...this.#inFlight.values());
     this.#inFlight.clear();
     this.#log('error', `exited (${how}) with ${this.#orphans.length} operations in progress`);
-    if (performance.now() - this.#startedAtMs > RESTART_DELAY_MS) {
-      this.#launch();
-      return;
-    }
-    // The spawner is crash-looping and may never kill its predecessor's operations, so report them as unknown.
-    this.#reportLost(this.#orphans, 'the agent spawner process keeps crashing', true);
-    this.#orphans = [];
-    this.#restartTimer = setTimeout(() => this.#launch(), RESTART_DELAY_MS);
+    if (performance.now() - this.#startedAtMs > RESTART_DELAY_MS) this.#launch();
+    else this.#restartTimer = setTimeout(() => this.#launch(), RESTART_DELAY_MS);
   }
 
   #receive(frame: FromSpawner): void {
     if (frame.type === 'ready') {
       this.#ready = true;
-      for (const entry of this.#waiting.values()) this.#sendRun(entry);
-      this.#waiting.clear();
+      this.#isFailing = false;
+      this.#readyWaitMs = READY_WAIT_MS;
+      this.#sendWaiting();
       for (const [resource, pidFile] of this.#watched) this.#send({ type: 'watch', resource, pidFile });
     } else if (frame.type === 'processEnded') {
       if (this.#watched.has(frame.resource)) this.onProcessEnded?.(frame);
     } else if (frame.type === 'done') {
       const entry = this.#inFlight.get(frame.id);
       this.#inFlight.delete(frame.id);
-      entry?.onDone(frame);
+      if (entry !== undefined) this.#onReport(entry, frame);
     } else {
       const orphans = this.#orphans;
       this.#orphans = [];
@@ -248,6 +281,35 @@ export class SpawnerClient {
           !allKilled,
         );
         onDone(allKilled ? { ...report, cutShort: true } : report);
+      }
+    }
+  }
+
+  #onReport(entry: InFlight, report: SpawnReport): void {
+    const { request, onDone } = entry;
+    const couldNotFork = request.isRepeatable && !report.unknown && FORK_FAILED.test(report.stderr);
+    if (!isShortage(report.error) && !couldNotFork) onDone(report);
+    else if (entry.isCancelled) onDone({ ...ending(request.id), cancelled: true });
+    else {
+      entry.setback = report;
+      this.#waiting.set(request.id, entry);
+      this.#retryTimer ??= setTimeout(() => {
+        this.#retryTimer = undefined;
+        if (this.#ready) this.#sendWaiting();
+      }, RETRY_MS);
+    }
+  }
+
+  #sendWaiting(): void {
+    for (const [id, entry] of [...this.#waiting]) {
+      // The callback of an earlier run may have cancelled this one.
+      if (!this.#waiting.delete(id)) continue;
+      const timeoutMs = Math.round(entry.deadlineMs - performance.now());
+      if (entry.setback === undefined) this.#sendRun(entry);
+      else if (timeoutMs < RETRY_MS) entry.onDone(entry.setback);
+      else {
+        entry.line = JSON.stringify({ ...entry.request, timeoutMs });
+        this.#sendRun(entry);
       }
     }
   }
@@ -278,11 +340,22 @@ export class SpawnerClient {
 
   #checkOverdue(): void {
     const now = performance.now();
-    for (const [id, entry] of this.#waiting) {
-      if (now < entry.overdueAtMs) continue;
-      this.#waiting.delete(id);
-      this.#reportLost([entry], 'cannot start the agent spawner process', false);
+    if (!this.#ready && this.#child?.pid !== undefined && now > this.#startedAtMs + this.#readyWaitMs) {
+      this.#readyWaitMs *= 2;
+      this.#child.kill('SIGKILL');
     }
+    for (const [id, entry] of this.#waiting) {
+      // The ordinary startup of the spawner does not count against a run's timeout.
+      if (this.#isFailing) entry.setback ??= lostReport(id, 'cannot start the agent spawner process', false);
+      if (entry.setback === undefined || now < entry.deadlineMs) continue;
+      this.#waiting.delete(id);
+      entry.onDone(entry.setback);
+    }
+    // No spawner has killed the operations of its predecessor in time, so they may still be running.
+    const reapMs = this.#isFailing ? 0 : OVERDUE_MARGIN_MS;
+    const unreaped = this.#orphans.filter(({ overdueAtMs }) => now >= overdueAtMs + reapMs);
+    this.#orphans = this.#orphans.filter((entry) => !unreaped.includes(entry));
+    this.#reportLost(unreaped, 'the agent spawner process keeps crashing', true);
     for (const entry of this.#inFlight.values()) {
       if (now < entry.overdueAtMs) continue;
       this.#log('error', `timed out reporting the result of ${entry.request.file}; restarting the spawner`);

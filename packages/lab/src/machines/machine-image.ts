@@ -57,6 +57,7 @@ RuntimeDirectory=holdfast
 StateDirectory=holdfast
 Restart=on-failure
 KillMode=process
+OOMPolicy=continue
 TasksMax=infinity
 END
 mkdir -p ${units}/multi-user.target.wants
