@@ -30,7 +30,7 @@ describe.skipIf(isMissing({ root: isRoot }, 'a limit of processes'))('at the lim
   afterAll(() => agents.stop());
 
   /** The number of threads of an agent that has loaded. */
-  const count = `require('fs').promises.stat('/').then(() => console.log(require('fs').readdirSync('/proc/self/task').length))`;
+  const count = `console.log(require('fs').readdirSync('/proc/self/task').length)`;
   const threads = Number(execFileSync(process.execPath, ['-e', count], { encoding: 'utf8' }));
 
   test.each([

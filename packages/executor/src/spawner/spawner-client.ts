@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isShortage } from '@holdfast/model';
+import { isShortage, OCF } from '@holdfast/model';
 import { assert, type Logger } from '@holdfast/ports';
 import { LineSplitter } from './line-splitter.ts';
 import {
@@ -13,6 +13,7 @@ import {
   type SpawnRequest,
   type ToSpawner,
 } from './spawn-protocol.ts';
+import { isAsleep } from './startup-watch.ts';
 
 /** A program to run. `SpawnerClient` assigns the id and the mark. */
 export type ProgramRun = Omit<SpawnRequest, 'type' | 'id' | 'mark'>;
@@ -63,6 +64,7 @@ const STOP_WAIT_MS = 4000;
 const RETRY_MS = 250;
 /** Time for the first spawner to become ready. Node.js hangs at startup if it gets only some of its threads. */
 const READY_WAIT_MS = 4000;
+const OCF_TIMEOUT = 'OCF_RESKEY_CRM_meta_timeout';
 /** The messages of dash, bash and BusyBox when they cannot fork. */
 const FORK_FAILED =
   /: (Cannot fork|(can't )?v?fork: (Resource temporarily unavailable|Cannot allocate memory))$/m;
@@ -287,7 +289,9 @@ export class SpawnerClient {
 
   #onReport(entry: InFlight, report: SpawnReport): void {
     const { request, onDone } = entry;
-    const couldNotFork = request.isRepeatable && !report.unknown && FORK_FAILED.test(report.stderr);
+    const isHealthy = report.code === OCF.ok || report.code === OCF.runningPromoted;
+    const couldNotFork =
+      request.isRepeatable && !isHealthy && !report.unknown && FORK_FAILED.test(report.stderr);
     if (!isShortage(report.error) && !couldNotFork) onDone(report);
     else if (entry.isCancelled) onDone({ ...ending(request.id), cancelled: true });
     else {
@@ -308,7 +312,7 @@ export class SpawnerClient {
       if (entry.setback === undefined) this.#sendRun(entry);
       else if (timeoutMs < RETRY_MS) entry.onDone(entry.setback);
       else {
-        entry.line = JSON.stringify({ ...entry.request, timeoutMs });
+        entry.line = JSON.stringify(withTimeout(entry.request, timeoutMs));
         this.#sendRun(entry);
       }
     }
@@ -340,13 +344,15 @@ export class SpawnerClient {
 
   #checkOverdue(): void {
     const now = performance.now();
-    if (!this.#ready && this.#child?.pid !== undefined && now > this.#startedAtMs + this.#readyWaitMs) {
+    const isLate = !this.#ready && now > this.#startedAtMs + this.#readyWaitMs;
+    if (isLate && this.#child?.pid !== undefined && isAsleep(this.#child.pid)) {
       this.#readyWaitMs *= 2;
       this.#child.kill('SIGKILL');
     }
     for (const [id, entry] of this.#waiting) {
       // The ordinary startup of the spawner does not count against a run's timeout.
-      if (this.#isFailing) entry.setback ??= lostReport(id, 'cannot start the agent spawner process', false);
+      if (this.#isFailing || isLate)
+        entry.setback ??= lostReport(id, 'cannot start the agent spawner process', false);
       if (entry.setback === undefined || now < entry.deadlineMs) continue;
       this.#waiting.delete(id);
       entry.onDone(entry.setback);
@@ -378,6 +384,12 @@ function defaultSpawnerPath(): string {
   // The spawner script has the same extension as this module: `.ts` in the sources, `.js` in a build.
   const ending = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   return fileURLToPath(new URL(`./spawner-main.${ending}`, import.meta.url));
+}
+
+/** Also tells an OCF agent, which may plan its stop so that it ends just in time. */
+function withTimeout(request: SpawnRequest, timeoutMs: number): SpawnRequest {
+  const told = OCF_TIMEOUT in request.env ? { [OCF_TIMEOUT]: String(timeoutMs) } : {};
+  return { ...request, timeoutMs, env: { ...request.env, ...told } };
 }
 
 function lostReport(id: number, reason: string, unknown: boolean): SpawnReport {

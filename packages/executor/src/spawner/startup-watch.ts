@@ -52,7 +52,8 @@ export class StartupWatch {
   }
 }
 
-function isAsleep(pid: number): boolean {
+/** Whether all threads of a process wait for an event, rather than for the CPU or a disk. */
+export function isAsleep(pid: number): boolean {
   try {
     const threads = `/proc/${pid}/task`;
     return readdirSync(threads).every((id) =>

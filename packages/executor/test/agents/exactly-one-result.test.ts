@@ -48,7 +48,7 @@ test('every operation gets exactly one result and leaves no process, despite age
   await agentRunner.start((result) =>
     results.set(result.runId, [...(results.get(result.runId) ?? []), result]),
   );
-  // The spawner is found among the children of this process by its command line.
+  // The spawner is found among the children of this process by its command line. One that is still starting is spared.
   const spawner = () =>
     readdirSync('/proc').filter((pid) => {
       try {
@@ -60,7 +60,9 @@ test('every operation gets exactly one result and leaves no process, despite age
         return false;
       }
     });
-  const isSpawner = (pid: string) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes('spawner-main');
+  const isSpawner = (pid: string) =>
+    readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes('spawner-main') &&
+    readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1') !== '';
 
   for (let runId = 0; runId < RUNS; runId += 1) {
     const way = WAYS[runId % WAYS.length]!;
