@@ -1,5 +1,5 @@
 // Bundles each program into one file, for fast startup and few open files. Runs on the pinned Node.js.
-import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { V8_FLAGS } from '../packages/daemon/src/lifecycle/v8-flags.ts';
@@ -64,6 +64,11 @@ await Promise.all(
     }),
   ),
 );
+for (const name of ['client.sh', 'dlm_tool.sh'])
+  cpSync(
+    join(ROOT, 'packages/daemon/src/agent-commands', name),
+    join(ROOT, 'packages/daemon/dist/bundle', name),
+  );
 await bundleCli();
 await bundleDashboard();
 for (const { file, command, cacheFlags } of built) {
@@ -84,6 +89,9 @@ function writeLauncher(bundle) {
   const file = launcher.split('/').pop();
   const text = `#!/bin/sh
 here=$(dirname "$(readlink -f "$0")")
+# A package keeps a copy of its files that an upgrade does not delete.
+kept=\${here%/packages/*}.kept/packages/daemon/dist/bundle
+case $here in */usr/lib/holdfast/*) [ ! -d "$kept" ] || here=$kept ;; esac
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-2}"
 export UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE:-8}"
 export NODE_USE_SYSTEM_CA="\${NODE_USE_SYSTEM_CA:-1}"

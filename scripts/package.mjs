@@ -1,5 +1,5 @@
 // Implements `npm run package`. Builds a self-contained archive, including the pinned Node.js, that is installed by
-// unpacking it at /. Also builds Debian and RPM packages if their tools are available. /usr/lib/holdfast mirrors the
+// unpacking it at /. Also builds Debian and RPM packages if their tools are available. The installation mirrors the
 // repository layout, so that programs find each other by the same relative paths.
 import { spawnSync } from 'node:child_process';
 import {
@@ -28,6 +28,7 @@ import { hasRpmTools, packRpm } from './rpm.mjs';
 import { PINNED_NODE, ROOT, runOrExit, say } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
+import { linkUnversioned, moveToOwnDirectory } from './versions.mjs';
 
 /** @import { Dependency } from './dependencies.mjs' */
 
@@ -57,9 +58,6 @@ const DEPENDENCIES = ['level', 'pino', 'koffi', 'xpath'];
 const HERE = `${process.platform}-${process.arch}`;
 /** Symlinks, each with its target relative to the link's directory. */
 const LINKS = {
-  [`${HOME}/bin/holdfastd`]: '../packages/daemon/dist/bundle/holdfastd',
-  [`${HOME}/agents`]: 'resource-agents/dist/ocf',
-  [`${HOME}/fence`]: 'resource-agents/dist/fence',
   // /usr/sbin is avoided because on some distributions it is a symlink, which unpacking would replace.
   'usr/bin/holdfastd': '../lib/holdfast/packages/daemon/dist/bundle/holdfastd',
   'usr/bin/holdfast': '../lib/holdfast/packages/cli/dist/bundle/holdfast',
@@ -68,6 +66,7 @@ const LINKS = {
 };
 /** Files in scripts/packaging, each with its installed path. */
 const SYSTEM_FILES = {
+  'keep-versions': `${HOME}/bin/keep-versions`,
   'tmpfiles.conf': 'usr/lib/tmpfiles.d/holdfast.conf',
   'firewalld.xml': 'usr/lib/firewalld/services/holdfast.xml',
 };
@@ -91,7 +90,7 @@ export function packageAll(arch = process.arch) {
   const made = [];
   const tree = mkdtempSync(join(tmpdir(), 'holdfast-package-'));
   try {
-    layOut(tree, { packages, bill, version, platform });
+    const own = layOut(tree, { packages, bill, version, platform });
     mkdirSync(dirname(archive), { recursive: true });
     writeFileSync(archive.replace(/\.tar\.gz$/, '.cdx.json'), bill);
     say('packing');
@@ -104,6 +103,7 @@ export function packageAll(arch = process.arch) {
     mkdirSync(join(tree, 'etc/logrotate.d'), { recursive: true });
     cpSync(join(ROOT, 'scripts/packaging/logrotate'), join(tree, 'etc/logrotate.d/holdfast'));
     writeLinker(tree);
+    linkUnversioned(join(tree, HOME), own);
     if (hasDebianTools()) made.push(['Debian and Ubuntu: apt', packDebian(tree, version, arch)]);
     if (hasRpmTools()) made.push(['RPM-based systems: dnf', packRpm(tree, version, arch)]);
   } finally {
@@ -118,7 +118,8 @@ export function packageAll(arch = process.arch) {
 }
 
 /**
- * Lists the archive entries in order: all files and symlinks, and the directories that Holdfast owns.
+ * Lists the archive entries: all files and symlinks, and the directories that Holdfast owns. Symlinks come last, because
+ * GNU tar puts an empty file in the place of most of them until it has unpacked everything.
  * @param {string} tree
  */
 function entriesOf(tree) {
@@ -126,12 +127,14 @@ function entriesOf(tree) {
     .filter(
       ({ path, isFolder }) => !isFolder || OWN_DIRECTORIES.some((own) => `${path}/`.startsWith(`${own}/`)),
     )
+    .sort((a, b) => Number(!a.isFile && !a.isFolder) - Number(!b.isFile && !b.isFolder))
     .map(({ path }) => path);
 }
 
 /**
  * @param {string} tree
  * @param {{ packages: readonly Dependency[], bill: string, version: string, platform: string }} release
+ * @returns the name of this build's directory
  */
 function layOut(tree, { packages, bill, version, platform }) {
   /** @type {(path: string) => boolean} */
@@ -152,6 +155,7 @@ function layOut(tree, { packages, bill, version, platform }) {
   mkdirSync(dirname(node), { recursive: true });
   cpSync(foreign ? join(foreign.node, 'bin/node') : PINNED_NODE, node);
   chmodSync(node, 0o755);
+  const own = moveToOwnDirectory(join(tree, HOME), version);
   for (const unit of ['holdfastd.service', 'holdfast-sbd.service'])
     place(`packages/daemon/systemd/${unit}`, `usr/lib/systemd/system/${unit}`);
   writeDocuments(join(tree, 'usr/share/doc/holdfast'));
@@ -168,6 +172,7 @@ function layOut(tree, { packages, bill, version, platform }) {
   writeFileSync(join(tree, 'usr/share/doc/holdfast/holdfast.cdx.json'), bill);
   // The tree was created with the builder's umask, but must be world-readable once installed.
   spawnSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
+  return own;
 }
 
 /** Libraries bundled into the agents, which have no package.json that lists them. */

@@ -96,6 +96,8 @@ rm ${Object.keys(SHELL_LINKS)
 %files
 %defattr(-,root,root)
 ${[...OWN_DIRECTORIES, ...directories.map((path) => `%dir ${path}`), ...files].join('\n')}
+%pre
+${script('preinst')}
 %post
 set -- configure
 ${script('postinst')}
@@ -112,6 +114,7 @@ ${script('prerm')}
 %postun
 [ "$1" = 0 ] || exit 0
 set -- remove
+rm -rf /run/holdfast-node
 if [ -d /var/lib/holdfast ]; then
   echo "holdfast: the configuration, state and logs of this node were kept. To delete them:"
   echo "  rm -r /etc/holdfast /var/lib/holdfast /var/log/holdfast"

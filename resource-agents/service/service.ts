@@ -47,7 +47,7 @@ const PARAMETERS = {
     text: 'Log file',
     longText:
       'File that receives the output of the command. Default: a file named after the resource in the runtime ' +
-      'directory.',
+      'directory, which Holdfast limits to about 1 MiB.',
   }),
   ready_command: parameter.string({
     text: 'Readiness check command',

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { replaceFileSync } from '@holdfast/files';
 
@@ -17,6 +17,7 @@ export function heldFile(runFolder: string, name: string): string {
 
 /** Creates or removes the file of `heldFile`. */
 export function recordHeld(runFolder: string, name: string, isHeld: boolean): void {
+  if (isHeld === existsSync(heldFile(runFolder, name))) return;
   if (isHeld) writeRunFile(heldFile(runFolder, name), '');
   else rmSync(heldFile(runFolder, name), { force: true });
 }

@@ -22,8 +22,19 @@ const MAX_BYTES = 1_000_000;
 
 /** Records, until the next boot, that this resource added its address. */
 export function recordAdded(context: AgentContext): void {
-  mkdirSync(context.runFolder, { recursive: true });
-  writeFileSync(markerPath(context), bootId());
+  updateMarker(context, () => {
+    mkdirSync(context.runFolder, { recursive: true });
+    writeFileSync(markerPath(context), bootId());
+  });
+}
+
+/** Writes or removes a marker. The kernel holds the state of the address, so a full or read-only disk must not fail it. */
+export function updateMarker(context: AgentContext, update: () => void): void {
+  try {
+    update();
+  } catch (error) {
+    context.log('warn', `cannot update a marker: ${(error as Error).message}`);
+  }
 }
 
 /** Whether this resource has added its address since the last boot. @throws AgentError if that is unknown */
@@ -33,7 +44,7 @@ export function wasAdded(context: AgentContext): boolean {
 
 /** Clears the marker of `recordAdded`, so that an address added later is not attributed to this resource. */
 export function forgetAdded(context: AgentContext): void {
-  rmSync(markerPath(context), { force: true });
+  updateMarker(context, () => rmSync(markerPath(context), { force: true }));
 }
 
 /**

@@ -13,7 +13,7 @@ import {
 } from '@holdfast/agent-sdk';
 import { heldFile, recordHeld } from '../tracker/run-files.ts';
 import { ADDRESS_OPTIONS, addressArguments } from './address-options.ts';
-import { forgetAdded, hostAddressSource, recordAdded, wasAdded } from './host-address.ts';
+import { forgetAdded, hostAddressSource, recordAdded, updateMarker, wasAdded } from './host-address.ts';
 import {
   type AddressOnInterface,
   announce,
@@ -119,7 +119,7 @@ export const vip = defineAgent({
     if (isOmitted(context)) return existsSync(heldFile(context.runFolder, address)) ? 'running' : 'stopped';
     const state = await addressState(context);
     // Every start and stop ends with a monitor, so trackers learn of both here.
-    recordHeld(context.runFolder, address, state === 'running');
+    updateMarker(context, () => recordHeld(context.runFolder, address, state === 'running'));
     return state;
   },
 

@@ -151,7 +151,7 @@ scenario('GFS2 loses no line through a power loss, the return of the node and da
 scenario('a node whose DLM controller is killed is fenced, and the other continues on GFS2', async () => {
   await gfs2Cluster();
   await waitForAppends(NODES);
-  await run('node2', 'kill -KILL "$(head -1 /var/lib/holdfast/agents/dlm-dlm.pid)"');
+  await run('node2', 'kill -KILL "$(head -1 /run/holdfast-node/agents/dlm-dlm.pid)"');
   await waitFor('node2 is fenced', () => fencingRequests().length > 0);
   await guests.powerOff(guests.machine('node2'));
   await waitForAppends(['node1']);

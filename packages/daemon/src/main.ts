@@ -34,6 +34,7 @@ function programFiles(): ProgramFiles {
     accessWorker: new URL('./access-worker.mjs', import.meta.url),
     spawner: fileURLToPath(new URL('./spawner.mjs', import.meta.url)),
     alertProgram: fileURLToPath(new URL('./alert.mjs', import.meta.url)),
+    root: fileURLToPath(new URL('../../../..', import.meta.url)),
   };
 }
 

@@ -25,6 +25,8 @@ describe('the archive built by npm run package', () => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-machine-')));
   const home = join(directory, 'usr/lib/holdfast');
   const socket = join(directory, 'run/holdfast.sock');
+  /** The directory of this build. */
+  const own = () => join(home, readdirSync(home).find((name) => /^\d/.test(name))!);
   let daemon: ChildProcess | undefined;
 
   /** Runs the installed command line in an environment that contains nothing from this repository. */
@@ -77,7 +79,7 @@ describe('the archive built by npm run package', () => {
   });
 
   test('contains no tests, and has a complete bill of materials', () => {
-    const packages = filesBelow(join(home, 'node_modules'));
+    const packages = filesBelow(join(own(), 'node_modules'));
     expect(packages.filter((path) => /\/(tests?|fixtures|examples?)\/|[./]test\.|\.md$/.test(path))).toEqual(
       [],
     );
@@ -120,7 +122,7 @@ describe('the archive built by npm run package', () => {
       stdio: 'ignore',
     });
     await until('the daemon', 20_000, async () => holdfast('cluster', 'init', '--name', 'one') !== '');
-    expect(readlinkSync(`/proc/${daemon.pid}/exe`)).toBe(join(home, 'node_modules/node/bin/node'));
+    expect(readlinkSync(`/proc/${daemon.pid}/exe`)).toBe(join(own(), 'node_modules/node/bin/node'));
     const command = ['params', 'command=exec sleep 1000'];
     const monitor = ['op', 'monitor', 'interval=5s'];
     holdfast('configure', 'primitive', 'sleeper', 'ocf:holdfast:service', ...command, ...monitor);

@@ -212,7 +212,7 @@ function guestsScript(
 
 async function printLogs(): Promise<void> {
   const script =
-    'crm_mon -1; journalctl -q -b -u holdfastd -o cat | cut -c1-300 | tail -40; tail -n 20 /var/lib/holdfast/agents/*.log; dmesg | tail -25';
+    'crm_mon -1; journalctl -q -b -u holdfastd -o cat | cut -c1-300 | tail -40; tail -n 20 /run/holdfast-node/agents/*.log; dmesg | tail -25';
   const outcomes = await Promise.all(GUESTS.map((guest) => tryRun(guest, script, 60)));
   for (const [index, guest] of GUESTS.entries())
     process.stderr.write(`--- ${guest}\n${outcomes[index]?.output}\n`);

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, statSync, unlinkSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname } from 'node:path';
 import { replaceFileSync } from '@holdfast/files';
@@ -109,7 +109,13 @@ export class SupervisedProcess {
       signalAll(living, 'SIGKILL');
       await pause();
     }
-    rmSync(this.#pidFile, { force: true });
+    try {
+      unlinkSync(this.#pidFile);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      // A file that remains on a read-only disk names a process that no longer exists.
+      if (code !== 'ENOENT' && code !== 'EROFS') throw error;
+    }
   }
 
   /** Returns the pids of the main process, its session, its descendants and all marked processes. */

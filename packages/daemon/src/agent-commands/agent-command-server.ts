@@ -2,6 +2,7 @@ import { constants, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { type Cluster, EXIT, runProgram, type ToolResult } from '@holdfast/pacemaker-tools';
+import { tryWriting } from '../configuration/unwritable-disk.ts';
 import { type Caller, findCaller, replyToCaller } from './caller.ts';
 import { CALLS, closedForCalls, openForCalls, prepareCommandDirectory } from './command-directory.ts';
 
@@ -9,6 +10,7 @@ import { CALLS, closedForCalls, openForCalls, prepareCommandDirectory } from './
 const MAX_CALLS = 64;
 /** The capacity of a pipe. */
 const PIPE_BYTES = 65_536;
+const RETRY_MS = 2000;
 
 const DAEMON_STOPPED: ToolResult = {
   code: EXIT.notConnected,
@@ -28,6 +30,7 @@ export class AgentCommandServer {
   readonly #cluster: Cluster;
   readonly #open = new Set<Caller>();
   #pipe: Socket | undefined;
+  #retry: NodeJS.Timeout | undefined;
   #fd = -1;
   #rest = '';
   /** Exit hook, needed because a fatal error skips the normal shutdown. */
@@ -39,20 +42,28 @@ export class AgentCommandServer {
     this.#cluster = options.cluster;
   }
 
-  /** Starts serving calls. @throws Error if the command directory cannot be created */
+  /** Starts serving calls, on a full disk as soon as there is space. @throws Error if the directory is unusable */
   start(): void {
-    prepareCommandDirectory(this.#directory, this.#socket);
+    const isOpen = tryWriting(() => {
+      prepareCommandDirectory(this.#directory, this.#socket);
+      if (!this.#pipe) this.#listen();
+      openForCalls(this.#directory, process.pid);
+    });
+    if (!isOpen) this.#retry = setTimeout(() => this.start(), RETRY_MS).unref();
+  }
+
+  #listen(): void {
     // Open the FIFO read-write so that it does not reach EOF when the last caller closes it.
     this.#fd = openSync(join(this.#directory, CALLS), constants.O_RDWR | constants.O_NONBLOCK);
     this.#pipe = new Socket({ fd: this.#fd, readable: true, writable: false });
     this.#pipe.on('data', (bytes: Buffer) => this.#onData(bytes.toString('latin1')));
     this.#pipe.on('error', () => this.stop());
-    openForCalls(this.#directory, process.pid);
     process.once('exit', this.#atExit);
   }
 
   /** Stops serving and sends an error to all waiting callers, which would otherwise block forever. */
   stop(): void {
+    clearTimeout(this.#retry);
     const pipe = this.#pipe;
     if (!pipe) return;
     process.off('exit', this.#atExit);

@@ -64,7 +64,7 @@ function readCall(process: string, directory: string): CommandCall | undefined {
 
 /** Returns whether a script is one of our commands, or a symlink to one for agents that use absolute paths. */
 function isCommand(script: string, directory: string): boolean {
-  return dirname(script) === directory || realpathSync(script) === join(realpathSync(directory), CLIENT);
+  return dirname(script) === directory || realpathSync(script) === realpathSync(join(directory, CLIENT));
 }
 
 function readEnvironment(text: string): CommandCall['environment'] {

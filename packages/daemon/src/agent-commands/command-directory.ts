@@ -1,7 +1,19 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, lstatSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { replaceFileSync } from '@holdfast/files';
 import { quoteForShell } from '@holdfast/model';
 import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
 
@@ -24,93 +36,16 @@ export const DELEGATE_TO_CLI = 'apart';
 const DAEMON = 'daemon';
 /** Name of the script to which all commands are symlinked. */
 export const CLIENT = 'client';
+/** Name of the file from which that script reads the paths of this daemon. */
+const SETTINGS = 'client.settings';
 
-/**
- * The shell script behind every command. It writes its PID to the FIFO and reads the reply from its own pipe, which the
- * daemon opens through /proc. The script spawns no other process, so a call takes about a millisecond. The pipe is that
- * of a here document; shells that keep here documents in a file (bash before 5.1) use a named pipe instead.
- */
-const SCRIPT = `#!/bin/sh
-# Asks the daemon of this machine, which reads the arguments from /proc and answers through descriptor 3.
-folder=$(FOLDER)
-name=\${0##*/}
-# Work on a file, or what the daemon cannot read.
-apart() { exec $(COMMAND_LINE) tool "$name" "$@"; }
-bySocket() {
-  HOLDFAST_SOCKET=\${HOLDFAST_SOCKET:-$(SOCKET)}
-  export HOLDFAST_SOCKET
-  apart "$@"
-}
-# Agents pipe in what cibadmin has just told them, for the sake of an older schema: the daemon knows that by itself.
-case $name:\${OCF_RESOURCE_INSTANCE:+\${CIB_file-}} in crm_mon:/dev/fd/*) unset CIB_file ;; esac
-[ -z "\${CIB_file-}\${CIB_shadow-}" ] || apart "$@"
-if ! [ -e "$folder/${DAEMON}" ]; then
-  case $name in ${STANDALONE.join(' | ')}) apart "$@" ;; esac
-  echo "$name: Could not connect to the cluster: the cluster is not running on this node" >&2
-  exit 102
-elif ! { [ -w "$folder/${CALLS}" ] && read -r daemon <"$folder/${DAEMON}"; } 2>/dev/null; then
-  # Another user, such as booth's hacluster. The permissions of the control socket and the ACLs decide.
-  bySocket "$@"
-elif ! kill -0 "$daemon" 2>/dev/null; then
-  echo "$name: Could not connect to the cluster: the daemon has exited" >&2
-  exit 102
-fi
-exec 3<<END
--
-END
-if [ -p /proc/self/fd/3 ]; then
-  read -r line <&3
-  exec 3<>/proc/self/fd/3
-else
-  mkfifo -m 600 "$folder/answer.$$" && exec 3<>"$folder/answer.$$"
-  rm -f "$folder/answer.$$"
-fi
-# Kept open: if the daemon is started anew meanwhile, it finds the call.
-exec 4<>"$folder/${CALLS}"
-echo "$$" >&4
-# What is written after the daemon has stopped reading is never answered.
-if ! [ -e "$folder/${DAEMON}" ]; then
-  echo "$name: Could not connect to the cluster: the daemon has exited" >&2
-  exit 102
-fi
-read -r code errors lines bytes seconds <&3
-if [ "$code" = ${DELEGATE_TO_CLI} ]; then
-  exec 3>&- 4>&-
-  bySocket "$@"
-fi
-while [ "$errors" -gt 0 ]; do
-  IFS= read -r line <&3
-  printf '%s\\n' "$line" >&2
-  errors=$((errors - 1))
-done
-if [ -n "$seconds" ]; then
-  # A report in a file. What belongs there is asked for by calls of its own: once, or until somebody ends this.
-  IFS= read -r file <&3
-  IFS= read -r pidfile <&3
-  exec 3>&- 4>&-
-  report() { text=$("$0" "$@" -1 --output-to=-) && printf '%s\\n' "$text" >"$file"; }
-  [ "$seconds" -gt 0 ] || { report "$@"; exit; }
-  while :; do report "$@"; sleep "$seconds"; done </dev/null >/dev/null 2>&1 &
-  [ -z "$pidfile" ] || echo "$!" >"$pidfile" || { kill "$!"; exit 73; }
-elif [ "$lines" -gt 20 ]; then
-  head -c "$bytes" <&3
-else
-  while [ "$lines" -gt 0 ]; do
-    IFS= read -r line <&3
-    printf '%s\\n' "$line"
-    lines=$((lines - 1))
-  done
-fi
-exit "$code"
-`;
-
-/** The part of `dlm_tool` that ocf:heartbeat:lvmlockd calls. The real program needs dlm_controld. */
-const DLM_TOOL = `#!/bin/sh
-[ "$1" = ls ] || { echo 'dlm_tool: only the command ls is supported' >&2; exit 1; }
-for path in /sys/kernel/dlm/\${2:-*}; do
-  [ ! -d "$path" ] || printf 'name          %s\\n' "\${path##*/}"
-done
-`;
+/** The links in the directory, each with its target. It holds no programs itself, because /run is often mounted noexec. */
+const LINKS: Readonly<Record<string, string>> = {
+  [CLIENT]: fileURLToPath(new URL('./client.sh', import.meta.url)),
+  ...Object.fromEntries(PROGRAMS.map((name) => [name, CLIENT])),
+  crm_simulate: SIMULATOR,
+  dlm_tool: fileURLToPath(new URL('./dlm_tool.sh', import.meta.url)),
+};
 
 /**
  * Creates the directory of commands for agents. Every user may run them, because a service that has dropped its
@@ -120,27 +55,42 @@ done
  */
 export function prepareCommandDirectory(directory: string, socket: string): void {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const client = join(directory, CLIENT);
-  // Replace the file rather than overwrite it, since a shell may be reading the old one.
-  rmSync(client, { force: true });
-  writeFileSync(
-    client,
-    SCRIPT.replace('$(FOLDER)', () => quoteForShell(directory))
-      .replace('$(SOCKET)', () => quoteForShell(socket))
-      .replace('$(COMMAND_LINE)', () => quoteForShell(COMMAND_LINE)),
-    { mode: 0o700 },
-  );
-  chmodSync(client, 0o755);
-  for (const name of PROGRAMS) {
-    rmSync(join(directory, name), { force: true });
-    symlinkSync(CLIENT, join(directory, name));
-  }
-  rmSync(join(directory, 'crm_simulate'), { force: true });
-  if (existsSync(SIMULATOR)) symlinkSync(SIMULATOR, join(directory, 'crm_simulate'));
-  rmSync(join(directory, 'dlm_tool'), { force: true });
-  writeFileSync(join(directory, 'dlm_tool'), DLM_TOOL, { mode: 0o700 });
+  const values = {
+    folder: directory,
+    socket,
+    holdfast: COMMAND_LINE,
+    standalone: ` ${STANDALONE.join(' ')} `,
+  };
+  const text = Object.entries(values)
+    .map(([name, value]) => `${name}=${quoteForShell(value)}\n`)
+    .join('');
+  const settings = join(directory, SETTINGS);
+  // Nothing is written again, so that the commands of an earlier run keep working on a full disk.
+  if (!existsSync(settings) || readFileSync(settings, 'utf8') !== text)
+    replaceFileSync(settings, text, { flush: 'none' });
+  chmodSync(settings, 0o644);
+  for (const [name, target] of Object.entries(LINKS)) replaceLink(join(directory, name), target);
   prepareFifo(join(directory, CALLS));
   chmodSync(directory, 0o711);
+}
+
+/**
+ * Makes the commands of `target` available in another directory. That is not itself a link, because version 0.10.0 does
+ * not start with one that dangles after a reboot.
+ */
+export function linkCommands(directory: string, target: string): void {
+  mkdirSync(directory, { recursive: true });
+  chmodSync(directory, 0o711);
+  for (const name of [...Object.keys(LINKS), SETTINGS])
+    replaceLink(join(directory, name), join(target, name));
+}
+
+/** Replaces a file by a link atomically, because services may call it at any time. */
+function replaceLink(path: string, target: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && readlinkSync(path) === target) return;
+  rmSync(`${path}.new`, { force: true });
+  symlinkSync(target, `${path}.new`);
+  renameSync(`${path}.new`, path);
 }
 
 /** Creates the FIFO. An existing one is kept, because it may hold calls to the previous daemon. */
@@ -150,6 +100,9 @@ function prepareFifo(path: string): void {
     return;
   }
   rmSync(path, { force: true, recursive: true });
+  // Create a file first, whose error code tells a full disk from other causes.
+  writeFileSync(path, '');
+  rmSync(path);
   execFileSync('mkfifo', ['-m', '600', path], { timeout: 5000 });
 }
 

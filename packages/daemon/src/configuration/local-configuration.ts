@@ -23,6 +23,8 @@ const BALANCERS_PORT = 8008;
 const DASHBOARD_PORT = 7430;
 /** The configuration file of a packaged daemon. */
 export const DEFAULT_CONFIGURATION_PATH = '/etc/holdfast/holdfast.json';
+/** The state directory of a packaged daemon. */
+export const DEFAULT_STATE_DIRECTORY = '/var/lib/holdfast';
 
 /** One cluster network. Its index in `links` is the link number, which is the same on every node. */
 export interface LinkSettings {
@@ -84,7 +86,7 @@ export interface LocalConfiguration {
 }
 
 const DEFAULTS = {
-  stateDir: '/var/lib/holdfast',
+  stateDir: DEFAULT_STATE_DIRECTORY,
   socket: '/run/holdfast/holdfast.sock',
   logLevel: 'info',
   ocfRoot: '/usr/lib/ocf',

@@ -1,6 +1,8 @@
 import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { type RunPaths, runPaths } from './run-directory.ts';
 import { useSetting } from './setting-errors.ts';
+import { tryWriting } from './unwritable-disk.ts';
 
 /**
  * The paths in a daemon's state directory:
@@ -9,20 +11,16 @@ import { useSetting } from './setting-errors.ts';
  *       identity.key        private Ed25519 key, 0600
  *       dashboard.pem       generated dashboard certificate and its key, 0600
  *       store/              LevelDB: term, vote, log, snapshots, node-owned records
- *       agents/             HA_RSCTMP of the agents, 0755
- *       commands/           cluster commands that agents call, 0711
+ *       commands/           links to the cluster commands
  *       history/            event history, incidents and configuration versions, 0700
  *
  * While the daemon runs, `holdfastd.pid` is next to the control socket.
  */
-export interface StatePaths {
+export interface StatePaths extends RunPaths {
   readonly root: string;
   readonly identity: string;
   readonly certificate: string;
   readonly store: string;
-  readonly agents: string;
-  readonly operations: string;
-  readonly commands: string;
   readonly history: string;
   readonly pidFile: string;
 }
@@ -34,26 +32,31 @@ export function statePaths(stateDir: string, socket: string): StatePaths {
     identity: join(stateDir, 'identity.key'),
     certificate: join(stateDir, 'dashboard.pem'),
     store: join(stateDir, 'store'),
-    agents: join(stateDir, 'agents'),
-    operations: join(stateDir, 'operations'),
-    commands: join(stateDir, 'commands'),
+    ...runPaths(stateDir, socket),
     history: join(stateDir, 'history'),
     pidFile: join(dirname(socket), 'holdfastd.pid'),
   };
 }
 
 /**
- * Creates the state directory and the control socket's directory.
+ * Creates the state directory, the run directory and the control socket's directory.
  * @param socketGroup the group given access to newly created socket directories; null for the process's own
  * @throws HoldfastError SETTING_UNUSABLE, naming the setting
  */
 export function prepareDirectories(paths: StatePaths, socket: string, socketGroup: number | null): void {
   useSetting('stateDir', paths.root, () => {
     mkdirSync(paths.root, { recursive: true });
-    chmodSync(paths.root, 0o751);
-    mkdirSync(paths.agents, { recursive: true });
-    // Make it world-readable, like /run/resource-agents: services running as other users read their agents' files here.
-    chmodSync(paths.agents, 0o755);
+    // Services that run as other users read their agents' files, as they do in /run/resource-agents.
+    for (const [directory, mode] of [
+      [paths.root, 0o751],
+      [paths.run, 0o751],
+      [paths.agents, 0o755],
+    ] as const) {
+      tryWriting(() => {
+        mkdirSync(directory, { recursive: true });
+        chmodSync(directory, mode);
+      });
+    }
   });
   useSetting('socket', socket, () => {
     const made = mkdirSync(dirname(socket), { recursive: true, mode: 0o750 });

@@ -1,9 +1,12 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createHostExecutor, LinuxWatchdog, missingAgents, NoWatchdog } from '@holdfast/executor';
 import { decodePeerEnvelope } from '@holdfast/node';
 import { type Envelope, encodeEnvelope } from '@holdfast/protocol';
 import { openStore } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
+import { adoptRunFiles } from '../configuration/run-directory.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
 import type { EnvelopeCodec } from '../member/envelope-port.ts';
 import { decodeGossip, encodeGossip } from './gossip-codec.ts';
@@ -17,6 +20,8 @@ export interface ProgramFiles {
   readonly accessWorker: URL;
   /** The program that delivers webhook and mail alerts. Default: the source file. */
   readonly alertProgram?: string;
+  /** The directory of this version's files. */
+  readonly root?: string;
 }
 
 type HostAdapters = Pick<
@@ -41,11 +46,14 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       fileURLToPath(new URL('../../../observe/src/alerts/program/main.ts', import.meta.url)),
     openStore: (path) => openStore({ path }),
     createRunners: ({ configuration, paths, logger }) => {
+      adoptRunFiles(paths.root, paths, (message) =>
+        logger.log({ level: 'warn', event: 'run-files-kept', message, fields: {} }),
+      );
       const executor = createHostExecutor({
         logger,
         ocfRoot: configuration.ocfRoot,
-        ocfDirectories: configuration.agentDirs,
-        fenceDirectories: configuration.fenceAgentDirs,
+        ocfDirectories: ownFirst(configuration.agentDirs, programs),
+        fenceDirectories: ownFirst(configuration.fenceAgentDirs, programs),
         runFolder: paths.agents,
         secretHost: { node: configuration.name },
         journalDirectory: paths.operations,
@@ -62,13 +70,26 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       };
     },
     missingAgents: ({ ocfRoot, agentDirs, fenceAgentDirs }, agents) =>
-      missingAgents(agents, { ocfRoot, ocfDirectories: agentDirs, fenceDirectories: fenceAgentDirs }),
+      missingAgents(agents, {
+        ocfRoot,
+        ocfDirectories: ownFirst(agentDirs, programs),
+        fenceDirectories: ownFirst(fenceAgentDirs, programs),
+      }),
     createWatchdog: (configuration, logger) =>
       configuration.watchdog === null
         ? new NoWatchdog()
         : new LinuxWatchdog({ device: configuration.watchdog, logger }),
     createCodec: ({ clusterUuid }) => envelopeCodec(clusterUuid),
   };
+}
+
+/** Puts this version's agents before the installation's, which an upgrade replaces while the daemon runs. */
+function ownFirst(directories: readonly string[], { root }: ProgramFiles): readonly string[] {
+  if (root === undefined) return directories;
+  return directories.flatMap((directory) => {
+    const own = join(root, basename(directory));
+    return dirname(resolve(directory)) === dirname(root) && existsSync(own) ? [own, directory] : [directory];
+  });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -22,4 +23,15 @@ export async function prepareRunDirectory(directory: string, bootIdFile = BOOT_I
       await rm(join(directory, name), { recursive: true, force: true });
   }
   await writeFile(join(directory, STAMP), bootId, { flush: true });
+}
+
+/** Returns whether a directory may hold the state of agents from this boot, or is an operator's link to one that does. */
+export function isInUse(directory: string, bootIdFile = BOOT_ID_FILE): boolean {
+  try {
+    if (lstatSync(directory).isSymbolicLink()) return true;
+    const stamp = existsSync(join(directory, STAMP)) ? readFileSync(join(directory, STAMP), 'utf8') : '';
+    return stamp === '' ? readdirSync(directory).length > 0 : stamp === readFileSync(bootIdFile, 'utf8');
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT';
+  }
 }

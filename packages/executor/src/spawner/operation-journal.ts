@@ -5,12 +5,11 @@ import { HAS_PROC, listProcesses } from './marked-processes.ts';
 import { prestartMark } from './spawn-protocol.ts';
 
 /**
- * On-disk records of in-flight operations: one file per operation mark, containing the pid. If a spawner is killed
+ * Records of in-flight operations: one file per operation mark, containing the pid. If a spawner is killed
  * together with its daemon, the next spawner uses the records to find the orphans. Otherwise an orphaned start could
  * complete after the new daemon's probe, when the service already runs on another node.
  *
  * Disk errors are logged but not fatal: no agent can run without the spawner, and a restart would hit the same disk.
- * The daemon exits when its own store fails.
  */
 export class OperationJournal {
   readonly #directory: string;

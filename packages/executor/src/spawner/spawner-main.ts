@@ -9,6 +9,7 @@ import { restorePriority } from './cpu-priority.ts';
 import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
 import { LineSplitter } from './line-splitter.ts';
+import { limitLogs } from './log-limit.ts';
 import { logWarning } from './log-warning.ts';
 import { dropOomProtection } from './oom-protection.ts';
 import { OperationJournal } from './operation-journal.ts';
@@ -62,6 +63,7 @@ function handle(frame: ToSpawner): void {
       hosted = new HostedAgents({ baseEnvironment, fork });
       prestarted = new PrestartedAgents(baseEnvironment);
       if (frame.journalDirectory !== undefined) journal = new OperationJournal(frame.journalDirectory);
+      if (baseEnvironment.HA_RSCTMP !== undefined) void limitLogs(baseEnvironment.HA_RSCTMP);
       killOrphans(REAP_ROUNDS);
       return;
     case 'prestart':
