@@ -289,7 +289,7 @@ export class SpawnerClient {
 
   #onReport(entry: InFlight, report: SpawnReport): void {
     const { request, onDone } = entry;
-    const isHealthy = report.code === OCF.ok || report.code === OCF.runningPromoted;
+    const isHealthy = report.code === OCF.ok || report.code === OCF.promoted;
     const couldNotFork =
       request.isRepeatable && !isHealthy && !report.unknown && FORK_FAILED.test(report.stderr);
     if (!isShortage(report.error) && !couldNotFork) onDone(report);
