@@ -104,6 +104,8 @@ describe.skipIf(reason)('installing another version under running daemons', () =
     expect(await onAll(digests)).toEqual(before.digests);
     for (const machine of machines) expect(await nextSpawner(machine)).not.toContain('0.11');
     expect((await status()).leader).toBe('m1');
+    // A container keeps the boot id of its host.
+    await m1.type('echo earlier > /var/lib/holdfast/agents/.boot-id');
     await cluster.powerOff(m1);
     await until('the fencing', 60_000, () => power.executed.length > 0 && m1.poweredOn);
     await until('its return', 90_000, () =>
