@@ -28,7 +28,7 @@ export function recordAdded(context: AgentContext): void {
   });
 }
 
-/** Writes or removes a marker. The kernel holds the state of the address, so a full or read-only disk must not fail it. */
+/** Writes or removes a marker. The kernel holds the state of the address, so an unwritable disk must not fail it. */
 export function updateMarker(context: AgentContext, update: () => void): void {
   try {
     update();

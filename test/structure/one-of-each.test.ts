@@ -25,6 +25,8 @@ const JOBS: readonly SharedJob[] = [
     use: 'replaceFile',
     pattern: /\brenameSync\b|import \{[^}]*\brename\b[^}]*\} from 'node:fs/,
     allowed: [
+      // This one replaces symlinks.
+      'packages/daemon/src/agent-commands/command-directory.ts',
       'packages/files/src/replace-file.ts',
       // These move data directories, or files that another program wrote.
       'resource-agents/database/new-database.ts',

@@ -13,7 +13,6 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { replaceFileSync } from '@holdfast/files';
 import { quoteForShell } from '@holdfast/model';
 import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
 
@@ -39,7 +38,7 @@ export const CLIENT = 'client';
 /** Name of the file from which that script reads the paths of this daemon. */
 const SETTINGS = 'client.settings';
 
-/** The links in the directory, each with its target. It holds no programs itself, because /run is often mounted noexec. */
+/** The links in the directory, each with its target. It holds no programs, because /run is often mounted noexec. */
 const LINKS: Readonly<Record<string, string>> = {
   [CLIENT]: fileURLToPath(new URL('./client.sh', import.meta.url)),
   ...Object.fromEntries(PROGRAMS.map((name) => [name, CLIENT])),
@@ -67,7 +66,7 @@ export function prepareCommandDirectory(directory: string, socket: string): void
   const settings = join(directory, SETTINGS);
   // Nothing is written again, so that the commands of an earlier run keep working on a full disk.
   if (!existsSync(settings) || readFileSync(settings, 'utf8') !== text)
-    replaceFileSync(settings, text, { flush: 'none' });
+    replace(settings, (path) => writeFileSync(path, text));
   chmodSync(settings, 0o644);
   for (const [name, target] of Object.entries(LINKS)) replaceLink(join(directory, name), target);
   prepareFifo(join(directory, CALLS));
@@ -85,11 +84,15 @@ export function linkCommands(directory: string, target: string): void {
     replaceLink(join(directory, name), join(target, name));
 }
 
-/** Replaces a file by a link atomically, because services may call it at any time. */
 function replaceLink(path: string, target: string): void {
   if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && readlinkSync(path) === target) return;
+  replace(path, (next) => symlinkSync(target, next));
+}
+
+/** Replaces a file atomically, because services may call a command at any time. */
+function replace(path: string, create: (next: string) => void): void {
   rmSync(`${path}.new`, { force: true });
-  symlinkSync(target, `${path}.new`);
+  create(`${path}.new`);
   renameSync(`${path}.new`, path);
 }
 

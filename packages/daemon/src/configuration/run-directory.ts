@@ -29,7 +29,7 @@ export function runPaths(stateDir: string, socket: string, hostRun = '/run'): Ru
       .replace(/^\/var\/run\//, '/run/')
       .startsWith(`${hostRun}/`) && isWritable(hostRun);
   const run = usesRun ? join(hostRun, `holdfast-node${suffixOf(resolve(stateDir))}`) : stateDir;
-  // Up to version 0.10.0, agents used the state directory. Running services are found only by the path they started with.
+  // Up to 0.10.0, agents used the state directory. Running services are found only by the path they started with.
   const earlier = join(stateDir, 'agents');
   return {
     run,
