@@ -114,10 +114,9 @@ ${script('prerm')}
 %postun
 [ "$1" = 0 ] || exit 0
 set -- remove
-rm -rf /run/holdfast-node
 if [ -d /var/lib/holdfast ]; then
   echo "holdfast: the configuration, state and logs of this node were kept. To delete them:"
-  echo "  rm -r /etc/holdfast /var/lib/holdfast /var/log/holdfast"
+  echo "  rm -r -f /etc/holdfast /var/lib/holdfast /var/log/holdfast /run/holdfast-node"
 fi
 ${script('postrm')}`;
 }
