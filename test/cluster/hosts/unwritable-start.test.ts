@@ -22,7 +22,8 @@ const socket = '/run/holdfast/holdfast.sock';
 const paths = statePaths(process.cwd(), socket);
 prepareDirectories(paths, socket, null);
 adoptRunFiles(paths.root, paths, () => {});
-const server = new AgentCommandServer({ folder: paths.commands, socket, cluster: { self: 'n1' } });
+const cluster = { self: 'n1', nodes: () => [] };
+const server = new AgentCommandServer({ folder: paths.commands, socket, cluster });
 server.start();
 execFile(paths.commands + '/crm_node', ['-n'], (error, stdout) => {
   console.log(error ?? stdout.trim(), paths.agents);
