@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { adoptRunFiles, runPaths } from '../src/configuration/run-directory.ts';
+import { adoptRunFiles, retireEarlierDirectory, runPaths } from '../src/configuration/run-directory.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
 const [state, run] = [join(directory, 'state'), join(directory, 'run')];
@@ -45,6 +45,9 @@ test.each([
   ['of an earlier boot', 'earlier\n', false],
 ])('the state that agents left under 0.10.0, %s', (_, stamp, isKept) => {
   leave({ 'agents/.boot-id': stamp, 'agents/Dummy-d.state': '' });
+  // A downgrade to 0.10.0 would miss the services whose state is anywhere else.
+  expect(paths().agents).toBe(earlier);
+  retireEarlierDirectory(state, paths());
   expect(paths().agents).toBe(isKept ? earlier : join(paths().run, 'agents'));
   adoptRunFiles(state, paths(), expect.unreachable);
   expect(existsSync(join(earlier, 'Dummy-d.state'))).toBe(isKept);

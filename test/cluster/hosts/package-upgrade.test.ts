@@ -113,9 +113,9 @@ describe.skipIf(reason)('installing another version under running daemons', () =
     );
     expect((await pids()).slice(1)).toEqual(before.pids.slice(1));
     expect((await status(m2)).failures).toEqual([]);
-    // The rebooted node runs the new version, with nothing left of the old one.
+    // The rebooted node runs the new version, without the old one's files. It can still be downgraded.
     await m1.type(
-      `ls /run/holdfast-node/agents/service-web.pid && ! ls -d /var/lib/holdfast/agents && ! ls -d ${HOME}/0-*`,
+      `ls /var/lib/holdfast/agents/service-web.pid && ! ls -d ${HOME}/0-*`,
     );
   });
 
@@ -138,6 +138,7 @@ describe.skipIf(reason)('installing another version under running daemons', () =
     for (const machine of [m3, m1]) await restart(machine);
     await m1.type('holdfast status --wait idle && holdfast maintenance off && holdfast status --wait idle');
     expect(await onAll('cat starts')).toEqual(starts);
+    await until('the end of the upgrade', 30_000, () => onAll('ls /var/lib/holdfast/agents/.retired'));
     await m1.type('holdfast resource stop webs --yes && holdfast resource stop dummies --yes');
     await onAll(
       "! pgrep -f 'slee[p] 9999' && ! ls /var/lib/holdfast/agents/Dummy* /run/holdfast-node/agents/Dummy* 2>&1 | grep state",

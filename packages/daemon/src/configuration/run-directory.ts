@@ -1,9 +1,15 @@
 import { createHash } from 'node:crypto';
-import { accessSync, constants, cpSync, existsSync, rmSync } from 'node:fs';
+import { accessSync, constants, cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isInUse } from '@holdfast/executor';
 import { linkCommands } from '../agent-commands/command-directory.ts';
 import { DEFAULT_STATE_DIRECTORY } from './local-configuration.ts';
+import { tryWriting } from './unwritable-disk.ts';
+
+/** The feature level from which no node can return to 0.10.0, whose agents keep their state in the state directory. */
+export const RUN_DIRECTORY_LEVEL = 8;
+/** Marks the agents' directory in the state directory as one that the next boot may abandon. */
+const RETIRED = '.retired';
 
 /**
  * The paths of the files that last for one boot:
@@ -31,9 +37,10 @@ export function runPaths(stateDir: string, socket: string, hostRun = '/run'): Ru
   const run = usesRun ? join(hostRun, `holdfast-node${suffixOf(resolve(stateDir))}`) : stateDir;
   // Up to 0.10.0, agents used the state directory. Running services are found only by the path they started with.
   const earlier = join(stateDir, 'agents');
+  const mayDowngrade = existsSync(earlier) && !existsSync(join(earlier, RETIRED));
   return {
     run,
-    agents: isInUse(earlier) ? earlier : join(run, 'agents'),
+    agents: mayDowngrade || isInUse(earlier) ? earlier : join(run, 'agents'),
     commands: join(run, 'commands'),
     operations: join(run, 'operations'),
   };
@@ -59,6 +66,12 @@ export function adoptRunFiles(stateDir: string, paths: RunPaths, warn: (message:
       warn(`cannot update the runtime files in ${stateDir}: ${(error as Error).message}`);
     }
   }
+}
+
+/** Lets the agents' state move to /run at the next boot. Call it once the cluster has `RUN_DIRECTORY_LEVEL`. */
+export function retireEarlierDirectory(stateDir: string, paths: RunPaths): void {
+  if (paths.run !== stateDir && paths.agents === join(stateDir, 'agents'))
+    tryWriting(() => writeFileSync(join(paths.agents, RETIRED), ''));
 }
 
 /** Keeps the daemons of one host apart. */

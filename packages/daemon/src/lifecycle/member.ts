@@ -22,6 +22,7 @@ import {
 } from '@holdfast/protocol';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
+import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import type { MachineQuery } from '../machines/machine-directory.ts';
@@ -91,6 +92,7 @@ export class Member implements MeasuredMember {
   readonly #peerRequests: PeerRequests;
   readonly #agentCommands: AgentCommandServer;
   readonly #replacementWatch: ReplacementWatch;
+  #isUpgraded = false;
 
   private constructor(options: MemberOptions, transport: Transport) {
     const { adapters, configuration, logger, first, paths, metrics, faults } = options;
@@ -178,6 +180,7 @@ export class Member implements MeasuredMember {
       guard: (part, work) => faults.guard(part, work),
       onActivity: () => {
         this.observers.onActivity();
+        this.#completeUpgrade();
         options.onActivity();
       },
       onConfigured: (change) => options.history.configured(change),
@@ -404,6 +407,12 @@ export class Member implements MeasuredMember {
     if (unlinked.length === 0) return 0;
     return (await this.#options.adapters.queryIdentity(this.#options.identity, unlinked, UNLINKED_TIMEOUT_MS))
       .length;
+  }
+
+  #completeUpgrade(): void {
+    if (this.#isUpgraded || this.#core.inspect().featureLevel < RUN_DIRECTORY_LEVEL) return;
+    this.#isUpgraded = true;
+    retireEarlierDirectory(this.#options.paths.root, this.#options.paths);
   }
 
   #otherMembers(): TransportPeer[] {
