@@ -82,8 +82,9 @@ export class Journal {
   async *read(sinceMs = 0): AsyncGenerator<readonly JournalLine[]> {
     await this.flush();
     const segments = await this.#queue.run(() => this.#files.list()).catch(() => []);
-    for (const segment of segments.reverse())
-      if (segment.changedMs + MAX_CLOCK_SKEW_MS >= sinceMs)
+    // The host's clock may have been wrong at a segment's last write, so its successor must be too old as well.
+    for (const [at, segment] of [...segments.entries()].reverse())
+      if (Math.max(segment.changedMs, segments[at + 1]?.changedMs ?? sinceMs) + MAX_CLOCK_SKEW_MS >= sinceMs)
         yield await readLinesInChunks(await this.#queue.run(() => this.#files.read(segment)));
   }
 
