@@ -1,4 +1,5 @@
 /** @holdfast/model: the data model of a cluster. See README.md. */
+
 export * from './change/apply-change.ts';
 export * from './change/configuration-change.ts';
 export * from './change/diff-configurations.ts';
@@ -14,6 +15,7 @@ export { parseInSlices, readConfigurationInSlices } from './change/read-in-slice
 export * from './change/revisioned-configuration.ts';
 export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export { StreamableConfiguration } from './change/streamable-configuration.ts';
+export * from './clock-skew.ts';
 export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
 export {

@@ -18,8 +18,8 @@ import type { RememberedPeer } from './incarnations/peer-memory.ts';
  * An input to a cluster node. `ClusterNode.step(input)` returns outputs in the order in which they must be carried out.
  * This package performs no I/O; the daemon and the simulator do.
  *
- * `nowMs` is the monotonic clock of this process. `wallMs` is epoch time, used only for display and for date rules,
- * never for safety.
+ * `nowMs` is the monotonic clock of this process. `wallMs` is the host's wall clock in epoch milliseconds, from
+ * which `ClusterClock` derives the time for display and for date rules. Quorum and fencing use neither of the two.
  */
 export type NodeInput =
   | { readonly kind: 'start'; readonly nowMs: number; readonly wallMs: number; readonly stored: StoredState }
@@ -282,6 +282,8 @@ export interface NodeInspection {
   readonly authority: boolean;
   /** Per exclusive instance, the nodes and incarnations that may be running it according to the log. */
   readonly holders: ReadonlyMap<string, readonly { readonly node: string; readonly incarnation: number }[]>;
+  /** Returns the cluster's time at a time of the monotonic clock. Absent during startup. */
+  timeAt?(nowMs: number): number;
   readonly voters: readonly string[];
   /** Whether `voters` is known to be committed. Until then decisions also need a majority of the previous list. */
   readonly votersCommitted: boolean;

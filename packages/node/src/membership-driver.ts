@@ -31,7 +31,7 @@ export class MembershipDriver {
   }
 
   flush(): void {
-    const { membership, replica, outbox, nowMs, incarnation } = this.#context;
+    const { membership, replica, outbox, clock, nowMs, incarnation } = this.#context;
     if (this.#parts.leases.unanswered.size > 0) this.#answerFirstRequests();
     if (!membership.hasOutputs()) return;
     const { messages, events } = membership.takeOutputs();
@@ -41,8 +41,11 @@ export class MembershipDriver {
     let pledge: PledgeNews | undefined | null = null;
     for (const { to, link, message } of messages) {
       const number = Number(link);
-      outbox.send(to, { kind: 'membership', body: message }, number);
-      if (message.type !== 'heartbeat') continue;
+      if (message.type !== 'heartbeat') {
+        outbox.send(to, { kind: 'membership', body: message }, number);
+        continue;
+      }
+      outbox.send(to, { kind: 'membership', body: message, wallMs: clock.hostTimeAt(nowMs) }, number);
       if (pledge === null) pledge = this.#parts.rollback.pledgeUpdate();
       if (pledge) outbox.send(to, pledge, number);
       if (to === leader) outbox.send(to, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs }, number);

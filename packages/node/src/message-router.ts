@@ -76,12 +76,10 @@ export class MessageRouter {
 
   /** Routes one message, which was validated when its envelope was decoded. */
   receivePart(from: string, link: number, part: PeerMessage): void {
-    const { membership, nowMs, dirtyFlags } = this.#context;
+    const { nowMs, dirtyFlags } = this.#context;
     switch (part.kind) {
       case 'membership':
-        if (this.#to.members.isUnmonitored(from))
-          membership.answer(from, String(link), part.body as MembershipMessage, nowMs);
-        else membership.receive(from, String(link), part.body as MembershipMessage, nowMs);
+        this.#receiveMembership(from, String(link), part.body as MembershipMessage, part.wallMs);
         return;
       case 'consensus':
         this.#receiveConsensus(from, part.body as Message);
@@ -99,6 +97,19 @@ export class MessageRouter {
         dirtyFlags.dirty = true;
         if (!this.#receiveAsLeader(from, part)) this.#receiveAsMember(from, part);
     }
+  }
+
+  #receiveMembership(
+    from: string,
+    link: string,
+    message: MembershipMessage,
+    wallMs: number | undefined,
+  ): void {
+    const { membership, clock, nowMs } = this.#context;
+    if (message.type === 'heartbeat' && wallMs !== undefined)
+      clock.observe(from, wallMs, message.echoMs, nowMs);
+    if (this.#to.members.isUnmonitored(from)) membership.answer(from, link, message, nowMs);
+    else membership.receive(from, link, message, nowMs);
   }
 
   #receiveConsensus(from: string, message: Message): void {

@@ -3,6 +3,7 @@ import type { Autonomy } from './authority/autonomy.ts';
 import type { TieState } from './authority/tie-state.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
 import type { WonWitnessObjects } from './authority/won-witness-objects.ts';
+import type { ClusterClock } from './cluster-clock.ts';
 import type { DirtyFlags } from './dirty-flags.ts';
 import type { FenceSetup } from './fence-setup.ts';
 import type { NodeOptions } from './io.ts';
@@ -41,7 +42,8 @@ export interface NodeContext {
   readonly wonObjects: WonWitnessObjects;
   /** This node's state while it has no quorum. */
   readonly tie: TieState;
+  readonly clock: ClusterClock;
   nowMs: number;
-  /** Epoch milliseconds; used for display, date rules, and the expiry of tickets, maintenance and drains. */
+  /** The cluster's time in epoch milliseconds; used for display, date rules, and everything that expires at a date. */
   wallMs: number;
 }

@@ -66,6 +66,10 @@ export class NodeView implements NodeInspection {
     return this.#context.replica.state.holders;
   }
 
+  timeAt(nowMs: number): number {
+    return this.#context.clock.timeAt(nowMs);
+  }
+
   get votersCommitted(): boolean {
     const { members, committedMembers } = this.#context.replica.consensus;
     return members.index === committedMembers.index;

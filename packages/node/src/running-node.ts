@@ -21,6 +21,7 @@ import { ObjectStoreMonitor } from './authority/object-store-monitor.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
+import { ClusterClock } from './cluster-clock.ts';
 import { DirtyFlags } from './dirty-flags.ts';
 import { FenceSetup } from './fence-setup.ts';
 import type { FirstRecord } from './first-record.ts';
@@ -134,6 +135,7 @@ export class RunningNode {
     const fenceRuns = new LocalFenceRuns(stored.records, (batch) => persist(batch, () => undefined));
     const dirtyFlags = new DirtyFlags();
     const mesh = new Mesh(replica, self);
+    const clock = new ClusterClock({ self, timing, state: replica.state, nowMs, wallMs });
     const base = { options, timing, outbox, replica, membership, mesh, random, incarnation, nowMs, wallMs };
     const tie = {
       sinceMs: undefined,
@@ -156,7 +158,15 @@ export class RunningNode {
     });
     const autonomy = new Autonomy(replica, lifecycle, maintenanceScope);
     const fenceSetup = new FenceSetup(replica, fenceAgents);
-    const context: NodeContext = { ...base, ...shared, lifecycle, maintenanceScope, autonomy, fenceSetup };
+    const context: NodeContext = {
+      ...base,
+      ...shared,
+      clock,
+      lifecycle,
+      maintenanceScope,
+      autonomy,
+      fenceSetup,
+    };
     this.#context = context;
     const memory = new PersistedNodeState({
       records: stored.records,
@@ -249,7 +259,7 @@ export class RunningNode {
 
   handle(input: NodeInput, nowMs: number, wallMs: number): void {
     this.#context.nowMs = nowMs;
-    this.#context.wallMs = wallMs;
+    this.#context.wallMs = this.#context.clock.advance(nowMs, wallMs);
     if (this.#rollback.isOutdated) {
       this.#rollback.announceOutdated();
       return;
@@ -313,11 +323,11 @@ export class RunningNode {
     const context = this.#context;
     const { replica, outbox, dirtyFlags } = context;
     context.nowMs = nowMs;
-    context.wallMs = wallMs;
+    context.wallMs = context.clock.advance(nowMs, wallMs);
     // A node with an outdated store does nothing but announce that fact.
     if (this.#rollback.isOutdated) return;
     if (nowMs >= this.#dueMs) dirtyFlags.dirty = true;
-    const nowSeconds = Math.floor(wallMs / 1000);
+    const nowSeconds = Math.floor(context.wallMs / 1000);
     if (
       nowSeconds !== replica.ruleTime?.nowSeconds &&
       replica.setRuleTime({ nowSeconds, utcOffsetSeconds: utcOffsetOf(context) })

@@ -58,6 +58,8 @@ export interface Cluster {
   /** Returns a node's transient attributes. */
   attributesOf(node: string): Readonly<Record<string, string>>;
   status(): Promise<StatusReport>;
+  /** Returns the time on which the nodes agree, in epoch milliseconds. Absent without a daemon. */
+  timeMs?(): number;
   lastChange?(): LastChange | undefined;
   /** Returns the root attributes of the CIB if it comes from a file. Undefined for a live cluster. */
   fileHeader?(): Readonly<Record<string, string>> | undefined;

@@ -61,6 +61,8 @@ export interface DaemonReport {
   readonly development: boolean;
   /** Connectivity to all nodes, including this one. Absent outside a cluster and in older versions. */
   readonly reach?: readonly MemberReach[];
+  /** The time on which the nodes agree, in epoch milliseconds. Absent before version 0.11.0. */
+  readonly clusterTimeMs?: number;
   /** The failure detector timing with which the daemon runs. Absent before version 0.10.0. */
   readonly timing?: MemberTiming;
 }

@@ -25,6 +25,7 @@ export const WARNING_LEVELS = {
   STORE_OUTDATED: 'warning',
   ONE_WAY_LINK: 'warning',
   TIMING_DIFFERS: 'warning',
+  CLOCK_SKEW: 'warning',
   REPEATED_RESETS: 'warning',
   NODE_NEVER_JOINED: 'warning',
   POLICY_ENGINE_FAILED: 'warning',

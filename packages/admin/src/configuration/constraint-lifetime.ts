@@ -9,13 +9,13 @@ export const LIFETIME_FLAGS = {
   }),
 };
 
-/** Returns the expiry date, in rule syntax, of a lifetime that starts now. @throws HoldfastError USAGE */
-export function expiryOf(lifetime: string | undefined): { until?: string } {
+/** Returns the expiry date, in rule syntax, of a lifetime that starts at `nowMs`. @throws HoldfastError USAGE */
+export function expiryOf(lifetime: string | undefined, nowMs: number): { until?: string } {
   if (lifetime === undefined) return {};
   const ms = parseDurationMs(lifetime);
   if (ms === undefined || ms <= 0)
     throw new HoldfastError('USAGE', {
       problem: `invalid duration "${lifetime}": use e.g. 2h, 30min or PT5M`,
     });
-  return { until: ruleDate(Date.now() + ms) };
+  return { until: ruleDate(nowMs + ms) };
 }

@@ -23,6 +23,7 @@ import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
+import { clusterTimeMs } from './timed-edit.ts';
 
 /** Reads the configuration of the cluster with its revisions. @throws HoldfastError */
 export async function fetchConfiguration(client: ControlClient): Promise<RevisionedConfiguration> {
@@ -109,6 +110,7 @@ async function commitChecked(
   { base, ...options }: EditOptions,
   draftOf: (before: Configuration) => ConfigurationDraft,
 ): Promise<EditResult> {
+  const nowMs = await clusterTimeMs(client);
   let notes: readonly string[] = [];
   let findings: Pick<EditResult, 'warnings' | 'plan'> = { warnings: [] };
   const change = await commitEdit(
@@ -122,7 +124,7 @@ async function commitChecked(
     (before) => {
       const draft = draftOf(before);
       const edited = withRecordsRenamed(before, draft.result(before));
-      const after = withoutExpiredTimers(before, edited);
+      const after = withoutExpiredTimers(before, edited, nowMs);
       notes = after === edited ? draft.notes : [...draft.notes, TIMER_DROPPED];
       return after;
     },
@@ -139,13 +141,13 @@ async function commitChecked(
 const TIMER_DROPPED = `${MAINTENANCE_UNTIL} lies in the past and was left out, so that maintenance mode stays on`;
 
 /** Drops timers that return with a backup or an old version. They would end a maintenance that the preview keeps. */
-function withoutExpiredTimers(before: Configuration, after: Configuration): Configuration {
+function withoutExpiredTimers(before: Configuration, after: Configuration, nowMs: number): Configuration {
   const known = maintenanceTimers(before);
   return withoutTimers(
     after,
     ({ kind, id, untilMs, isOn }) =>
       isOn &&
-      untilMs <= Date.now() &&
+      untilMs <= nowMs &&
       !known.some((each) => each.kind === kind && each.id === id && each.untilMs === untilMs),
   );
 }

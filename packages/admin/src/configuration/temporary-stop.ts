@@ -2,7 +2,7 @@ import type { ControlClient } from '@holdfast/client';
 import { clearTimedStop, resourceValue, setResourceValue, stopUntil } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { editConfiguration } from './edit-configuration.ts';
-import { leaderNowMs, retryUntil, ruleDate } from './timed-edit.ts';
+import { clusterTimeMs, retryUntil, ruleDate } from './timed-edit.ts';
 
 /**
  * A temporary stop of a resource. Unless `release` lifts it first, the stop expires by itself, even if this process,
@@ -36,7 +36,7 @@ export class TemporaryStop {
 
   async #stop(maxDurationMs: number): Promise<void> {
     this.#expiresAtMs = Date.now() + maxDurationMs;
-    const until = ruleDate((await leaderNowMs(this.#client)) + maxDurationMs);
+    const until = ruleDate((await clusterTimeMs(this.#client)) + maxDurationMs);
     try {
       await editConfiguration(this.#client, (draft) => stopUntil(draft, this.#target, until));
     } catch (error) {

@@ -21,10 +21,9 @@ export async function retryUntil<T>(deadlineMs: number, request: () => Promise<T
     }
 }
 
-/** Returns the leader's time in epoch milliseconds. Rules expire by that clock, even if it is wrong. */
-export async function leaderNowMs(client: ControlClient): Promise<number> {
-  const [{ leader }, { machines }] = await Promise.all([client.status(), client.machines([])]);
-  return Date.now() + (machines.find(({ node }) => node === leader)?.clockAheadMs ?? 0);
+/** Returns the time on which the nodes agree, in epoch milliseconds, or this host's if no daemon reports it. */
+export async function clusterTimeMs(client: Pick<ControlClient, 'daemon'>): Promise<number> {
+  return (await client.daemon().catch(() => undefined))?.clusterTimeMs ?? Date.now();
 }
 
 /** Formats a time for a rule's date expression. */

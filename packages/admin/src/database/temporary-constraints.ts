@@ -8,7 +8,7 @@ import {
 } from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
 import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
-import { leaderNowMs, retryUntil, ruleDate } from '../configuration/timed-edit.ts';
+import { clusterTimeMs, retryUntil, ruleDate } from '../configuration/timed-edit.ts';
 
 /** Restrictions on the placement of a database's instances during one step of a command. */
 export interface Placement {
@@ -53,7 +53,7 @@ export class TemporaryConstraints {
     const ends = constraints
       .flatMap((each) => (each.kind === 'location' && this.#ids.includes(each.id) ? each.rules : []))
       .flatMap(({ expressions }) => expressions.flatMap((each) => (each.kind === 'date' && each.end) || []));
-    const nowMs = ends.length === 0 ? 0 : await leaderNowMs(this.#client);
+    const nowMs = ends.length === 0 ? 0 : await clusterTimeMs(this.#client);
     return ends.find((end) => Date.parse(end) > nowMs);
   }
 
@@ -89,7 +89,7 @@ export class TemporaryConstraints {
   }
 
   async #dateIn(lifetimeMs: number): Promise<string> {
-    return ruleDate((await leaderNowMs(this.#client)) + lifetimeMs);
+    return ruleDate((await clusterTimeMs(this.#client)) + lifetimeMs);
   }
 
   /** Returns the policy engine's input as it would be with a placement. Changes nothing. */

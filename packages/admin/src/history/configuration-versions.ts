@@ -7,6 +7,7 @@ import {
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
+import { clusterTimeMs } from '../configuration/timed-edit.ts';
 
 /** A committed version of the configuration. */
 export interface Version {
@@ -21,7 +22,7 @@ export interface Version {
 
 /** Fetches the retained configuration versions, oldest first. @throws HoldfastError */
 export async function fetchVersions(client: ControlClient, sinceMs: number): Promise<Version[]> {
-  const untilMs = Date.now();
+  const untilMs = await clusterTimeMs(client);
   const { events } = await client.history({ sinceMs, untilMs, words: ['"version":'] });
   return events.flatMap(versionOf).sort((one, other) => one.version - other.version);
 }
@@ -43,7 +44,11 @@ export async function fetchMembership(
   // A version that changed only runtime records is not listed, so use the newest listed version before it.
   const earlier = (await fetchVersions(client, 0)).filter((each) => each.version <= versionNumber(name));
   const atMs = earlier.reduce((newest, each) => Math.max(newest, each.atMs), 0);
-  const { events } = await client.history({ sinceMs: atMs, untilMs: Date.now(), words: [' joined'] });
+  const { events } = await client.history({
+    sinceMs: atMs,
+    untilMs: await clusterTimeMs(client),
+    words: [' joined'],
+  });
   const actions = new Set(events.map(({ fields }) => fields.action));
   return (node) => !actions.has(`member ${node} joined`);
 }

@@ -8,6 +8,7 @@ import {
   storiesOf,
 } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type FetchedIncidents, incidentsWithin, statusOrNone } from './fetch-incidents.ts';
 import { type PeriodFlags, readPeriod } from './read-time.ts';
 
@@ -29,7 +30,7 @@ const CONTEXT_MS = 30 * 60_000;
 
 /** Fetches the cluster's history, by default for the last 24 hours. @throws HoldfastError */
 export async function fetchHistory(client: ControlClient, flags: HistoryFlags): Promise<FetchedHistory> {
-  const nowMs = Date.now();
+  const nowMs = await clusterTimeMs(client);
   const period = readPeriod(flags, nowMs);
   const [{ events, ...coverage }, status, later] = await Promise.all([
     client.history(period),
@@ -53,7 +54,7 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
 
 /** Finds the entry that contains a transition, a version (`v17`) or an event. @throws HoldfastError NOT_KEPT */
 export async function findStory(client: ControlClient, id: string): Promise<Story> {
-  const untilMs = Date.now();
+  const untilMs = await clusterTimeMs(client);
   const { events } = await client.history({ sinceMs: 0, untilMs, words: [JSON.stringify(id)] });
   const isMatch = (event: HistoryEvent) => event.id === id || event.fields.transition === id;
   const atMs = events.find(isMatch)?.atMs;

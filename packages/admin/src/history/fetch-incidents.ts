@@ -12,6 +12,7 @@ import {
   timelineOf,
 } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type Period, type PeriodFlags, readPeriod } from './read-time.ts';
 
 /** An incident and its state. `unrecorded`: the cluster no longer lists it, but the history lacks its end. */
@@ -43,10 +44,11 @@ const MARGIN_MS = 5_000;
 
 /** Fetches the incidents that were open at some time in a period. @throws HoldfastError */
 export async function fetchIncidents(client: ControlClient, flags: PeriodFlags): Promise<FetchedIncidents> {
-  const period = readPeriod(flags, Date.now());
+  const nowMs = await clusterTimeMs(client);
+  const period = readPeriod(flags, nowMs);
   // An incident that began in the period may have been resolved after it.
   const [{ events, ...coverage }, status] = await Promise.all([
-    client.history({ sinceMs: period.sinceMs, untilMs: Date.now(), words: INCIDENT_EVENTS }),
+    client.history({ sinceMs: period.sinceMs, untilMs: nowMs, words: INCIDENT_EVENTS }),
     statusOrNone(client),
   ]);
   return { ...coverage, ...period, incidents: incidentsWithin(period, events, status) };
@@ -66,7 +68,7 @@ export function incidentsWithin(
 
 /** Collects the post-mortem of an incident of any age. @throws HoldfastError NOT_KEPT */
 export async function fetchPostMortem(client: ControlClient, id: string): Promise<PostMortem> {
-  const nowMs = Date.now();
+  const nowMs = await clusterTimeMs(client);
   const [named, status] = await Promise.all([
     client.history({ sinceMs: 0, untilMs: nowMs, words: [JSON.stringify(id)] }),
     statusOrNone(client),

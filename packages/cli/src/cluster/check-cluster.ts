@@ -1,5 +1,12 @@
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
-import { FENCE_SBD, ipv4Network, isFenceAgent, mayMissPoisonPill } from '@holdfast/model';
+import {
+  clockSkews,
+  FENCE_SBD,
+  ipv4Network,
+  isFenceAgent,
+  MAX_CLOCK_SKEW_MS,
+  mayMissPoisonPill,
+} from '@holdfast/model';
 import { checkSecrets } from './check-secrets.ts';
 
 /** The result of one check. */
@@ -19,8 +26,6 @@ export interface CheckInput {
   readonly alerts?: number;
 }
 
-/** Maximum clock skew. Above it, logs cannot be correlated and time-based rules apply at different times. */
-const MAX_CLOCK_SKEW_MS = 1000;
 const ADD_LINK =
   'on one node at a time, list two "links" in /etc/holdfast/holdfast.json and restart the daemon; ' +
   'then run for each node: holdfast node address NODE IP IP';
@@ -169,25 +174,17 @@ function checkVersions({ machines: { machines, unheard } }: CheckInput): Finding
 
 function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[] {
   const subject = 'clocks';
-  const wrong = machines.filter(
-    ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) - clockErrorMs > MAX_CLOCK_SKEW_MS,
+  const action = 'run chrony or systemd-timesyncd on every node';
+  const skews = clockSkews(machines);
+  if (skews.length > 0) return skews.map(({ text }) => ({ level: 'problem', subject, text, action }));
+  if (machines.length < 2) return [];
+  const unsure = machines.filter(
+    ({ clockAheadMs, clockErrorMs }) =>
+      Math.abs(clockAheadMs) + clockErrorMs > MAX_CLOCK_SKEW_MS && clockErrorMs > MAX_CLOCK_SKEW_MS / 10,
   );
-  if (wrong.length === 0 && machines.length < 2) return [];
-  if (wrong.length === 0) {
-    const unsure = machines.filter(
-      ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) + clockErrorMs > MAX_CLOCK_SKEW_MS,
-    );
-    if (unsure.length === 0) return [good(subject, 'within a second of each other', unheard)];
-    const text = `${listOf(unsure.map(({ node }) => node))} responded too slowly to compare clocks`;
-    return [{ level: 'advice', subject, text, action: 'run this command again when the load is lower' }];
-  }
-  const localNode = machines.find(({ clockErrorMs }) => clockErrorMs === 0)?.node ?? 'this node';
-  return wrong.map(({ node, clockAheadMs }) => ({
-    level: 'problem',
-    subject,
-    text: `${node} is ${secondsOf(clockAheadMs)} ${clockAheadMs > 0 ? 'ahead of' : 'behind'} ${localNode}`,
-    action: 'run chrony or systemd-timesyncd on every node',
-  }));
+  if (unsure.length === 0) return [good(subject, 'within a second of each other', unheard)];
+  const text = `${listOf(unsure.map(({ node }) => node))} responded too slowly to compare clocks`;
+  return [{ level: 'advice', subject, text, action: 'run this command again when the load is lower' }];
 }
 
 /** Reports unequal timing settings. A node with a longer timeout may still act after it is declared lost. */
@@ -199,10 +196,6 @@ function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
     const action = 'set the same value in /etc/holdfast/holdfast.json on every node, and restart the daemons';
     return [{ level: 'problem', subject: 'timing', text, action }];
   });
-}
-
-function secondsOf(ms: number): string {
-  return `${(Math.abs(ms) / 1000).toFixed(1)} s`;
 }
 
 function checkAgents({ status, machines: { machines, unheard } }: CheckInput): Finding[] {

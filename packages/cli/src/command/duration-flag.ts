@@ -21,10 +21,10 @@ export function durationFlagMs(flag: string, text: string): number {
 }
 
 /** Returns the end of a maintenance in ISO 8601 format, or undefined without `--for`. @throws HoldfastError USAGE */
-export function maintenanceEnd(duration: string | undefined, on: boolean): string | undefined {
+export function maintenanceEnd(duration: string | undefined, on: boolean, nowMs: number): string | undefined {
   if (duration === undefined) return undefined;
   if (!on) throw new HoldfastError('USAGE', { problem: '--for can be used only with "on"' });
-  return new Date(Date.now() + durationFlagMs('for', duration)).toISOString();
+  return new Date(nowMs + durationFlagMs('for', duration)).toISOString();
 }
 
 /** Returns the words that follow "on" in the confirmation. */

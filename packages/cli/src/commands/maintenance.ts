@@ -1,4 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
+import { clusterTimeMs, type EditResult } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 import { setClusterMaintenance } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
@@ -24,7 +24,7 @@ export class Maintenance extends EditCommand {
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(Maintenance);
     const on = args.state === 'on';
-    const until = maintenanceEnd(flags.for, on);
+    const until = maintenanceEnd(flags.for, on, await clusterTimeMs(this.client(flags)));
     const ends = !on || until !== undefined;
     // Only the installed daemon can share services with Pacemaker. Any other socket is a development daemon's.
     const isInstalled = !this.fileOf(flags) && this.client(flags).socketPath === DEFAULT_SOCKET;

@@ -1,4 +1,10 @@
-import { type EditResult, editConfiguration, fetchConfiguration, takeFlags } from '@holdfast/admin';
+import {
+  clusterTimeMs,
+  type EditResult,
+  editConfiguration,
+  fetchConfiguration,
+  takeFlags,
+} from '@holdfast/admin';
 import { type ControlClient, lacksMajority } from '@holdfast/client';
 import {
   createCibFile,
@@ -107,6 +113,7 @@ export class Pcs extends EditCommand {
     const agent = await resolveAgent(client, translation.agent);
     const { done = 'done', stops = [], waitFor = [], nodes = [] } = translation;
     const named = await this.#members(flags, nodes);
+    const nowMs = await clusterTimeMs(client);
     let stopped: readonly string[] = [];
     let warning: string | undefined;
     const edit = (draft: ConfigurationDraft): void => {
@@ -115,7 +122,7 @@ export class Pcs extends EditCommand {
         .filter(exists)
         .flatMap((id) => primitivesIn(draft, id));
       const before = draft.configuration();
-      translation.edit(draft, agent, named);
+      translation.edit(draft, agent, named, nowMs);
       warning = fencingLossWarning(before, draft.configuration());
     };
     const isIntended = ({ subject }: PreviewStep): boolean => stopped.includes(subject);

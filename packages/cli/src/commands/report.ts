@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { collectSupportBundle, dayBefore, readTime } from '@holdfast/admin';
+import { clusterTimeMs, collectSupportBundle, dayBefore, readTime } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
@@ -34,7 +34,7 @@ export class Report extends HoldfastCommand {
 
   override async run(): Promise<{ readonly archive: string; readonly files: readonly string[] }> {
     const { args, flags } = await this.parse(Report);
-    const nowMs = Date.now();
+    const nowMs = await clusterTimeMs(this.client(flags));
     const sinceMs = flags.since === undefined ? dayBefore(nowMs) : readTime(flags.since, nowMs);
     const untilMs = flags.until === undefined ? nowMs : readTime(flags.until, nowMs);
     const stamp = new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[:T]/g, '-');

@@ -1,4 +1,4 @@
-import { fetchConfiguration } from '@holdfast/admin';
+import { clusterTimeMs, fetchConfiguration } from '@holdfast/admin';
 import type { ApiResponse, ControlClient, PreviewAnswer, StateAnswer, StatusReport } from '@holdfast/client';
 import {
   HoldfastError,
@@ -41,6 +41,8 @@ export class ClientCluster implements Cluster {
   readonly #client: ControlClient;
   readonly #isFile: boolean;
   #snapshot: Snapshot;
+  /** How far the cluster's time is ahead of this host's. */
+  #aheadMs = 0;
 
   private constructor(client: ControlClient, self: string, isFile: boolean, snapshot: Snapshot) {
     this.#client = client;
@@ -51,9 +53,19 @@ export class ClientCluster implements Cluster {
 
   /** @param isFile whether the client is backed by a CIB file @throws HoldfastError */
   static async connect(client: ControlClient, isFile = false): Promise<ClientCluster> {
-    const [{ answeredBy }, state] = await Promise.all([client.status(), fetchState(client, isFile)]);
+    const [{ answeredBy }, state, aheadMs] = await Promise.all([
+      client.status(),
+      fetchState(client, isFile),
+      clusterTimeMs(client).then((timeMs) => timeMs - Date.now()),
+    ]);
     const configuration = await fetchShownConfiguration(client, state.isCurrent);
-    return new ClientCluster(client, answeredBy, isFile, { ...state, configuration });
+    const cluster = new ClientCluster(client, answeredBy, isFile, { ...state, configuration });
+    cluster.#aheadMs = aheadMs;
+    return cluster;
+  }
+
+  timeMs(): number {
+    return Date.now() + this.#aheadMs;
   }
 
   nodes(): readonly ClusterNode[] {

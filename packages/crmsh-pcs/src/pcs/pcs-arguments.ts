@@ -37,7 +37,13 @@ export interface ResolvedAgent {
 
 /** A configuration change that has no single equivalent Holdfast command. */
 export interface PcsEdit {
-  readonly edit: (draft: ConfigurationDraft, agent: ResolvedAgent, nodes: readonly string[]) => void;
+  /** @param nowMs the cluster's time, from which a lifetime counts */
+  readonly edit: (
+    draft: ConfigurationDraft,
+    agent: ResolvedAgent,
+    nodes: readonly string[],
+    nowMs?: number,
+  ) => void;
   /** The agent name as typed, if the edit needs an agent's metadata. */
   readonly agent?: string;
   /** Message printed when the edit is applied. @default done */

@@ -42,9 +42,9 @@ function translatePromotedMove(command: string, args: readonly string[]): PcsTra
   const lifetime = args.flatMap((each) => lifetimeOf(each) ?? [])[0];
   return {
     nodes: [node],
-    edit: (draft: ConfigurationDraft) => {
+    edit: (draft, _agent, _named, nowMs = Date.now()) => {
       refuseUnlessPromotable(draft, id);
-      const place = { node, role: 'Promoted', ...expiryOf(lifetime) };
+      const place = { node, role: 'Promoted', ...expiryOf(lifetime, nowMs) };
       if (command === 'ban') return banNode(draft, id, place);
       clearMoves(draft, id);
       preferNode(draft, id, place);

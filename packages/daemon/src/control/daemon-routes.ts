@@ -117,7 +117,8 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     ...historyRoutes(history, access),
     ...dashboardAuthRoutes({
       member: () => membership.running,
-      access: access,
+      access,
+      timeMs: () => membership.running.seen.timeMs?.() ?? Date.now(),
       send: sendWithAuthor,
     }),
     ...drillRoutes(

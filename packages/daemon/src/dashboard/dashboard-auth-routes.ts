@@ -20,6 +20,8 @@ export interface DashboardAuthRouteOptions {
   /** @throws HoldfastError NOT_A_MEMBER, MEMBER_STARTING */
   readonly member: () => Pick<Member, 'pageTokens' | 'pageAuthority' | 'configuration'>;
   readonly access: AccessControl;
+  /** Returns the cluster's time, in epoch milliseconds. */
+  readonly timeMs: () => number;
   /** Sends a request to the node on behalf of a client. */
   readonly send: (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 }
@@ -33,7 +35,7 @@ const MAX_VALIDITY_MS = 366 * 86_400_000;
 export function dashboardAuthRoutes(
   options: DashboardAuthRouteOptions,
 ): Readonly<Record<string, ControlHandler>> {
-  const { member, access, send } = options;
+  const { member, access, send, timeMs } = options;
   return {
     [CONTROL_PATHS.pageTokens]: async (_, { peer }) => {
       await access.requireFullRead(peer, 'list dashboard tokens');
@@ -46,7 +48,7 @@ export function dashboardAuthRoutes(
       const name = fields.text('name');
       const roles = fields.texts('roles');
       validateUserAndRoles(member().configuration?.configuration, { name, roles });
-      const madeAtMs = Date.now();
+      const madeAtMs = timeMs();
       const expiresAtMs = madeAtMs + fields.count('validMs', 30 * 86_400_000, MAX_VALIDITY_MS);
       const token = PREFIX + randomBytes(TOKEN_BYTES).toString('base64url');
       const id = randomBytes(4).toString('hex');
@@ -67,7 +69,7 @@ export function dashboardAuthRoutes(
       // Dashboard users never get the CA's private key, whatever their role.
       if (peer?.visitor) throw new HoldfastError('ACCESS_DENIED', { user: peer.visitor.name, problem });
       const { pageAuthority: known } = member();
-      if (known && known.signsUntilMs > Date.now()) return { ok: true, value: known };
+      if (known && known.signsUntilMs > timeMs()) return { ok: true, value: known };
       const fields = new RequestFields(body);
       const authority = {
         certificate: fields.text('certificate'),

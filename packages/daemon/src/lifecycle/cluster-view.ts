@@ -5,6 +5,7 @@ import { type Cluster, type FenceQueryRunner, lastChangeIn } from '@holdfast/pac
 import { type ApiRequest, type ApiResponse, errorResponse, type MemberReach } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';
 import { checkXmlCharacters } from '../control/xml-characters.ts';
+import { SYSTEM_CLOCK } from '../member/monotonic-clock.ts';
 import type { NodeCore } from '../member/node-core.ts';
 
 /** The node components from which the cluster view is built. */
@@ -44,6 +45,7 @@ export function createClusterView({
     configuration: () => core.configuration?.() ?? EMPTY_REVISIONED_CONFIGURATION,
     attributesOf: (node) => core.attributesOf?.(node) ?? {},
     status: () => newestStatus(checkedRequest, first.name),
+    timeMs: () => core.inspect().timeAt?.(SYSTEM_CLOCK.nowMs()) ?? Date.now(),
     lastChange: () => lastChangeIn(core.audits?.() ?? []),
     reach: async () => reach(),
     ping,

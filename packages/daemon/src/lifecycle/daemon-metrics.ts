@@ -67,11 +67,15 @@ export class DaemonMetrics {
    * Updates the downtime metrics from a status published by the leader, which may be this node. Returns the status and
    * the outages that it ends, or undefined if the payload is not the newest status.
    */
-  onGossip(topic: string, payload: unknown): { report: StatusReport; outages: Outage[] } | undefined {
+  onGossip(
+    topic: string,
+    payload: unknown,
+    wallMs = Date.now(),
+  ): { report: StatusReport; outages: Outage[] } | undefined {
     const report = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
     if (!report || (this.#newest && isOutdated(report, this.#newest))) return undefined;
     this.#newest = report;
-    return { report, outages: this.#downtime.observe(report, performance.now(), Date.now()) };
+    return { report, outages: this.#downtime.observe(report, performance.now(), wallMs) };
   }
 
   /** Wraps a store so that its write latency is measured. */

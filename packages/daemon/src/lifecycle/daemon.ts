@@ -76,10 +76,13 @@ export class Daemon {
   constructor(options: DaemonOptions) {
     const { configuration } = options;
     this.#options = options;
-    this.events = new EventSource({ logger: options.logger, wallMs: Date.now });
+    this.events = new EventSource({ logger: options.logger, wallMs: () => this.#timeMs() });
     this.#paths = statePaths(configuration.stateDir, configuration.socket);
     if (configuration.development.control) this.#dropped = new DroppedPeers(configuration.stateDir);
-    this.#watch = new WatchStreams({ status: () => this.#request({ kind: 'status' }), wallMs: Date.now });
+    this.#watch = new WatchStreams({
+      status: () => this.#request({ kind: 'status' }),
+      wallMs: () => this.#timeMs(),
+    });
     const users = new SystemUsers();
     this.#access = new AccessControl({
       configuration: () => this.#membership.member?.configuration,
@@ -120,7 +123,7 @@ export class Daemon {
       watch: this.#watch,
       maySendLarge: (peer) => this.#access.requireFullWrite(peer, 'send a request of this size'),
       mayWatch: (peer) => this.#access.requireWatch(peer),
-      visitorOf: (token) => authenticateToken(token, this.#membership.running, Date.now()),
+      visitorOf: (token) => authenticateToken(token, this.#membership.running, this.#timeMs()),
       logger: options.logger,
       socketGroup: options.socketGroup ?? null,
     });
@@ -248,9 +251,15 @@ export class Daemon {
       addresses: configuration.links.map((link) => link.advertise),
       commands: this.#paths.commands,
       development: this.#dropped !== undefined,
+      clusterTimeMs: this.#timeMs(),
       timing: timingOf(configuration),
       ...(member ? { reach: member.reach() } : {}),
     };
+  }
+
+  /** Returns the cluster's time, or this host's outside a cluster. */
+  #timeMs(): number {
+    return Math.round(this.#membership.member?.seen.timeMs?.() ?? Date.now());
   }
 
   #log(level: LogRecord['level'], event: string, message: string): void {

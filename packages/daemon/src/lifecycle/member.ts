@@ -365,7 +365,7 @@ export class Member implements MeasuredMember {
 
   /** Passes on what this node or another has published. */
   #observeGossip(topic: string, payload: unknown): void {
-    const status = this.#options.metrics.onGossip(topic, payload);
+    const status = this.#options.metrics.onGossip(topic, payload, this.seen.timeMs?.());
     if (status) this.#incidents.onStatus(status.report, status.outages);
     else this.#incidents.onGossip(topic, payload);
   }

@@ -14,6 +14,7 @@ function ask(
 ) {
   const asked: unknown[] = [];
   const routes = dashboardAuthRoutes({
+    timeMs: Date.now,
     member: () => ({ pageTokens: [], pageAuthority: known, configuration: undefined }),
     access: {
       requireFullWrite: async () => undefined,

@@ -56,8 +56,11 @@ export class FenceExecutor {
   }
 
   nextDeadlineMs(): number {
-    const { fenceRuns, nowMs, wallMs } = this.#context;
-    return Math.min(this.#leaderlessDueMs(), nowMs + (fenceRuns.interrupted?.endsAtMs ?? NEVER) - wallMs);
+    const { fenceRuns, nowMs, clock } = this.#context;
+    return Math.min(
+      this.#leaderlessDueMs(),
+      nowMs + (fenceRuns.interrupted?.endsAtMs ?? NEVER) - clock.hostTimeAt(nowMs),
+    );
   }
 
   #leaderlessDueMs(): number {
@@ -71,7 +74,8 @@ export class FenceExecutor {
    * a leader may be fencing the target again, and power from one of two supplies would void its confirmation.
    */
   #completeInterrupted(): void {
-    const { fenceRuns, replica, wallMs } = this.#context;
+    const { fenceRuns, replica, clock, nowMs } = this.#context;
+    const wallMs = clock.hostTimeAt(nowMs);
     const reboot = fenceRuns.interrupted;
     if (!reboot || wallMs < reboot.endsAtMs) return;
     const { leader, soleVoterNeeds } = replica.consensus;

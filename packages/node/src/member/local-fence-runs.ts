@@ -1,6 +1,7 @@
 import type { ProofMethod } from '@holdfast/fencing';
 import type { StoreOperation } from '@holdfast/ports';
 import type { FencingNote } from '@holdfast/protocol';
+import type { ClusterClock } from '../cluster-clock.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
 interface Run {
@@ -46,7 +47,7 @@ export class LocalFenceRuns {
   started(
     runId: number,
     note: Omit<Run, 'untilMs' | 'done' | 'tookMs'>,
-    { nowMs, wallMs }: { nowMs: number; wallMs: number },
+    { nowMs, clock }: { nowMs: number; clock: Pick<ClusterClock, 'hostTimeAt'> },
     timeoutMs: number,
   ): void {
     const run = { ...note, untilMs: nowMs + timeoutMs, done: false, tookMs: 0 };
@@ -55,7 +56,8 @@ export class LocalFenceRuns {
     if (!powerOn) return;
     this.interrupted = undefined;
     this.#stored = run;
-    const value = { target, targetIncarnation, powerOn, endsAtMs: wallMs + timeoutMs };
+    // The next incarnation reads this before it knows the cluster's time.
+    const value = { target, targetIncarnation, powerOn, endsAtMs: clock.hostTimeAt(nowMs) + timeoutMs };
     this.#persist([{ op: 'put', key: REBOOT_KEY, value }]);
   }
 

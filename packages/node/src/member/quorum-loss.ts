@@ -2,7 +2,7 @@ import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
 import { isLimited } from '../replicated/possibly-active.ts';
-import { overdueTicket, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
+import { overdueTicket, ticketTimeMs, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
@@ -67,7 +67,7 @@ export class QuorumLoss {
     }
     const { slots } = this.#operations;
     const hasLostTicket =
-      overdueTicket(replica.state, wallMs) !== undefined ||
+      overdueTicket(replica.state, ticketTimeMs(this.#context)) !== undefined ||
       withdrawnTicketUses(this.#context, slots, { hasLease: false }).length > 0;
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     tie.resourceAction = this.#resourceAction(policy);
@@ -142,13 +142,13 @@ export class QuorumLoss {
    * site does not fence; during an election, `ExpiryEnforcer` stops only what needs the ticket.
    */
   #stopAtMs(): number {
-    const { replica, timing, wallMs } = this.#context;
+    const { replica, timing } = this.#context;
     const unsafe = replica.facts.value('unsafe-recovery');
     const delayMs = replica.facts.value('no-quorum-delay') ?? (unsafe ? 0 : timing.detectionMs);
     const contactUntilMs = unsafe
       ? Number.NEGATIVE_INFINITY
       : majorityContactMs(this.#context) + timing.leaseMs;
-    if (overdueTicket(replica.state, wallMs) !== undefined)
+    if (overdueTicket(replica.state, ticketTimeMs(this.#context)) !== undefined)
       return Math.max(this.#lease.untilMs, this.#firstLeaseMs, contactUntilMs);
     // A restarted daemon needs time to connect before it may give up the services of its predecessor.
     const connectMs = Number.isFinite(this.#lease.untilMs) ? 0 : timing.linksReturnMs;

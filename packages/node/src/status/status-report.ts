@@ -14,6 +14,7 @@ import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { isMerelyExpired } from '../replicated/member-record.ts';
 import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
+import { clockWarnings } from './clock-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
@@ -204,7 +205,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         nodes: [name],
       });
   }
-  found.push(...dlmWarnings(context), ...timingWarnings(context));
+  found.push(...dlmWarnings(context), ...timingWarnings(context), ...clockWarnings(context));
   for (const name of state.members.keys()) {
     const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });

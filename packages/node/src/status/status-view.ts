@@ -22,6 +22,7 @@ export interface StatusView
     >;
   };
   readonly membership: Part<'membership', 'peer' | 'stateOf'>;
+  readonly clock: Part<'clock', 'readings'>;
   readonly fenceSetup: Part<'fenceSetup', 'enabled' | 'action' | 'devices'>;
   readonly maintenanceScope: Part<'maintenanceScope', 'coversNode'>;
   readonly autonomy: Part<'autonomy', 'isFencingSuspended'>;

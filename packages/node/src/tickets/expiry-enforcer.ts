@@ -4,7 +4,7 @@ import type { LocalMember } from '../member/local-member.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from '../member/stop-timeout.ts';
 import type { NodeContext } from '../node-context.ts';
-import { withdrawnTicketUses } from './lost-tickets.ts';
+import { ticketTimeMs, withdrawnTicketUses } from './lost-tickets.ts';
 
 /** How long the leader may leave this node without a stop or demotion before the node acts by itself. */
 const LEADER_GRACE_MS = 5000;
@@ -31,10 +31,11 @@ export class ExpiryEnforcer {
 
   advance(): void {
     const { replica, outbox, nowMs, wallMs } = this.#context;
+    const timeMs = ticketTimeMs(this.#context);
     const { slots } = this.#operations;
     const expiries = new Map<string, number>();
     for (const ticket of replica.state.siteTickets.list) {
-      const expiryMs = ticketLapse(ticket) ? wallMs : ticketExpiryMs(ticket);
+      const expiryMs = ticketLapse(ticket) ? timeMs : ticketExpiryMs(ticket);
       if (expiryMs !== undefined) expiries.set(ticket.id, expiryMs);
     }
     const uses =
@@ -42,7 +43,7 @@ export class ExpiryEnforcer {
         ? withdrawnTicketUses(this.#context, slots, { hasLease: this.#lease.holds(nowMs) })
         : [];
     this.#pollAtMs = uses.length > 0 ? nowMs + POLL_MS : NEVER;
-    const overdue = uses.filter(({ id }) => (expiries.get(id) ?? NEVER) <= wallMs);
+    const overdue = uses.filter(({ id }) => (expiries.get(id) ?? NEVER) <= timeMs);
     if (overdue.length === 0) {
       this.#actAtMs = NEVER;
       this.#tried.clear();

@@ -5,6 +5,14 @@ import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
 /**
+ * Returns the time by which tickets expire: the cluster's or this host's, whichever is later. Even a majority of this
+ * site's clocks may be wrong, and a ticket that is held too long lets two sites run its resources.
+ */
+export function ticketTimeMs({ clock, nowMs, wallMs }: NodeContext): number {
+  return Math.max(wallMs, clock.hostTimeAt(nowMs));
+}
+
+/**
  * Returns a ticket that a constraint names and whose grant has expired without being revoked. Only a leader can revoke
  * or renew a grant, so a node without quorum must assume that another site takes over.
  */
@@ -24,10 +32,12 @@ export interface TicketUse extends TicketNeed {
 
 /** Returns the managed instances here that need a ticket which the site has given up, most recently started first. */
 export function withdrawnTicketUses(
-  { replica, autonomy, options, wallMs }: NodeContext,
+  context: NodeContext,
   slots: Pick<ResourceSlots, 'possiblyActive' | 'mayBePromoted'>,
   { hasLease }: { readonly hasLease: boolean },
 ): TicketUse[] {
+  const { replica, autonomy, options } = context;
+  const wallMs = ticketTimeMs(context);
   const { siteTickets, holders } = replica.state;
   const { configuration } = replica.state.configuration;
   // While there is a leader, only its clock decides that a grant has expired.

@@ -11,6 +11,7 @@ import type { Hello, MemberReport } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
+import { ticketTimeMs } from './lost-tickets.ts';
 
 /** The parts of the leader that the revoker needs. */
 export interface RevokerParts {
@@ -84,17 +85,19 @@ export class TicketRevoker {
   advance(): void {
     if (this.#isRevoking) return;
     const granted = this.#granted();
-    const expired = granted.filter((each) => isGrantOverdue(each, this.#context.wallMs));
+    const expired = granted.filter((each) => isGrantOverdue(each, ticketTimeMs(this.#context)));
     if (expired.length > 0) this.#revoke(expired, 'expiry');
     else if (!this.#isSettled) this.#settle(granted);
   }
 
   nextDeadlineMs(): number {
     if (this.#isRevoking) return NEVER;
-    const { nowMs, wallMs, timing } = this.#context;
+    const { nowMs, timing } = this.#context;
     if (!this.#isSettled) return nowMs + timing.heartbeatMs;
     const expiryMs = Math.min(...this.#granted().map((each) => ticketExpiryMs(each) ?? NEVER));
-    return expiryMs === NEVER ? NEVER : nowMs + Math.max(1, Math.min(POLL_MS, expiryMs - wallMs));
+    return expiryMs === NEVER
+      ? NEVER
+      : nowMs + Math.max(1, Math.min(POLL_MS, expiryMs - ticketTimeMs(this.#context)));
   }
 
   #granted(): TicketState[] {

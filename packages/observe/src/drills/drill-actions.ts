@@ -36,6 +36,11 @@ export class DrillActions {
     return `${this.#by.user}@${this.#by.host}`;
   }
 
+  /** Returns the cluster's time, in epoch milliseconds. */
+  timeMs(): number {
+    return this.#cluster.timeMs?.() ?? Date.now();
+  }
+
   status(): Promise<StatusReport> {
     return this.#cluster.status();
   }

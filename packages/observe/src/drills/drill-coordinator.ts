@@ -78,7 +78,7 @@ export class DrillCoordinator {
     // Called only for validation: it throws if the probe is invalid.
     probeOf(probe, { runner: this.#options.runner, monitor: async () => false });
     if (when === undefined) return this.#startDrill(spec, by);
-    const entry = { ...spec, when, zone: zone ?? ownZone(), by, handledMs: Date.now() };
+    const entry = { ...spec, when, zone: zone ?? ownZone(), by, handledMs: this.#timeMs() };
     const name = `${resource}-${kind}`;
     const planned = plannedDrill(name, entry);
     if (!planned) throw new HoldfastError('DRILL_REFUSED', { problem: `"${when}" is in the past` });
@@ -262,9 +262,13 @@ export class DrillCoordinator {
     this.#log(reportOf(own, { outcome: 'interrupted', reason, differences }));
   }
 
+  #timeMs(): number {
+    return this.#options.seen.timeMs?.() ?? Date.now();
+  }
+
   /** Starts a scheduled drill if it is due. Returns whether it started. */
   async #startIfDue(name: string, entry: CalendarRecord): Promise<boolean> {
-    const due = dueNow(entry, Date.now());
+    const due = dueNow(entry, this.#timeMs());
     if (!due) return false;
     const { dueMs, isMissed, handledMs } = due;
     let isMine = false;

@@ -125,7 +125,7 @@ export class DrillRun {
     if (!lifecycle.send('disturb')) return STOPPED;
     if (kind === 'move')
       await actions.edit((now) =>
-        edited(now, (draft) => banNode(draft, home.resource, constraintOptions(home))),
+        edited(now, (draft) => banNode(draft, home.resource, constraintOptions(home, actions.timeMs()))),
       );
     else if (kind === 'node')
       await actions.send({ kind: 'fence', node: source, action: 'reboot', origin: actions.origin });
@@ -215,7 +215,10 @@ export async function restorePlacement(actions: DrillActions, record: DrillRecor
     return edited(now, (draft) => {
       homes = clear(draft).filter(({ resource }) => movesOf(draft, resource).length === 0);
       for (const home of homes)
-        preferNode(draft, home.resource, { ...constraintOptions(home), ...whilePromotable(home, now) });
+        preferNode(draft, home.resource, {
+          ...constraintOptions(home, actions.timeMs()),
+          ...whilePromotable(home, now),
+        });
     });
   });
   // Fail counts caused by the drill would keep resources off their original nodes.
@@ -255,8 +258,11 @@ export function reportOf(
   return { ...known, tookMs: Date.now() - beganAtMs, silences: [], differences: [], ...result };
 }
 
-function constraintOptions({ node, promoted }: DrillHome): { node: string; role?: string; until: string } {
-  const until = new Date(Date.now() + LIFETIME_MS).toISOString().replace(/\.\d+Z$/, 'Z');
+function constraintOptions(
+  { node, promoted }: DrillHome,
+  nowMs: number,
+): { node: string; role?: string; until: string } {
+  const until = new Date(nowMs + LIFETIME_MS).toISOString().replace(/\.\d+Z$/, 'Z');
   return { node, until, ...(promoted ? { role: 'Promoted' } : {}) };
 }
 

@@ -91,7 +91,7 @@ export class EarlyWarningMonitor {
   onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== WARNINGS_TOPIC || !Array.isArray(payload)) return;
     const texts = payload.filter((each) => typeof each === 'string').slice(0, MAX_TEXTS);
-    this.#peers.set(from, { texts: texts.map((each) => each.slice(0, MAX_CHARS)), atMs: Date.now() });
+    this.#peers.set(from, { texts: texts.map((each) => each.slice(0, MAX_CHARS)), atMs: performance.now() });
   }
 
   /** The early warnings of this node and of every node that has reported recently. */
@@ -103,7 +103,7 @@ export class EarlyWarningMonitor {
         .map(({ name }) => name),
     );
     const others = [...this.#peers].filter(
-      ([name, { atMs }]) => members.has(name) && Date.now() - atMs < PEER_EXPIRY_MS,
+      ([name, { atMs }]) => members.has(name) && performance.now() - atMs < PEER_EXPIRY_MS,
     );
     return [[this.#options.seen().self, { texts: this.#texts }] as const, ...others].flatMap(
       ([node, { texts }]) => texts.map((text) => statusWarning('EARLY_WARNING', text, { nodes: [node] })),

@@ -76,7 +76,7 @@ export class VersionArchive {
   async #write(committed: CommittedChange): Promise<void> {
     const { before, after, isLarge } = committed;
     this.#appendAuditEvent(committed);
-    if (Date.now() < this.#notBeforeMs) return;
+    if (performance.now() < this.#notBeforeMs) return;
     const isDue = this.#charsSince > Math.max(MIN_CHANGE_CHARS, 2 * this.#baseChars);
     if ((this.#newest !== before.counter || isDue) && !(await this.#writeBase(before))) return;
     if (isLarge) {
@@ -102,7 +102,7 @@ export class VersionArchive {
       chars += piece.length;
       if (chars > MAX_CHARS) {
         this.#newest = undefined;
-        this.#notBeforeMs = Date.now() + PAUSE_MS;
+        this.#notBeforeMs = performance.now() + PAUSE_MS;
         return false;
       }
       if (pieces.length % 4 === 0) await setImmediate();

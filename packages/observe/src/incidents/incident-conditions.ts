@@ -75,6 +75,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   BOOTH_SILENT: 'warning',
   EARLY_WARNING: 'outage',
   DRAIN_FAILED: 'outage',
+  CLOCK_SKEW: 'outage',
   DATABASE_DEGRADED: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_DISK_DEGRADED: 'warning',

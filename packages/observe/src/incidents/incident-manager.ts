@@ -19,7 +19,7 @@ import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts'
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
 
 export interface IncidentManagerOptions {
-  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'request'>;
+  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'request' | 'timeMs'>;
   readonly delivery: IncidentDelivery;
   /** The warnings that the daemon adds to the leader's status. */
   readonly warnings: () => readonly StatusWarning[];
@@ -54,7 +54,7 @@ export class IncidentManager {
   readonly #detector = new IncidentDetector(newIncidentId);
   #leader: string | null = null;
   #term = 0;
-  #leaderlessSince = moment();
+  #leaderlessSince: Moment;
   #hasHadLeader = false;
   /** The newest status of the present leader. */
   #status: StatusReport | undefined;
@@ -67,6 +67,7 @@ export class IncidentManager {
 
   constructor(options: IncidentManagerOptions) {
     this.#options = options;
+    this.#leaderlessSince = this.#moment();
     const { seen, delivery, file, publish, logger } = options;
     this.#replicator = new LedgerReplicator({
       file,
@@ -100,7 +101,7 @@ export class IncidentManager {
     if (event.event === 'member-admitted') this.#resync();
     if (event.event !== 'leader-changed') return;
     const { leader, term } = event.fields;
-    if (leader === null && this.#leader !== null) this.#leaderlessSince = moment();
+    if (leader === null && this.#leader !== null) this.#leaderlessSince = this.#moment();
     if (leader !== this.#leader) this.#resign();
     this.#leader = leader;
     this.#term = term;
@@ -148,7 +149,7 @@ export class IncidentManager {
     const own = this.#options.warnings();
     const whole =
       own.length === 0 ? status : { ...status, ...warningFields([...warningsOf(status), ...own]) };
-    this.#detector.observe(whole, open, moment());
+    this.#detector.observe(whole, open, this.#moment());
     if (this.#leader === this.#options.seen.self) this.#act(true);
   }
 
@@ -167,7 +168,7 @@ export class IncidentManager {
   }
 
   #act(hasLeader: boolean): void {
-    const now = moment();
+    const now = this.#moment();
     const { ledger } = this.#replicator;
     if (this.#responsibleSinceMs === undefined) {
       this.#responsibleSinceMs = now.nowMs;
@@ -184,6 +185,10 @@ export class IncidentManager {
     for (const { incident } of changes) this.#logChange(incident, ledger.get(incident.id) === undefined);
     this.#replicator.put(changes);
     this.#notifier.notify(hasLeader);
+  }
+
+  #moment(): Moment {
+    return { nowMs: performance.now(), wallMs: this.#options.seen.timeMs?.() ?? Date.now() };
   }
 
   #resign(): void {
@@ -227,10 +232,6 @@ export class IncidentManager {
 
 function isStopping(status: StatusReport): boolean {
   return warningsOf(status).some(({ code }) => code === 'CLUSTER_STOPPING');
-}
-
-function moment(): Moment {
-  return { nowMs: performance.now(), wallMs: Date.now() };
 }
 
 function newIncidentId(): string {

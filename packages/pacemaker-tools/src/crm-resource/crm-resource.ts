@@ -232,7 +232,7 @@ async function execute(
       : undefined;
   const text = await commitDraft(cluster, (draft) => {
     if (command === 'clear') return clearConstraints(given, { cluster, draft, resource });
-    if (target) return moveOrBan(given, { draft, resource, ...target });
+    if (target) return moveOrBan(given, { cluster, draft, resource, ...target });
     return changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
   });
   return succeed(given.has('quiet') ? '' : text);

@@ -79,10 +79,10 @@ export async function moveTargetOf(
 /** Adds the location constraints for a move or ban to the draft. Returns the message to print. */
 export function moveOrBan(
   given: GivenOptions,
-  { draft, resource, command, node, from }: Omit<Subject, 'cluster'> & MoveTarget,
+  { cluster, draft, resource, command, node, from }: Subject & MoveTarget,
 ): string {
   const { id } = resource;
-  const until = untilOf(given.get('lifetime'));
+  const until = untilOf(given.get('lifetime'), cluster.timeMs?.() ?? Date.now());
   // Only a move ignores `--promoted` for a resource that is not promotable. A ban without the role would stop the
   // resource.
   const isIgnored = given.has('promoted') && command === 'move' && !canBePromoted(draft, id);
@@ -110,10 +110,10 @@ export function moveOrBan(
 }
 
 /** Converts an ISO 8601 lifetime to the time at which it expires. @throws CommandFailure */
-function untilOf(lifetime: string | undefined): string | undefined {
+function untilOf(lifetime: string | undefined, nowMs: number): string | undefined {
   if (lifetime === undefined) return undefined;
   const duration = parseCalendarDuration(lifetime);
-  if (duration) return formatUtc(addDuration(Math.floor(Date.now() / 1000), duration));
+  if (duration) return formatUtc(addDuration(Math.floor(nowMs / 1000), duration));
   throw new CommandFailure(
     EXIT.usage,
     `Invalid duration specified: ${lifetime}\nUse an ISO 8601 duration, such as PT1H (one hour) or P1D (one day)`,

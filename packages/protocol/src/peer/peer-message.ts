@@ -12,6 +12,8 @@ export interface ConsensusPart {
 export interface MembershipPart {
   readonly kind: 'membership';
   readonly body: unknown;
+  /** With a heartbeat, the sender's wall clock in epoch milliseconds. Absent before version 0.11.0. */
+  readonly wallMs?: number;
 }
 
 /** A node's request to the leader, sent with heartbeats, for a lease that starts at `sentAtMs`. */

@@ -79,7 +79,7 @@ const pledge = lenient({ term: count, votedFor: nullable(name), index: count, en
 
 const message = byField('kind', {
   consensus: lenient({ body: lenient({}) }),
-  membership: lenient({ body: lenient({}) }),
+  membership: lenient({ body: lenient({}), wallMs: optional(number) }),
   leaseAsk: lenient({ incarnation: count, sentAtMs: number }),
   lease: lenient({ term: count, incarnation: count, sentAtMs: number, quorumOffsetMs: number }),
   hello: lenient({

@@ -1,4 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
+import { clusterTimeMs, type EditResult } from '@holdfast/admin';
 import { setNodeSwitch } from '@holdfast/formats';
 import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../../command/duration-flag.ts';
 import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
@@ -13,7 +13,7 @@ export class NodeMaintenance extends NodeEditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(NodeMaintenance);
-    const until = maintenanceEnd(flags.for, true);
+    const until = maintenanceEnd(flags.for, true, await clusterTimeMs(this.client(flags)));
     const node = await this.nodeNamed(flags, args.node);
     await this.guardExpiringTickets(flags, { node });
     return this.change(

@@ -1,4 +1,5 @@
 import {
+  clusterTimeMs,
   type EditResult,
   expiryOf,
   knownNodeName,
@@ -30,7 +31,7 @@ export class ResourceBan extends ResourceCommand {
     const node = args.node === undefined ? nodesOf(status, args.id)[0] : knownNodeName(status, args.node);
     if (node === undefined)
       throw new HoldfastError('USAGE', { problem: `${args.id} is not running: specify a node` });
-    const expiry = expiryOf(flags.for);
+    const expiry = expiryOf(flags.for, await clusterTimeMs(client));
     const edit = await this.change(
       flags,
       (draft) => banNode(draft, args.id, { node, ...expiry }),

@@ -1,4 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
+import { clusterTimeMs, type EditResult } from '@holdfast/admin';
 import { setResourceMaintenance } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../../command/duration-flag.ts';
@@ -22,7 +22,7 @@ export class ResourceMaintenance extends EditCommand {
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourceMaintenance);
     const on = args.state !== 'off';
-    const until = maintenanceEnd(flags.for, on);
+    const until = maintenanceEnd(flags.for, on, await clusterTimeMs(this.client(flags)));
     if (on) await this.guardExpiringTickets(flags, { resource: args.id });
     return this.change(
       flags,

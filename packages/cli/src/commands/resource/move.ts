@@ -1,4 +1,5 @@
 import {
+  clusterTimeMs,
   type Destination,
   editConfiguration,
   expiryOf,
@@ -66,7 +67,7 @@ export class ResourceMove extends ResourceCommand {
       ...(source ? { source } : {}),
     };
     let before: readonly Statement[] = [];
-    const expiry = expiryOf(flags.for);
+    const expiry = expiryOf(flags.for, await clusterTimeMs(client));
     const place = (draft: ConfigurationDraft): void => {
       before = movesOf(draft, id);
       clearMoves(draft, id);

@@ -1,0 +1,10 @@
+import { clockSkews } from '@holdfast/model';
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import type { StatusView } from './status-view.ts';
+
+/** Returns a warning for each wall clock that the others contradict. */
+export function clockWarnings({ clock, nowMs }: StatusView): StatusWarning[] {
+  return clockSkews(clock.readings(nowMs)).map(({ nodes, text }) =>
+    statusWarning('CLOCK_SKEW', `The clocks differ: ${text}. Check chrony or systemd-timesyncd.`, { nodes }),
+  );
+}
