@@ -75,7 +75,7 @@ await buildAgents();
 
 /**
  * Writes the shell script that starts the daemon. It limits malloc to two arenas to save memory. It enlarges the libuv
- * thread pool, because a hung disk blocks one thread each for the store, history, log and measurements. It trusts the
+ * thread pool, of which DNS may block half, and hung disks one thread for each part that uses files. It trusts the
  * system CAs for self-hosted object stores; older Node.js versions ignore that variable.
  * @param {string} bundle
  */
@@ -85,7 +85,7 @@ function writeLauncher(bundle) {
   const text = `#!/bin/sh
 here=$(dirname "$(readlink -f "$0")")
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-2}"
-export UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE:-8}"
+export UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE:-16}"
 export NODE_USE_SYSTEM_CA="\${NODE_USE_SYSTEM_CA:-1}"
 ${FIND_NODE}exec "$node" "$here/${file}.mjs" "$@"
 `;
