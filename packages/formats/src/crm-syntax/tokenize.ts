@@ -34,6 +34,10 @@ export function tokenize(source: string, sourceName?: string): TokenizedStatemen
   return new Tokenizer(source, sourceName).statements();
 }
 
+/** More than any configuration within `LIMITS` has. A text beyond these would take gigabytes to parse. */
+const MAX_STATEMENTS = 2 * (LIMITS.objects + LIMITS.primitives);
+const MAX_TOKENS = 10 * LIMITS.listLength;
+
 // Patterns for runs of characters that have no special meaning in their context.
 const PLAIN = /[^\s"'\\]+/y;
 const BLANKS = /[^\S\n]+/y;
@@ -70,7 +74,8 @@ class Tokenizer {
       }
       const statement = this.#statement(comments);
       if (statement.tokens.length === 0) continue;
-      found.push(statement);
+      if (found.push(statement) > MAX_STATEMENTS)
+        throw this.#error(`the input has more than ${MAX_STATEMENTS} statements`, statement.end);
       comments = [];
     }
     return found;
@@ -90,7 +95,8 @@ class Tokenizer {
       const token = this.#token();
       if (token.text === '#' && !token.quoted)
         throw this.#error('a comment must be on its own line, above the statement', token);
-      tokens.push(token);
+      if (tokens.push(token) > MAX_TOKENS)
+        throw this.#error(`the statement has more than ${MAX_TOKENS} words`, token);
       end = this.#position();
       if (tokens.length === 1 && tokens[0]?.text.toLowerCase() === 'xml') {
         rest = this.#continuedLine();

@@ -15,7 +15,7 @@ import { DraftObjects } from './draft-objects.ts';
 import { isSet } from './moved-options.ts';
 import { noSuchObject } from './no-such-object.ts';
 import { type PutContext, type PutMode, putStatement, setIdOf } from './put-statement.ts';
-import { rejectDuplicates } from './reject-duplicates.ts';
+import { rejectDuplicates, rejectTooMany } from './reject-duplicates.ts';
 import { rejectInvalidId } from './reject-invalid-id.ts';
 import {
   type ContainerStatement,
@@ -134,6 +134,7 @@ export class ConfigurationDraft {
    * @throws HoldfastError as `put`, or if an object is defined twice
    */
   update(statements: readonly ParsedStatement[], mode: 'create' | 'update' = 'update'): void {
+    rejectTooMany(statements);
     rejectDuplicates(statements);
     this.#putAll(statements, mode, mode === 'update' ? this.#emptyContainers(statements) : new Map());
     rejectDanglingTemplates(this.#objects);
@@ -150,6 +151,7 @@ export class ConfigurationDraft {
     statements: readonly ParsedStatement[],
     { keepsOptions = false }: { readonly keepsOptions?: boolean } = {},
   ): void {
+    rejectTooMany(statements);
     rejectDuplicates(statements);
     const wanted = new Set(
       statements.map(({ statement }) =>

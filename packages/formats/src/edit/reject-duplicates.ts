@@ -1,6 +1,6 @@
-import { entityId, HoldfastError, type TextPosition } from '@holdfast/model';
+import { entityId, HoldfastError, LIMITS, type TextPosition } from '@holdfast/model';
 import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
-import { keyOf } from './statement-objects.ts';
+import { isContainer, keyOf, membersOf } from './statement-objects.ts';
 
 /** Statement kinds that may be repeated, because each occurrence adds to the previous ones. */
 const CUMULATIVE_KINDS: ReadonlySet<Statement['kind']> = new Set([
@@ -26,6 +26,16 @@ export function rejectDuplicates(statements: readonly ParsedStatement[]): void {
       }
       seen.set(key, { text, position });
     }
+}
+
+/** Throws CONFIG_INVALID if an input defines too many objects. Validation would find that only after many seconds. */
+export function rejectTooMany(statements: readonly ParsedStatement[]): void {
+  const keys = new Set(statements.flatMap(({ statement }) => objectsOf(statement).map(({ key }) => key)));
+  for (const { statement } of statements)
+    if (isContainer(statement)) for (const member of membersOf(statement)) keys.delete(member);
+  if (keys.size <= LIMITS.objects) return;
+  const problem = `the input has ${keys.size} objects; the limit is ${LIMITS.objects}`;
+  throw new HoldfastError('CONFIG_INVALID', { problem });
 }
 
 /** Returns the top-level objects that a statement defines. Members nested in XML may also have their own statements. */
