@@ -23,7 +23,13 @@ export {
 } from './configuration/installed-agents.ts';
 export { optionOrDefault } from './configuration/option-defaults.ts';
 export { primitivesIn } from './configuration/primitives-in.ts';
-export { readInput, readSecretInput, readStandardInput, readTextFile } from './configuration/read-input.ts';
+export {
+  readFileBytes,
+  readInput,
+  readSecretInput,
+  readStandardInput,
+  readTextFile,
+} from './configuration/read-input.ts';
 export { redundancyWarnings } from './configuration/redundancy-warnings.ts';
 export { type Destination, refuseImpossibleMove } from './configuration/refuse-impossible-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';

@@ -6,6 +6,7 @@ import {
   type Configuration,
   diffConfigurations,
   HoldfastError,
+  LIMITS,
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import { configurationDifference } from '../history/configuration-difference.ts';
@@ -63,8 +64,15 @@ export class ConfigurationFiles {
   }
 
   async #read(): Promise<void> {
-    for (const file of await filesAt(this.#path))
-      this.#texts.set(file === '-' ? 'standard input' : file, await readInput(file));
+    let size = 0;
+    for (const file of await filesAt(this.#path)) {
+      const text = await readInput(file);
+      size += text.length;
+      // The parser limits each file, but a directory may have any number of them.
+      if (this.#texts.size > 0 && size > LIMITS.sourceTextBytes)
+        throw new HoldfastError('CONFIG_TOO_LARGE', { size, limit: LIMITS.sourceTextBytes });
+      this.#texts.set(file === '-' ? 'standard input' : file, text);
+    }
     this.#statements = [...this.#texts].flatMap(([source, text]) => readStatements(text, { source }));
     if (this.#statements.length > 0) return;
     const what = this.#texts.size === 0 ? '*.crm files' : 'statements';

@@ -1,4 +1,4 @@
-import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { replaceFileSync } from '@holdfast/files';
 import {
@@ -15,6 +15,7 @@ import {
   type RevisionedConfiguration,
   revisionedConfiguration,
 } from '@holdfast/model';
+import { readFileBytes } from '../configuration/read-input.ts';
 
 /** Matches the schemas that can express everything Holdfast writes. Older ones lack the current role names. */
 const SUPPORTED_SCHEMA = /^(pacemaker-(3\.([7-9]|1\d)|[4-9]\.\d+)|none)$/;
@@ -79,8 +80,9 @@ export class CibFile {
     if (known !== undefined) return known;
     let bytes: Buffer;
     try {
-      bytes = readFileSync(this.path);
-    } catch {
+      bytes = readFileBytes(this.path);
+    } catch (error) {
+      if (error instanceof HoldfastError) throw error;
       throw new HoldfastError('FILE_UNREADABLE', { path: this.path });
     }
     const text = decodeText(bytes, this.path);

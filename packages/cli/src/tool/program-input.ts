@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { readStandardInput } from '@holdfast/admin';
+import { readFileBytes, readStandardInput } from '@holdfast/admin';
 
 /**
  * Supplies input files to a Pacemaker-compatible program, which reads them synchronously before changing anything. If
@@ -11,7 +10,7 @@ export class ProgramInput {
 
   /** Returns the text of a file, or for `-` of standard input. */
   readonly read = (path: string): string => {
-    if (path !== '-') return readFileSync(path, 'utf8');
+    if (path !== '-') return readFileBytes(path).toString('utf8');
     this.#isWanted = true;
     if (this.#text === undefined) throw new Error('standard input has not been read yet');
     return this.#text;
