@@ -63,12 +63,13 @@ export class History {
   readonly #inputs: InputArchive;
   readonly #replicator: HistoryReplicator;
   readonly #catchUp: CatchUp;
+  readonly #lane = new SerialQueue();
 
   constructor(options: HistoryOptions) {
     this.#options = options;
     const { folder, self, source, peers } = options;
     const onProblem = (problem: string) => this.#logProblem(problem);
-    const lane = new SerialQueue();
+    const lane = this.#lane;
     const journal = (name: 'events' | 'versions' | 'attributes' | 'drills') =>
       new Journal({ folder, name, totalBytes: LIMITS[name], lane, onProblem });
     this.#events = journal('events');
@@ -156,7 +157,7 @@ export class History {
     const packed = await this.#inputs.read(transition);
     const found = packed ?? (await this.#fetchFromPeers({ kind: 'input', transition }, fromBase64));
     if (!found) throw new HoldfastError('NOT_KEPT', { kind: 'transition', id: transition });
-    return new JsonText([await unpackText(found)]);
+    return new JsonText([await this.#lane.run(() => unpackText(found))]);
   }
 
   /** Fetches a configuration version from any node, as `VersionReport` JSON. @throws HoldfastError */
