@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OneTimeUrlAuthenticator } from '../src/server/authenticator.ts';
@@ -66,6 +68,28 @@ async function signedIn(): Promise<Record<string, string>> {
   const { text } = await send('POST /api/session', {}, { secret });
   return { authorization: `Bearer ${JSON.parse(text).key}` };
 }
+
+describe('a request to the dashboard whose body is still to come', () => {
+  /** Announces a body and returns the code of the error that arrives without it. */
+  async function refusalOf(path: string, bytes: number): Promise<unknown> {
+    const headers = { ...(await signedIn()), 'content-length': bytes };
+    const outgoing = request({ host: '127.0.0.1', port, method: 'POST', path, headers, agent: false });
+    outgoing.flushHeaders();
+    const [incoming] = await once(outgoing, 'response');
+    const { code } = (await json(incoming)) as { code: string };
+    outgoing.destroy();
+    return code;
+  }
+
+  it.each(['session', 'forecast', 'deed', 'resource/why', 'resource/details', 'configuration/open'])(
+    'is refused by /api/%s if it is too large',
+    async (path) => expect(await refusalOf(`/api/${path}`, 100_000)).toBe('REQUEST_TOO_LARGE'),
+  );
+
+  it.each(['preview', 'apply'])('is refused by %s unless the daemon confirms write access', async (path) => {
+    expect(await refusalOf(`/api/configuration/${path}`, 100_000)).toBe('NOT_CONNECTED');
+  });
+});
 
 describe('the dashboard server', () => {
   it('serves the dashboard with a Content Security Policy that allows only its own files', async () => {

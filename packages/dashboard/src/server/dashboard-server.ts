@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { HoldfastError } from '@holdfast/client';
+import { ControlClient, HoldfastError } from '@holdfast/client';
 import { actionArguments, commandText, parseAction, parseName } from '../actions/operator-action.ts';
 import type { Connection } from '../tasks/tasks.ts';
 import type { Authenticator, DashboardUser } from './authenticator.ts';
@@ -12,11 +12,13 @@ import type { TaskRunner } from './task-runner.ts';
 
 /** Size limit of a request body. It is small because bodies contain only names and keys. */
 const LIMIT_BYTES = 8 * 1024;
-/** Size limit of a body with the text of the configuration. Only signed-in users can send one. */
+/** Size limit of a body with the text of the configuration. Only users who may change it can send one. */
 const TEXT_LIMIT_BYTES = 4 * 1024 * 1024;
 
 /** Reads a JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */
 async function readJsonBody(request: IncomingMessage, limit = LIMIT_BYTES): Promise<unknown> {
+  if (Number(request.headers['content-length']) > limit)
+    throw new HoldfastError('REQUEST_TOO_LARGE', { limit });
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
@@ -29,6 +31,11 @@ async function readJsonBody(request: IncomingMessage, limit = LIMIT_BYTES): Prom
   } catch {
     throw new HoldfastError('REQUEST_INVALID', { problem: 'the body is not JSON' });
   }
+}
+
+/** Has the daemon check an empty change, which it refuses to a user who may change nothing. @throws HoldfastError */
+async function requireWriteAccess(connection: Connection): Promise<void> {
+  await new ControlClient(connection).change({ change: { operations: [] }, dryRun: true, force: true });
 }
 
 export interface DashboardServerOptions {
@@ -85,10 +92,12 @@ export class DashboardServer {
   }
 
   #handleApi(route: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const respond = (compute: (connection: Connection, body: unknown) => Promise<unknown>, limit?: number) =>
+    const respond = (compute: (connection: Connection, body: unknown) => Promise<unknown>, isEdit = false) =>
       this.#withUser(request, response, async (dashboardUser) => {
-        const body = await readJsonBody(request, limit);
-        return sendJson(response, 200, await compute(this.#connectionOf(dashboardUser), body));
+        const connection = this.#connectionOf(dashboardUser);
+        if (isEdit) await requireWriteAccess(connection);
+        const body = await readJsonBody(request, isEdit ? TEXT_LIMIT_BYTES : LIMIT_BYTES);
+        return sendJson(response, 200, await compute(connection, body));
       });
     switch (route) {
       case 'GET /api/entrance':
@@ -112,9 +121,9 @@ export class DashboardServer {
       case 'POST /api/configuration/open':
         return respond((connection) => this.#edits.open(connection));
       case 'POST /api/configuration/preview':
-        return respond((connection, body) => this.#edits.preview(connection, body), TEXT_LIMIT_BYTES);
+        return respond((connection, body) => this.#edits.preview(connection, body), true);
       case 'POST /api/configuration/apply':
-        return respond((connection, body) => this.#edits.apply(connection, body), TEXT_LIMIT_BYTES);
+        return respond((connection, body) => this.#edits.apply(connection, body), true);
       default:
         request.resume();
         return sendJson(response, 404, { message: 'Not found.' });

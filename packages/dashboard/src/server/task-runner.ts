@@ -12,6 +12,8 @@ import type {
 const MAX_TASKS = 6;
 const MAX_TASKS_PER_USER = 3;
 const TIMEOUT_MS = 120_000;
+/** The heap of one task. Without a limit, a task could take the memory of the host's services. */
+const MEMORY_MB = 512;
 
 /**
  * Runs each task in a thread of its own. Parsing a large configuration and computing a transition take seconds, during
@@ -19,15 +21,17 @@ const TIMEOUT_MS = 120_000;
  */
 export class TaskRunner {
   readonly #program: URL;
+  readonly #memoryMb: number;
   /** The user token of each running task. */
   readonly #running: (string | undefined)[] = [];
 
   /** @param program the bundle of `tasks/main.ts` */
-  constructor(program: URL) {
+  constructor(program: URL, memoryMb = MEMORY_MB) {
     this.#program = program;
+    this.#memoryMb = memoryMb;
   }
 
-  /** @throws HoldfastError TOO_MANY_REQUESTS, or the error of the task */
+  /** @throws HoldfastError TOO_MANY_REQUESTS, REQUEST_INVALID if the task needs too much memory, or the error of the task */
   async run<Name extends TaskName>(
     name: Name,
     connection: Connection,
@@ -45,7 +49,8 @@ export class TaskRunner {
   }
 
   async #runInThread(request: TaskRequest): Promise<TaskResponse> {
-    const worker = new Worker(this.#program, { workerData: request });
+    const resourceLimits = { maxOldGenerationSizeMb: this.#memoryMb, maxYoungGenerationSizeMb: 16 };
+    const worker = new Worker(this.#program, { workerData: request, resourceLimits });
     let timer: NodeJS.Timeout | undefined;
     try {
       return await new Promise((resolve, reject) => {
@@ -55,6 +60,10 @@ export class TaskRunner {
         );
         worker.once('message', resolve).on('error', reject);
       });
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
+      const problem = `it needs more than the dashboard's limit of ${this.#memoryMb} MiB of memory. Use the holdfast command instead`;
+      throw new HoldfastError('REQUEST_INVALID', { problem });
     } finally {
       clearTimeout(timer);
       void worker.terminate();

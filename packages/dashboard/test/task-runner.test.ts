@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { TaskRunner } from '../src/server/task-runner.ts';
+
+const PROGRAM = `import { parentPort, workerData } from 'node:worker_threads';
+for (const kept = []; workerData.input === 'greedy'; ) kept.push(Array(1000).fill(kept.length));
+parentPort.postMessage({ value: 'done' });`;
+
+test('a task that exceeds its memory is refused, and others still run', async () => {
+  const runner = new TaskRunner(new URL(`data:text/javascript,${encodeURIComponent(PROGRAM)}`), 16);
+  const run = (input: string) => runner.run('resourceDetails', { socketPath: '', token: 'ann' }, input);
+  await expect(run('greedy')).rejects.toThrow('limit of 16 MiB');
+  expect(await run('modest')).toBe('done');
+});
