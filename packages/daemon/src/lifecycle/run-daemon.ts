@@ -8,6 +8,7 @@ import { Daemon } from './daemon.ts';
 import { asDiskError } from './disk-error.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 import { ServiceManager } from './service-manager.ts';
+import { shareNameLookups } from './shared-name-lookups.ts';
 
 /** A detection timeout below this needs real-time scheduling. Milliseconds. */
 const REAL_TIME_BELOW_MS = 1000;
@@ -20,6 +21,7 @@ const REAL_TIME_BELOW_MS = 1000;
 export async function runDaemon(configurationPath: string, adapters: MemberAdapters): Promise<void> {
   let logger: DaemonLogger | undefined;
   const manager = new ServiceManager();
+  shareNameLookups();
   const fatal = (thrown: unknown): never => {
     const error = asDiskError(thrown);
     const exitCode = exitCodeOf(error);
