@@ -18,6 +18,8 @@ export type AccessQuery =
     }
   /** Authorizes a change. The result is its operations, with any parts that the user cannot see restored. */
   | { readonly kind: 'change'; readonly operations: readonly ChangeOperation[] }
+  /** Validates the XPaths of new ACL rules. */
+  | { readonly kind: 'xpaths'; readonly rules: readonly Permission[] }
   /** Requests the status filtered for the user. */
   | { readonly kind: 'status'; readonly status: StatusReport }
   /** Requests the state that Pacemaker's tools display, filtered for the user. */

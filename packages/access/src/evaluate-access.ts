@@ -16,6 +16,7 @@ import { cibTree, configurationIn } from './cib-tree.ts';
 import { EffectivePermissions } from './effective-permissions.ts';
 import { isFullyReadable } from './hidden-parts.ts';
 import { permittedOperations } from './permitted-change.ts';
+import { validateAclXpaths } from './validate-acl-xpaths.ts';
 import { visibleState } from './visible-state.ts';
 import { visibleStatus } from './visible-status.ts';
 
@@ -40,6 +41,9 @@ export function evaluateAccess(
             return refused('create or change drills');
         }
         return permittedOperations(configuration, query.operations, permissions);
+      case 'xpaths':
+        validateAclXpaths(query.rules);
+        return { kind: 'answer', value: null };
       case 'status': {
         const rights = new EffectivePermissions(cibTree(configuration, query.status), permissions);
         if (rights.visible() === undefined) return refused('read the cluster status');

@@ -7,4 +7,4 @@ export { restrictDashboardUser } from './dashboard-permissions.ts';
 export { evaluateAccess } from './evaluate-access.ts';
 export { selectNodes } from './select-nodes.ts';
 export { SerializedConfiguration } from './serialized-configuration.ts';
-export { validateAclXpaths } from './validate-acl-xpaths.ts';
+export { aclRulesIn, validateAclXpaths } from './validate-acl-xpaths.ts';

@@ -1,24 +1,35 @@
-import { HoldfastError } from '@holdfast/model';
-import { readPermission } from './access-rules.ts';
+import { HoldfastError, LIMITS } from '@holdfast/model';
+import { type Permission, readPermission } from './access-rules.ts';
 import { parseXpath } from './select-nodes.ts';
 
 /**
- * Rejects ACL rules with an invalid XPath, because a deny rule with one would deny nothing.
+ * Returns the ACL rules that a change puts, without parsing their XPaths.
  * @param operations the operations of a change, not yet validated
- * @throws HoldfastError CONFIG_INVALID
+ * @throws HoldfastError CONFIG_INVALID if an XPath is too long
  */
-export function validateAclXpaths(operations: unknown): void {
-  if (!Array.isArray(operations)) return;
-  for (const { entity } of operations as { entity?: { kind?: unknown; value?: unknown } }[]) {
-    if (entity?.kind !== 'acl') continue;
+export function aclRulesIn(operations: unknown): Permission[] {
+  if (!Array.isArray(operations)) return [];
+  const rules = (operations as { entity?: { kind?: unknown; value?: unknown } }[]).flatMap(({ entity }) => {
+    if (entity?.kind !== 'acl') return [];
     const { children = [] } = entity.value as Parameters<typeof readPermission>[0];
-    for (const { id, xpath } of children.flatMap(readPermission)) {
-      try {
-        parseXpath(xpath);
-      } catch (error) {
-        const problem = `invalid XPath in ACL rule ${id}: ${(error as Error).message}`;
-        throw new HoldfastError('CONFIG_INVALID', { problem, id });
-      }
+    return children.flatMap(readPermission);
+  });
+  const unfit = rules.find(({ xpath }) => typeof xpath !== 'string' || xpath.length > LIMITS.valueLength);
+  if (unfit) throw invalid(unfit, `it must be a text of at most ${LIMITS.valueLength} characters`);
+  return rules;
+}
+
+/** Rejects an invalid XPath, because a deny rule with one would deny nothing. @throws HoldfastError CONFIG_INVALID */
+export function validateAclXpaths(rules: readonly Permission[]): void {
+  for (const rule of rules) {
+    try {
+      parseXpath(rule.xpath);
+    } catch (error) {
+      throw invalid(rule, (error as Error).message);
     }
   }
+}
+
+function invalid({ id }: Permission, reason: string): HoldfastError {
+  return new HoldfastError('CONFIG_INVALID', { problem: `invalid XPath in ACL rule ${id}: ${reason}`, id });
 }

@@ -1,7 +1,6 @@
 import type { DrillAuthor } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import type { DrillCoordinator } from '../../observe/src/drills/drill-coordinator.ts';
-import type { AccessControl } from '../src/access/access-control.ts';
 import { drillRoutes } from '../src/control/drill-routes.ts';
 
 const body = { resource: 'web', kind: 'move', probe: 'monitor', origin: 'drill web' };
@@ -17,9 +16,8 @@ test.each([
       submit: async () => ({ id: 'web-move-1', runner: 'n2', forecast: [] }),
       cancel: async (name: string) => void cancelled.push(name),
     } as unknown as DrillCoordinator;
-    const access = { requireFullWrite: async () => undefined } as unknown as AccessControl;
     const authorOf = async (): Promise<DrillAuthor> => ({ user: 'alice', host: 'n1', command: 'drill web' });
-    const routes = drillRoutes(() => coordinator, access, authorOf);
+    const routes = drillRoutes(() => coordinator, authorOf);
     const signal = hasGone ? AbortSignal.abort() : new AbortController().signal;
     await routes['POST /v1/drill']?.(body, { peer: null, signal });
     expect(cancelled).toEqual(expected);

@@ -1,6 +1,7 @@
 import {
   ACL_EXEMPT_USERS,
   type AccessQuery,
+  aclRulesIn,
   permissionsOf,
   type RestrictedUser,
   restrictDashboardUser,
@@ -30,21 +31,24 @@ import {
 import type { PeerIdentity } from '../control/peer-identity.ts';
 import type { SystemUsers } from '../control/system-users.ts';
 import type { AccessThread } from './access-thread.ts';
+import { permissionOf, type Requirement } from './route-permissions.ts';
 
 export interface AccessControlOptions {
   /** Returns this node's current configuration; undefined before the node has started. */
   readonly configuration: () => RevisionedConfiguration | undefined;
-  readonly users: SystemUsers;
+  readonly users: Pick<SystemUsers, 'nameOf' | 'groupsOf'>;
   readonly thread: AccessThread;
 }
 
 type SendRequest = (request: ApiRequest) => Promise<ApiResponse>;
 
+/** XPaths up to this total length take about 10 ms to parse. Longer ones are left to the worker thread. */
+const INLINE_XPATH_CHARS = 8192;
+
 /**
  * Enforces the configuration's ACLs (`enable-acl`, roles, targets) on all requests from the control socket. The ACLs
  * apply to the peer user that the kernel reports; an unidentified peer has no permissions. Root, hacluster and the
- * daemon's own user are exempt. Operations outside the CIB (fencing, tokens, stopping nodes) require write access to
- * the whole CIB.
+ * daemon's own user are exempt.
  */
 export class AccessControl {
   readonly #options: AccessControlOptions;
@@ -53,10 +57,35 @@ export class AccessControl {
     this.#options = options;
   }
 
-  /** Authorizes a request, forwards it to the node, and removes from the response what the user may not see. */
-  async request(request: ApiRequest, peer: PeerIdentity | null, send: SendRequest): Promise<ApiResponse> {
-    validateAclXpaths(operationsOf(request));
+  /** Authorizes a route before the body of the request is read. @throws HoldfastError ACCESS_DENIED, NO_LEADER */
+  admit(route: string, peer: PeerIdentity | null): Promise<void> {
+    const { needs, action } = permissionOf(route);
+    return this.require(peer, needs, action);
+  }
+
+  /** @param action names the action in the error @throws HoldfastError ACCESS_DENIED, NO_LEADER */
+  async require(peer: PeerIdentity | null, needs: Requirement, action: string): Promise<void> {
+    if (needs === 'nothing') return;
+    if (needs === 'history' && !this.#options.configuration()?.counter && !(await this.#isExempt(peer)))
+      throw new HoldfastError('NO_LEADER');
     const bound = await this.#restrictedUser(peer);
+    if (bound === undefined) return;
+    const isWriting = needs === 'write' || needs === 'some-write';
+    if (!bound.permissions.some(({ kind }) => kind === 'write' || (kind === 'read' && !isWriting)))
+      throw this.#options.configuration()
+        ? new HoldfastError('ACCESS_DENIED', { user: bound.user, problem: action })
+        : new HoldfastError('NO_LEADER');
+    if (needs === 'some-read' || needs === 'some-write') return;
+    await this.#check(bound, { kind: 'all', right: needs === 'history' ? 'read' : needs }, action);
+  }
+
+  /**
+   * Authorizes the content of a request whose route `admit` has accepted, forwards it to the node, and removes from the
+   * response what the user may not see.
+   */
+  async request(request: ApiRequest, peer: PeerIdentity | null, send: SendRequest): Promise<ApiResponse> {
+    const bound = await this.#restrictedUser(peer);
+    await this.#validateXpaths(request);
     if (bound === undefined) return send(request);
     switch (request.kind) {
       case 'status': {
@@ -85,16 +114,11 @@ export class AccessControl {
           'view placement decisions (requires read access to all resources)',
         );
         return send(request);
-      case 'transition':
-      case 'preview':
-        await this.#check(
-          bound,
-          { kind: 'all', right: 'read' },
-          'view transitions (requires full read access)',
-        );
+      case 'changeStaged':
+        // It shares its route with the changes that need only some write access.
+        await this.#check(bound, { kind: 'all', right: 'write' }, `send "${request.kind}" requests`);
         return send(request);
       default:
-        await this.#check(bound, { kind: 'all', right: 'write' }, `send "${request.kind}" requests`);
         return send(request);
     }
   }
@@ -103,42 +127,6 @@ export class AccessControl {
   async visibleState(peer: PeerIdentity | null, state: StateAnswer): Promise<StateAnswer> {
     const bound = await this.#restrictedUser(peer);
     return bound ? ((await this.#check(bound, { kind: 'state', state })) as StateAnswer) : state;
-  }
-
-  /** Requires write access to the whole CIB, for operations outside it. @throws HoldfastError ACCESS_DENIED */
-  async requireFullWrite(peer: PeerIdentity | null, what: string): Promise<void> {
-    const bound = await this.#restrictedUser(peer);
-    if (bound) await this.#check(bound, { kind: 'all', right: 'write' }, what);
-  }
-
-  /** Requires permission to watch all cluster events. @throws HoldfastError ACCESS_DENIED */
-  async requireWatch(peer: PeerIdentity | null): Promise<void> {
-    const bound = await this.#restrictedUser(peer);
-    if (bound)
-      await this.#check(
-        bound,
-        { kind: 'all', right: 'follow' },
-        'watch cluster events; request the status instead',
-      );
-  }
-
-  /** Requires read access to the whole CIB, for data from any part. @throws HoldfastError ACCESS_DENIED */
-  async requireFullRead(
-    peer: PeerIdentity | null,
-    what = 'read the history or the audit trail',
-  ): Promise<void> {
-    const bound = await this.#restrictedUser(peer);
-    if (bound) await this.#check(bound, { kind: 'all', right: 'read' }, what);
-  }
-
-  /**
-   * Requires full read access for the history. The history is available before this node has received the ACLs, so
-   * until then only exempt users may read it. @throws HoldfastError ACCESS_DENIED, NO_LEADER
-   */
-  async requireHistoryRead(peer: PeerIdentity | null): Promise<void> {
-    if (!this.#options.configuration()?.counter && !(await this.#isExempt(peer)))
-      throw new HoldfastError('NO_LEADER');
-    await this.requireFullRead(peer);
   }
 
   stop(): Promise<void> {
@@ -150,17 +138,33 @@ export class AccessControl {
     if (peer?.visitor) return restrictDashboardUser(configuration, peer.visitor);
     if (!configuration || !isAclEnabled(configuration) || (await this.#isExempt(peer))) return undefined;
     if (peer === null) return { user: '(unidentified)', permissions: [] };
-    const user = await this.#options.users.find(peer.uid);
-    if (user === null) return { user: `with UID ${peer.uid}`, permissions: [] };
-    return { user: user.name, permissions: permissionsOf(configuration, { ...user, user: user.name }) };
+    const { users } = this.#options;
+    try {
+      const user = await users.nameOf(peer.uid);
+      if (user === null) return { user: `with UID ${peer.uid}`, permissions: [] };
+      const hasGroups = configuration.acls.some(({ name }) => name === 'acl_group');
+      const groups = hasGroups ? await users.groupsOf(user) : [];
+      return { user, permissions: permissionsOf(configuration, { user, groups }) };
+    } catch {
+      // Even the user's own roles do not count, because a role of an unknown group may deny what they allow.
+      return { user: `with UID ${peer.uid} (the name service did not respond)`, permissions: [] };
+    }
   }
 
   async #isExempt(peer: PeerIdentity | null): Promise<boolean> {
     if (peer === null) return false;
     if (peer.visitor) return peer.visitor.roles.includes(PAGE_ROLES.operator);
     if (peer.uid === 0 || peer.uid === process.getuid?.()) return true;
-    const user = await this.#options.users.find(peer.uid);
-    return user !== null && ACL_EXEMPT_USERS.includes(user.name);
+    const name = await this.#options.users.nameOf(peer.uid).catch(() => null);
+    return name !== null && ACL_EXEMPT_USERS.includes(name);
+  }
+
+  /** @throws HoldfastError CONFIG_INVALID */
+  async #validateXpaths(request: ApiRequest): Promise<void> {
+    const rules = aclRulesIn(operationsOf(request));
+    if (rules.reduce((chars, { xpath }) => chars + xpath.length, 0) <= INLINE_XPATH_CHARS)
+      validateAclXpaths(rules);
+    else await this.#check({ user: '', permissions: [] }, { kind: 'xpaths', rules });
   }
 
   /** Runs an ACL check; `what` names the action in errors. @throws HoldfastError ACCESS_DENIED and others */

@@ -33,8 +33,8 @@ export interface ControlServerOptions {
   /** Handlers by route, as in CONTROL_PATHS, e.g. `GET /v1/status`. */
   readonly handlers: Readonly<Record<string, ControlHandler>>;
   readonly watch: WatchStreams;
-  /** Authorizes a watch. @throws HoldfastError if the client may not watch */
-  readonly mayWatch?: (peer: PeerIdentity | null) => Promise<void>;
+  /** Authorizes a route, before the body is read. @throws HoldfastError if the client may not use it */
+  readonly admit?: (route: string, peer: PeerIdentity | null) => Promise<void>;
   /** Authorizes a body that is expensive to parse. @throws HoldfastError if the client may not send one */
   readonly maySendLarge?: (peer: PeerIdentity | null) => Promise<void>;
   /** Returns the dashboard user who owns a token. @throws HoldfastError SIGN_IN_REFUSED */
@@ -138,15 +138,17 @@ export class ControlServer {
     response.once('close', () => this.#connections.markIdle(socketOf(request)));
     try {
       const peer = this.#identifyClient(request);
-      if (route === CONTROL_PATHS.watch) {
-        await this.#options.mayWatch?.(peer);
+      const handler = this.#options.handlers[route];
+      if (!handler && route !== CONTROL_PATHS.watch)
+        throw new HoldfastError('REQUEST_INVALID', { problem: `unknown route ${route.slice(0, 200)}` });
+      await this.#options.admit?.(route, peer);
+      // The client has left in the meantime, so neither its body nor the end of its watch would ever arrive.
+      if (request.destroyed) return;
+      if (!handler) {
         this.#connections.markBusy(socketOf(request));
         this.#options.watch.open(response);
         return;
       }
-      const handler = this.#options.handlers[route];
-      if (!handler)
-        throw new HoldfastError('REQUEST_INVALID', { problem: `unknown route ${route.slice(0, 200)}` });
       const body =
         request.method === 'POST'
           ? await this.#bodies.readJson(request, peer?.uid ?? null, () => this.#options.maySendLarge?.(peer))

@@ -48,13 +48,13 @@ export interface DaemonParts {
 
 type SendRequest = (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 
-/** Returns the handlers for all routes of the control API. */
+/** Returns the handlers for all routes of the control API. `AccessControl.admit` has authorized the route. */
 export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, ControlHandler>> {
   const { configuration, adapters, membership, access, history, metrics, report } = parts;
   const sendWithAuthor: SendRequest = async (request, peer) =>
     parts.request(await withAuthor(parts, request, peer));
   const handlers: Record<string, ControlHandler> = {
-    [CONTROL_PATHS.daemon]: async () => ({ ok: true, value: report() }),
+    [CONTROL_PATHS.daemon]: async (_, { peer }) => ({ ok: true, value: await visibleReport(parts, peer) }),
     [CONTROL_PATHS.init]: async (body) => {
       await membership.init(new RequestFields(body));
       return { ok: true, value: report() };
@@ -64,12 +64,10 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.recover]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'force a recovery of the cluster');
       await membership.recover(new RequestFields(body), () => authorFor(parts, peer, 'cluster recover'));
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.token]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'create join tokens');
       const fields = new RequestFields(body);
       const inviter = { member: membership.running, adapters, configuration };
       return createJoinToken(inviter, fields, await authorFor(parts, peer, fields.text('origin')));
@@ -85,12 +83,11 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
         secrets: fields.flag('secrets', false),
         ...fields.optionalText('inspect'),
       };
-      if (query.secrets) await access.requireFullRead(peer, 'check the secrets of the nodes');
-      if (query.inspect !== undefined) await access.requireFullRead(peer, 'inspect the data of a database');
+      if (query.secrets) await access.require(peer, 'read', 'check the secrets of the nodes');
+      if (query.inspect !== undefined) await access.require(peer, 'read', 'inspect the data of a database');
       return { ok: true, value: await membership.running.machines(query) };
     },
-    [CONTROL_PATHS.witnessStore]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'test an object store');
+    [CONTROL_PATHS.witnessStore]: async (body) => {
       const fields = new RequestFields(body);
       const key = { ...fields.optionalText('keyId'), ...fields.optionalText('secret') };
       return {
@@ -99,31 +96,28 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       };
     },
     [CONTROL_PATHS.state]: (_, { peer }) => clusterState(parts, peer),
-    [CONTROL_PATHS.audit]: async (_, { peer }) => {
-      await access.requireFullRead(peer);
-      return { ok: true, value: membership.running.audits };
-    },
-    [CONTROL_PATHS.metrics]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'read the metrics');
-      return { ok: true, value: chunkedString(await metrics.text(membership.member)) };
-    },
-    [CONTROL_PATHS.alertTest]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'send test alerts');
+    [CONTROL_PATHS.audit]: async () => ({ ok: true, value: membership.running.audits }),
+    [CONTROL_PATHS.metrics]: async () => ({
+      ok: true,
+      value: chunkedString(await metrics.text(membership.member)),
+    }),
+    [CONTROL_PATHS.alertTest]: async (body) => {
       const { alert } = new RequestFields(body).optionalText('alert');
       return { ok: true, value: await membership.running.alerts.test(alert) };
     },
     [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
-    [CONTROL_PATHS.images]: (body, { peer }) => pullImage(parts, body, peer),
-    ...historyRoutes(history, access),
+    [CONTROL_PATHS.images]: async (body) => ({
+      ok: true,
+      value: await membership.running.pullImage(readImageRequest(body)),
+    }),
+    ...historyRoutes(history),
     ...dashboardAuthRoutes({
       member: () => membership.running,
-      access,
       timeMs: () => membership.running.seen.timeMs?.() ?? Date.now(),
       send: sendWithAuthor,
     }),
     ...drillRoutes(
       () => membership.running.drills,
-      access,
       (peer, command) => authorFor(parts, peer, command),
     ),
   };
@@ -144,13 +138,17 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
   return handlers;
 }
 
-async function pullImage(
-  { access, membership }: DaemonParts,
-  body: unknown,
+/** Returns the daemon's report, without the nodes and their addresses for a user who may read nothing. */
+async function visibleReport(
+  { access, report }: DaemonParts,
   peer: PeerIdentity | null,
-): Promise<ApiResponse> {
-  await access.requireFullWrite(peer, 'pull container images');
-  return { ok: true, value: await membership.running.pullImage(readImageRequest(body)) };
+): Promise<DaemonReport> {
+  const mayRead = await access.require(peer, 'some-read', 'list the nodes').then(
+    () => true,
+    () => false,
+  );
+  const { reach, ...rest } = report();
+  return mayRead && reach ? { ...rest, reach } : rest;
 }
 
 /** Returns the state that Pacemaker's tools display, as far as the user may read it. */

@@ -1,19 +1,16 @@
 import { type DrillCoordinator, parseDrillSpec } from '@holdfast/observe';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
-import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from './control-server.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { RequestFields } from './request-fields.ts';
 
-/** Returns the drill routes. Starting or stopping a drill requires the same permission as fencing. */
+/** Returns the drill routes. */
 export function drillRoutes(
   drills: () => DrillCoordinator,
-  access: AccessControl,
   authorOf: (peer: PeerIdentity | null, command: string) => Promise<Author>,
 ): Readonly<Record<string, ControlHandler>> {
   return {
     [CONTROL_PATHS.drill]: async (body, { peer, signal }) => {
-      await access.requireFullWrite(peer, 'start or schedule drills');
       const fields = new RequestFields(body);
       const spec = parseDrillSpec({
         resource: fields.text('resource'),
@@ -29,14 +26,10 @@ export function drillRoutes(
       return { ok: true, value };
     },
     [CONTROL_PATHS.drillStop]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'stop drills');
       const fields = new RequestFields(body);
       await drills().cancel(fields.text('name'), await authorOf(peer, fields.text('origin')));
       return { ok: true, value: null };
     },
-    [CONTROL_PATHS.drills]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'list drills');
-      return { ok: true, value: await drills().report() };
-    },
+    [CONTROL_PATHS.drills]: async () => ({ ok: true, value: await drills().report() }),
   };
 }

@@ -1,88 +1,83 @@
-import { createRequire } from 'node:module';
+import { execFile } from 'node:child_process';
 
-/** An operating system user, local or from a directory service. */
-export interface SystemUser {
-  readonly name: string;
-  /** The groups that list the user as a member. The primary group is included only if it lists the user too. */
-  readonly groups: readonly string[];
-}
-
-interface AsyncFunction {
-  async(...values: readonly unknown[]): void;
-}
-interface Koffi {
-  struct(name: string, fields: Readonly<Record<string, string>>): unknown;
-  load(path: null): { func(declaration: string): AsyncFunction };
-}
-
-/** A placeholder gid for getgrouplist(), which always returns the group that it is given. */
-const NO_GROUP = 0xffff_ffff;
-const MAX_GROUPS = 1024;
-const BUFFER_BYTES = 65_536;
-/** How long a lookup is cached, and so the longest delay until a group change takes effect. */
+/** Time limit of one query to the name service. A user's name needs one query, and the groups need two. */
+const QUERY_TIMEOUT_MS = 2500;
+/** Maximum number of concurrent queries. Further ones fail. */
+const MAX_QUERIES = 32;
+/** How long a result or failure is cached, and so the longest delay until a group change takes effect. */
 const CACHE_MS = 10_000;
+/** `getent group` also prints the members, of which a directory service may have many. */
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
+/** The exit code of getent if an entry does not exist. */
+const NOT_FOUND = 2;
 
-/** Looks up users and groups through the C library, off the event loop as directory services can be slow. */
+export interface SystemUsersOptions {
+  /** @default /usr/bin/getent */
+  readonly program?: string;
+  /** @default 2,500 */
+  readonly timeoutMs?: number;
+}
+
+/**
+ * Looks up users and groups, local or from a directory service. The queries run in `getent`, which can be killed. In
+ * this process, a query that hangs would keep a thread of the pool that the store needs, and would even prevent an exit.
+ */
 export class SystemUsers {
-  readonly #cache = new Map<
-    number,
-    { readonly user: Promise<SystemUser | null>; readonly untilMs: number }
-  >();
-  #library: Readonly<Record<'getpwuid_r' | 'getgrgid_r' | 'getgrouplist', AsyncFunction>> | undefined;
+  readonly #options: SystemUsersOptions;
+  readonly #cache = new Map<string, Promise<string[]>>();
+  #running = 0;
 
-  /** Returns the user with this uid, or null if there is none or the lookup fails. */
-  find(uid: number): Promise<SystemUser | null> {
-    const nowMs = performance.now();
-    const known = this.#cache.get(uid);
-    if (known && known.untilMs > nowMs) return known.user;
-    const user = this.#lookUp(uid).catch(() => null);
-    this.#cache.set(uid, { user, untilMs: nowMs + CACHE_MS });
-    return user;
+  constructor(options: SystemUsersOptions = {}) {
+    this.#options = options;
   }
 
-  async #lookUp(uid: number): Promise<SystemUser | null> {
-    this.#library ??= loadLibrary();
-    const { getpwuid_r, getgrgid_r, getgrouplist } = this.#library;
-    const entry: { name?: string } = {};
-    await call(getpwuid_r, uid, entry, Buffer.alloc(BUFFER_BYTES), BUFFER_BYTES, [null]);
-    if (entry.name === undefined || entry.name === null) return null;
-    const ids = new Uint32Array(MAX_GROUPS);
-    const count = [MAX_GROUPS];
-    await call(getgrouplist, entry.name, NO_GROUP, ids, count);
-    const groups: string[] = [];
-    for (const id of ids.slice(0, Math.min(count[0] ?? 0, MAX_GROUPS))) {
-      const group: { name?: string } = {};
-      if (id !== NO_GROUP)
-        await call(getgrgid_r, id, group, Buffer.alloc(BUFFER_BYTES), BUFFER_BYTES, [null]);
-      if (typeof group.name === 'string') groups.push(group.name);
-    }
-    return { name: entry.name, groups };
+  /** Returns the name of a user, or null if there is no such user. Rejects if the name service gives no answer. */
+  async nameOf(uid: number): Promise<string | null> {
+    if (uid === 0) return 'root';
+    const [entry] = await this.#query('passwd', [String(uid)]);
+    return entry === undefined ? null : nameIn(entry);
+  }
+
+  /**
+   * Returns the groups that list the user as a member. The primary group is included only if it lists the user too.
+   * Rejects if the name service gives no answer.
+   */
+  async groupsOf(name: string): Promise<string[]> {
+    const [entry] = await this.#query('initgroups', [name]);
+    if (!entry?.startsWith(name)) throw new Error(`cannot look up the groups of ${name}`);
+    const ids = entry.slice(name.length).match(/\d+/g);
+    return ids ? (await this.#query('group', ids)).map(nameIn) : [];
+  }
+
+  #query(database: string, keys: readonly string[]): Promise<string[]> {
+    const args = ['--', database, ...keys];
+    const id = args.join(' ');
+    const known = this.#cache.get(id);
+    if (known) return known;
+    if (this.#running >= MAX_QUERIES) return Promise.reject(new Error('too many lookups are in progress'));
+    const lines = this.#run(args).finally(() => {
+      this.#running--;
+      setTimeout(() => this.#cache.delete(id), CACHE_MS).unref();
+    });
+    this.#running++;
+    this.#cache.set(id, lines);
+    return lines;
+  }
+
+  #run(args: readonly string[]): Promise<string[]> {
+    const { program = '/usr/bin/getent', timeoutMs: timeout = QUERY_TIMEOUT_MS } = this.#options;
+    return new Promise((resolve, reject) => {
+      const options = { timeout, killSignal: 'SIGKILL', maxBuffer: MAX_OUTPUT_BYTES } as const;
+      const child = execFile(program, args, options, (error, output) => {
+        // After a timeout the output is discarded, even if the program had just exited by itself.
+        if (child.killed || (error && error.code !== NOT_FOUND))
+          reject(error ?? new Error('the lookup timed out'));
+        else resolve(output.split('\n').filter((line) => line !== ''));
+      });
+    });
   }
 }
 
-function loadLibrary() {
-  const koffi = createRequire(import.meta.url)('koffi') as Koffi;
-  const ids = { uid: 'uint32_t', gid: 'uint32_t' };
-  koffi.struct('holdfast_passwd', {
-    name: 'char *',
-    password: 'char *',
-    ...ids,
-    comment: 'char *',
-    home: 'char *',
-    shell: 'char *',
-  });
-  koffi.struct('holdfast_group', { name: 'char *', password: 'char *', gid: 'uint32_t', members: 'void *' });
-  const library = koffi.load(null);
-  const found = 'uint8_t *, size_t, _Out_ void **';
-  return {
-    getpwuid_r: library.func(`int getpwuid_r(uint32_t, _Out_ holdfast_passwd *, ${found})`),
-    getgrgid_r: library.func(`int getgrgid_r(uint32_t, _Out_ holdfast_group *, ${found})`),
-    getgrouplist: library.func('int getgrouplist(const char *, uint32_t, _Out_ uint32_t *, _Inout_ int *)'),
-  };
-}
-
-function call(wanted: AsyncFunction, ...values: readonly unknown[]): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    wanted.async(...values, (error: unknown, result: unknown) => (error ? reject(error) : resolve(result)));
-  });
+function nameIn(entry: string): string {
+  return entry.slice(0, entry.indexOf(':'));
 }

@@ -10,7 +10,6 @@ import {
   type PageTokenReport,
   type PageVisitor,
 } from '@holdfast/protocol';
-import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from '../control/control-server.ts';
 import type { PeerIdentity } from '../control/peer-identity.ts';
 import { RequestFields } from '../control/request-fields.ts';
@@ -19,7 +18,6 @@ import type { Member } from '../lifecycle/member.ts';
 export interface DashboardAuthRouteOptions {
   /** @throws HoldfastError NOT_A_MEMBER, MEMBER_STARTING */
   readonly member: () => Pick<Member, 'pageTokens' | 'pageAuthority' | 'configuration'>;
-  readonly access: AccessControl;
   /** Returns the cluster's time, in epoch milliseconds. */
   readonly timeMs: () => number;
   /** Sends a request to the node on behalf of a client. */
@@ -35,15 +33,13 @@ const MAX_VALIDITY_MS = 366 * 86_400_000;
 export function dashboardAuthRoutes(
   options: DashboardAuthRouteOptions,
 ): Readonly<Record<string, ControlHandler>> {
-  const { member, access, send, timeMs } = options;
+  const { member, send, timeMs } = options;
   return {
-    [CONTROL_PATHS.pageTokens]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'list dashboard tokens');
+    [CONTROL_PATHS.pageTokens]: async () => {
       const value = member().pageTokens.map(({ hash: _hash, ...report }): PageTokenReport => report);
       return { ok: true, value };
     },
     [CONTROL_PATHS.addPageToken]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'create dashboard tokens');
       const fields = new RequestFields(body);
       const name = fields.text('name');
       const roles = fields.texts('roles');
@@ -59,13 +55,11 @@ export function dashboardAuthRoutes(
       return answer.ok ? { ok: true, value } : answer;
     },
     [CONTROL_PATHS.revokePageToken]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'revoke dashboard tokens');
       const fields = new RequestFields(body);
       return send({ kind: 'revokePageToken', id: fields.text('id'), origin: fields.text('origin') }, peer);
     },
     [CONTROL_PATHS.pageAuthority]: async (body, { peer }) => {
       const problem = 'read the private key of the dashboard CA';
-      await access.requireFullWrite(peer, problem);
       // Dashboard users never get the CA's private key, whatever their role.
       if (peer?.visitor) throw new HoldfastError('ACCESS_DENIED', { user: peer.visitor.name, problem });
       const { pageAuthority: known } = member();
@@ -79,15 +73,13 @@ export function dashboardAuthRoutes(
       };
       return send({ kind: 'pageAuthority', authority, origin: fields.text('origin') }, peer);
     },
-    [CONTROL_PATHS.pageAuthorityReport]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'view the dashboard CA');
+    [CONTROL_PATHS.pageAuthorityReport]: async () => {
       const { pageAuthority: known } = member();
       if (!known) return { ok: true, value: null };
       const { key: _key, ...value } = known;
       return { ok: true, value: value satisfies PageAuthorityReport };
     },
     [CONTROL_PATHS.endPageAuthority]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'replace the dashboard CA');
       return send({ kind: 'endPageAuthority', origin: new RequestFields(body).text('origin') }, peer);
     },
     [CONTROL_PATHS.pageVisitor]: async (_, { peer }) => {

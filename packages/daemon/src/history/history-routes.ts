@@ -1,20 +1,13 @@
 import { type History, type JsonText, readHistoryQuery } from '@holdfast/observe';
 import { CONTROL_PATHS } from '@holdfast/protocol';
-import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from '../control/control-server.ts';
 import { RequestFields } from '../control/request-fields.ts';
 
-/** Returns the history routes. They can expose any value, so they require full read access. */
-export function historyRoutes(
-  history: History,
-  access: AccessControl,
-): Readonly<Record<string, ControlHandler>> {
+/** Returns the history routes. */
+export function historyRoutes(history: History): Readonly<Record<string, ControlHandler>> {
   const route =
     (read: (fields: RequestFields) => Promise<JsonText>): ControlHandler =>
-    async (body, { peer }) => {
-      await access.requireHistoryRead(peer);
-      return { ok: true, value: await read(new RequestFields(body)) };
-    };
+    async (body) => ({ ok: true, value: await read(new RequestFields(body)) });
   const most = Number.MAX_SAFE_INTEGER;
   return {
     [CONTROL_PATHS.history]: route((fields) =>

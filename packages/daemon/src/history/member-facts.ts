@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { type Configuration, secretsToSearchFor, textRedactor } from '@holdfast/model';
 import type { FactsRequest } from '@holdfast/observe';
 import type { MemberFacts } from '@holdfast/protocol';
+import { SerialQueue } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { readLog } from '../logging/log-reading.ts';
@@ -11,6 +12,8 @@ import { readLog } from '../logging/log-reading.ts';
 const MEBIBYTE = 1024 * 1024;
 /** Number of log lines redacted before yielding to the event loop. */
 const LINES_PER_CHUNK = 500;
+/** However many reports are requested, a hung log disk blocks only one thread of the pool that the store uses. */
+const FILE_ACCESS = new SerialQueue();
 
 /** Collects host information and the redacted daemon log for a support bundle. */
 export async function memberFacts(
@@ -18,8 +21,8 @@ export async function memberFacts(
   configuration: Configuration | undefined,
   { logChars, ...window }: FactsRequest,
 ): Promise<MemberFacts> {
-  const disk = await statfs(local.stateDir).catch(() => undefined);
-  const { lines, problem } = await readLog(local.logFile, window, logChars);
+  const disk = await FILE_ACCESS.run(() => statfs(local.stateDir)).catch(() => undefined);
+  const { lines, problem } = await FILE_ACCESS.run(() => readLog(local.logFile, window, logChars));
   const redact = textRedactor(secretsToSearchFor(configuration));
   const texts: string[] = [];
   for (let from = 0; from < lines.length; from += LINES_PER_CHUNK) {

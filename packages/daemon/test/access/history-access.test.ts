@@ -6,7 +6,6 @@ import {
 import { expect, test } from 'vitest';
 import { AccessControl } from '../../src/access/access-control.ts';
 import type { AccessThread } from '../../src/access/access-thread.ts';
-import type { SystemUsers } from '../../src/control/system-users.ts';
 
 const NAMES: Readonly<Record<number, string>> = { 4001: 'alice', 4002: 'hacluster' };
 
@@ -15,14 +14,13 @@ async function refusal(
   uid: number | null,
   configuration: RevisionedConfiguration | undefined,
 ): Promise<string | undefined> {
-  const find = async (id: number) => ({ name: NAMES[id] ?? 'somebody', groups: [] });
   const access = new AccessControl({
     configuration: () => configuration,
-    users: { find } as unknown as SystemUsers,
+    users: { nameOf: async (id) => NAMES[id] ?? 'somebody', groupsOf: async () => [] },
     thread: {} as AccessThread,
   });
   try {
-    await access.requireHistoryRead(uid === null ? null : { pid: 1, uid });
+    await access.admit('POST /v1/history', uid === null ? null : { pid: 1, uid });
     return undefined;
   } catch (error) {
     return (error as HoldfastError).code;

@@ -1,6 +1,5 @@
 import { CONTROL_PATHS } from '@holdfast/protocol';
 import { expect, it } from 'vitest';
-import type { AccessControl } from '../../src/access/access-control.ts';
 import type { ControlCall } from '../../src/control/control-server.ts';
 import type { PeerIdentity } from '../../src/control/peer-identity.ts';
 import { dashboardAuthRoutes } from '../../src/dashboard/dashboard-auth-routes.ts';
@@ -16,10 +15,6 @@ function ask(
   const routes = dashboardAuthRoutes({
     timeMs: Date.now,
     member: () => ({ pageTokens: [], pageAuthority: known, configuration: undefined }),
-    access: {
-      requireFullWrite: async () => undefined,
-      requireFullRead: async () => undefined,
-    } as unknown as AccessControl,
     send: async (request) => {
       asked.push(request);
       return { ok: true, value: null };

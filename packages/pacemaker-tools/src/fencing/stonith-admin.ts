@@ -79,7 +79,12 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
     if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
     if (command === 'confirm') {
       const reason = 'stonith_admin --confirm';
-      await sendRequest(cluster, { kind: 'confirmFenced', node, operator: userInfo().username, reason });
+      await sendRequest(cluster, {
+        kind: 'confirmFenced',
+        node,
+        operator: process.getuid?.() === 0 ? 'root' : userInfo().username,
+        reason,
+      });
     } else if (!(await wasFenced(cluster, node, given.get('tolerance')))) {
       await awaitDelay(given.get('delay'));
       const action = command === 'reboot' ? 'reboot' : 'off';
