@@ -55,14 +55,14 @@ export class ClusterNode {
   step(input: NodeInput): readonly NodeOutput[] {
     if (this.#outbox.last) return [];
     this.#nowMs = Math.max(this.#nowMs, input.nowMs);
-    // Messages, the most common input, carry no wall-clock time, so it is derived from the last known offset.
+    // For an input without a wall-clock time, it is derived from the last known offset.
+    if ('wallMs' in input) this.#wallOffsetMs = input.wallMs - input.nowMs;
     if (input.kind === 'message') this.#running?.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
     else this.#stepOther(input);
     return this.#outbox.take();
   }
 
   #stepOther(input: NodeInput): void {
-    if ('wallMs' in input) this.#wallOffsetMs = input.wallMs - input.nowMs;
     if (input.kind === 'start') this.#start(input.stored);
     else if (input.kind === 'persisted') this.#persisted(input.token);
     else if (this.#running) this.#running.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);

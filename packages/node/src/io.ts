@@ -28,6 +28,8 @@ export type NodeInput =
   | {
       readonly kind: 'message';
       readonly nowMs: number;
+      /** An idle follower gets no other input, and would otherwise not notice a step of its clock. */
+      readonly wallMs?: number;
       readonly from: string;
       readonly link: number;
       readonly message: unknown;

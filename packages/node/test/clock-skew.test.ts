@@ -101,7 +101,8 @@ test('the warning names each clock that the others contradict, until they agree 
   ]);
   expect(NODES.map((name) => errorOn(cluster, name))).toEqual([0, 0, 0]);
   step(cluster, 'n1', 0);
-  step(cluster, 'n3', 800);
+  // An idle follower needs no tick, so it must read its clock with messages too.
+  cluster.wallOffsets.set('n3', 800);
   cluster.run(1000);
   expect(skews(cluster)).toEqual([]);
 });

@@ -146,7 +146,7 @@ export class Member implements MeasuredMember {
       onMessage: (from, link, message) => {
         const nowMs = now();
         this.early.onMessage(from, link, message, nowMs);
-        this.#driver.feed({ kind: 'message', nowMs, from, link, message });
+        this.#driver.feed({ kind: 'message', nowMs, wallMs: SYSTEM_CLOCK.wallMs(), from, link, message });
       },
       onGossip: (from, topic, payload) => {
         this.#observeGossip(topic, payload);

@@ -96,7 +96,7 @@ class Tokenizer {
       if (token.text === '#' && !token.quoted)
         throw this.#error('a comment must be on its own line, above the statement', token);
       if (tokens.push(token) > MAX_TOKENS)
-        throw this.#error(`the statement has more than ${MAX_TOKENS} words`, token);
+        throw this.#error(`the statement has more than ${MAX_TOKENS} words`, end);
       end = this.#position();
       if (tokens.length === 1 && tokens[0]?.text.toLowerCase() === 'xml') {
         rest = this.#continuedLine();
