@@ -71,6 +71,7 @@ export class ClusterClock {
     // The peer has not heard from this incarnation yet, so the heartbeat may be of any age.
     if (echoMs < this.#init.nowMs || echoMs > nowMs) return;
     const [earliestMs, latestOriginMs] = [wallMs - nowMs, wallMs - echoMs];
+    if (!this.#peers.has(peer)) this.#chosenMs = Number.NEGATIVE_INFINITY;
     const knownMs = this.#peers.get(peer)?.originMs ?? earliestMs;
     // A heartbeat that was merely delayed fits the earlier estimate, and must not set the time back.
     const originMs = knownMs > earliestMs && knownMs <= latestOriginMs ? knownMs : earliestMs;

@@ -175,3 +175,20 @@ test.each([[['n1']], [['n2', 'n3']]])('a ticket expires on time although %j are 
   cluster.run(4000);
   expect(cluster.where('web')).toEqual([]);
 });
+
+test('a leader with a wrong clock that is elected before it knows another clock ends no maintenance', () => {
+  const cluster = new CrmCluster(WEB);
+  cluster.edit((draft) => setClusterMaintenance(draft, true, dateIn(cluster, HOUR_MS)));
+  for (const name of NODES) cluster.kill(name, true);
+  cluster.wallOffsets.set('n1', YEAR_MS);
+  cluster.decode = (_to, envelope) =>
+    cluster.leader()
+      ? envelope
+      : { ...envelope, parts: envelope.parts.filter(({ kind }) => kind !== 'membership') };
+  cluster.boot('n1');
+  cluster.run(5000);
+  cluster.boot('n2');
+  cluster.run(8000);
+  expect(cluster.leader()?.name).toBe('n1');
+  expect(warnings(cluster, 'CLUSTER_MAINTENANCE')).toHaveLength(1);
+});

@@ -19,10 +19,12 @@ const RETRY_MS = 1000;
 /** Ends timed maintenance with a change of the configuration, so that every node sees the end in its log. */
 export class MaintenanceExpiry {
   readonly #context: NodeContext;
-  #notBeforeMs = 0;
+  #notBeforeMs: number;
 
   constructor(context: NodeContext) {
     this.#context = context;
+    // After a start of the whole cluster, the election can end before heartbeats have shown the other clocks.
+    this.#notBeforeMs = context.nowMs + context.timing.detectionMs;
   }
 
   advance(): void {
