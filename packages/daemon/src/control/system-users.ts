@@ -20,7 +20,7 @@ export interface SystemUsersOptions {
 
 /**
  * Looks up users and groups, local or from a directory service. The queries run in `getent`, which can be killed. In
- * this process, a query that hangs would keep a thread of the pool that the store needs, and would even prevent an exit.
+ * this process, a hung query would keep a thread of the pool that the store needs, and would even prevent an exit.
  */
 export class SystemUsers {
   readonly #options: SystemUsersOptions;

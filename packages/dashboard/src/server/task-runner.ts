@@ -31,7 +31,7 @@ export class TaskRunner {
     this.#memoryMb = memoryMb;
   }
 
-  /** @throws HoldfastError TOO_MANY_REQUESTS, REQUEST_INVALID if the task needs too much memory, or the error of the task */
+  /** @throws HoldfastError TOO_MANY_REQUESTS, REQUEST_INVALID (out of memory), or the error of the task */
   async run<Name extends TaskName>(
     name: Name,
     connection: Connection,
