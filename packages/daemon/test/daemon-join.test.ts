@@ -52,7 +52,7 @@ class JoinOnlyCore implements NodeCore {
     return null;
   }
   inspect(): NodeInspection {
-    throw new Error('not asked for');
+    return { leader: null } as NodeInspection;
   }
 
   #answer(request: ApiRequest, wallMs: number): ApiResponse {

@@ -60,15 +60,20 @@ describe('a journal', () => {
     expect(statSync(directory).mode & 0o777).toBe(0o700);
   });
 
-  test("finds lines slightly newer than their file's mtime, but skips files that are much older", async () => {
-    const journal = open();
-    write(journal, 1_000_000, 1_000_001);
-    await journal.flush();
-    const path = join(directory, readdirSync(directory)[0] ?? '');
-    utimesSync(path, 999.996, 999.996);
-    expect(await numbers(journal, 1_000_000)).toEqual([1_000_000, 1_000_001]);
-    utimesSync(path, 900, 900);
-    expect(await numbers(journal, 1_000_000)).toEqual([]);
+  test('skips a file only if both it and its successor are much older than the wanted lines', async () => {
+    const journal = open({ segmentBytes: 1 });
+    for (const number of [1_000_000, 1_000_001, 1_000_002]) {
+      write(journal, number, number);
+      await journal.flush();
+    }
+    const setTimes = (...seconds: number[]) => {
+      for (const [at, file] of readdirSync(directory).sort().entries())
+        utimesSync(join(directory, file), seconds[at] ?? 0, seconds[at] ?? 0);
+    };
+    setTimes(900, 999.996, 900);
+    expect(await numbers(journal, 1_000_000)).toHaveLength(3);
+    setTimes(900, 900, 900);
+    expect(await numbers(journal, 1_000_000)).toEqual([1_000_002]);
   });
 
   test('stays within its size limit by compressing full files and deleting the oldest', async () => {
