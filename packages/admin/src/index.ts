@@ -23,7 +23,13 @@ export {
 } from './configuration/installed-agents.ts';
 export { optionOrDefault } from './configuration/option-defaults.ts';
 export { primitivesIn } from './configuration/primitives-in.ts';
-export { readInput, readSecretInput, readStandardInput, readTextFile } from './configuration/read-input.ts';
+export {
+  readFileBytes,
+  readInput,
+  readSecretInput,
+  readStandardInput,
+  readTextFile,
+} from './configuration/read-input.ts';
 export { redundancyWarnings } from './configuration/redundancy-warnings.ts';
 export { type Destination, refuseImpossibleMove } from './configuration/refuse-impossible-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';
@@ -32,6 +38,7 @@ export { withEverythingStopped, withoutFailures, withoutNode } from './configura
 export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
+export { clusterTimeMs } from './configuration/timed-edit.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';

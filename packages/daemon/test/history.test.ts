@@ -337,6 +337,8 @@ test('the input of a transition is stored without passwords, and can be read fro
   await expect
     .poll(async () => parse(await n2.history.input('3.12')))
     .toMatchObject({ header: { 'have-quorum': '1' } });
+  await n1.history.giveUpSpace();
+  expect(readdirSync(join(directory, 'n1/inputs'))).toEqual([]);
   await n1.history.stop();
 });
 

@@ -22,6 +22,7 @@ import { StalledVoter } from './authority/stalled-voter.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
+import { ClusterClock } from './cluster-clock.ts';
 import { DirtyFlags } from './dirty-flags.ts';
 import { ErrorBoundaries } from './error-boundaries.ts';
 import { FenceSetup } from './fence-setup.ts';
@@ -136,6 +137,7 @@ export class RunningNode {
     const fenceRuns = new LocalFenceRuns(stored.records, (batch) => persist(batch, () => undefined));
     const dirtyFlags = new DirtyFlags();
     const mesh = new Mesh(replica, self);
+    const clock = new ClusterClock({ self, timing, state: replica.state, nowMs, wallMs });
     const base = { options, timing, outbox, replica, membership, mesh, random, incarnation, nowMs, wallMs };
     const tie = {
       sinceMs: undefined,
@@ -163,7 +165,7 @@ export class RunningNode {
       (record) => outbox.emit({ kind: 'log', record }),
       () => context.nowMs,
     );
-    const parts = { lifecycle, maintenanceScope, autonomy, fenceSetup, boundaries };
+    const parts = { clock, lifecycle, maintenanceScope, autonomy, fenceSetup, boundaries };
     const context: NodeContext = { ...base, ...shared, ...parts };
     this.#context = context;
     const memory = new PersistedNodeState({
@@ -261,7 +263,7 @@ export class RunningNode {
 
   handle(input: NodeInput, nowMs: number, wallMs: number): void {
     this.#context.nowMs = nowMs;
-    this.#context.wallMs = wallMs;
+    this.#context.wallMs = this.#context.clock.advance(nowMs, wallMs);
     if (this.#rollback.isOutdated) {
       this.#rollback.announceOutdated();
       return;
@@ -324,11 +326,11 @@ export class RunningNode {
     const context = this.#context;
     const { replica, outbox, dirtyFlags } = context;
     context.nowMs = nowMs;
-    context.wallMs = wallMs;
+    context.wallMs = context.clock.advance(nowMs, wallMs);
     // A node with an outdated store does nothing but announce that fact.
     if (this.#rollback.isOutdated) return;
     if (nowMs >= this.#dueMs) dirtyFlags.dirty = true;
-    const nowSeconds = Math.floor(wallMs / 1000);
+    const nowSeconds = Math.floor(context.wallMs / 1000);
     if (
       nowSeconds !== replica.ruleTime?.nowSeconds &&
       replica.setRuleTime({ nowSeconds, utcOffsetSeconds: utcOffsetOf(context) })

@@ -22,7 +22,7 @@ export interface StoredState {
 /** Whether a store's disk accepts writes normally, only into the space reserved for the store, or not at all. */
 export type StoreCondition =
   | { readonly state: 'normal' }
-  | { readonly state: 'reserve' | 'refusing'; readonly problem: string };
+  | { readonly state: 'reserve' | 'refusing'; readonly problem: string; readonly isFull: boolean };
 
 /**
  * The durable storage of one node (rules 3 and 16). An implementation verifies every record on opening, never repairs,

@@ -9,11 +9,10 @@ import { LevelStore } from './level-store.ts';
 import { type Expected, openLevel, readCopy } from './open-level.ts';
 import type { ReadResult } from './read-store.ts';
 import { Reserve } from './reserve.ts';
-import { rootCauseMessage, StoreDisk, type StoreDiskParts } from './store-disk.ts';
+import { DISK_FULL, rootCauseMessage, StoreDisk, type StoreDiskParts } from './store-disk.ts';
 import { lockStore } from './store-lock.ts';
 import { STORE_DEFAULTS, type StoreOptions } from './store-options.ts';
 
-const DISK_FULL = /no space left|ENOSPC|quota/i;
 const DISK_REFUSES = /permission denied|not permitted|EACCES|read-only|EROFS|input\/output error|\bEIO\b/i;
 
 /**

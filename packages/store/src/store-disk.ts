@@ -14,6 +14,9 @@ const ROOM = { bytes: 8 * 1024 * 1024, files: 32 };
 /** While the disk seems to have no room, LevelDB is tried at every such retry of a write that is waiting. */
 const BLIND_RETRY = 30;
 
+/** Matches the errors of a full disk. LevelDB passes on only their text. */
+export const DISK_FULL = /no space left|ENOSPC|quota/i;
+
 /** The files of an open store. */
 export interface StoreDiskParts {
   readonly directory: string;
@@ -147,7 +150,10 @@ export class StoreDisk {
     const state = refusal !== undefined ? 'refusing' : this.#level ? 'normal' : 'reserve';
     if (state === this.#state) return;
     this.#state = state;
-    this.#parts.onCondition(state === 'normal' ? { state } : { state, problem: refusal ?? this.#problem });
+    const problem = refusal ?? this.#problem;
+    this.#parts.onCondition(
+      state === 'normal' ? { state } : { state, problem, isFull: DISK_FULL.test(problem) },
+    );
   }
 }
 

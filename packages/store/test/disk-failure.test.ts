@@ -63,7 +63,7 @@ describe('a failing disk', () => {
       await setTimeout(150);
       await store.close();
       expect(conditions).toEqual([
-        { state: 'refusing', problem: expect.stringMatching(/removed or replaced/) },
+        { state: 'refusing', isFull: false, problem: expect.stringMatching(/removed or replaced/) },
       ]);
       expect(await outcome).toMatchObject({ code: 'STORE_WRITE_FAILED' });
       expect(existsSync(path)).toBe(scenario === 'replaced by a copy');

@@ -114,9 +114,7 @@ describe.skipIf(reason)('installing another version under running daemons', () =
     expect((await pids()).slice(1)).toEqual(before.pids.slice(1));
     expect((await status(m2)).failures).toEqual([]);
     // The rebooted node runs the new version, without the old one's files. It can still be downgraded.
-    await m1.type(
-      `ls /var/lib/holdfast/agents/service-web.pid && ! ls -d ${HOME}/0-*`,
-    );
+    await m1.type(`ls /var/lib/holdfast/agents/service-web.pid && ! ls -d ${HOME}/0-*`);
   });
 
   test('a daemon of this version keeps its own helpers and agents after a downgrade', async () => {

@@ -3,6 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { EventSource, History } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { type ApiRequest, type ApiResponse, errorResponse } from '@holdfast/protocol';
+import { expect } from 'vitest';
 import { checkXmlCharacters } from '../../../packages/daemon/src/control/xml-characters.ts';
 import { createClusterView } from '../../../packages/daemon/src/lifecycle/cluster-view.ts';
 import { createDaemonLogger } from '../../../packages/daemon/src/logging/pino-logger.ts';
@@ -23,7 +24,7 @@ export class TextCluster extends CrmCluster {
     this.logFile = join(folder, 'log');
     const logger = createDaemonLogger({ level: 'info', file: this.logFile, base: {}, notifyStatus: String });
     this.logger = logger;
-    const source = new EventSource({ logger, wallMs: Date.now });
+    const source = new EventSource({ onError: (error) => expect.fail(String(error)), wallMs: Date.now });
     const unused = () => Promise.reject(new Error('no other node has a history'));
     const peers = { voters: () => ['n1'], members: () => ['n1'], status: unused, request: unused };
     this.history = new History({ folder, self: 'n1', source, logger, facts: unused, peers });

@@ -72,8 +72,8 @@ export class DaemonMetrics {
   }
 
   /** Updates the downtime metrics from a new status, and returns the outages that it ends. */
-  countDowntime(report: StatusReport): Outage[] {
-    return this.#downtime.observe(report, performance.now(), Date.now());
+  countDowntime(report: StatusReport, wallMs = Date.now()): Outage[] {
+    return this.#downtime.observe(report, performance.now(), wallMs);
   }
 
   /** Wraps a store so that its write latency is measured. */

@@ -86,10 +86,13 @@ export class Daemon {
     this.#options = options;
     this.faults = new NodeFaults(configuration.name, { log: (record) => this.#logFault(record) });
     const onError = (error: unknown) => this.faults.report('the history or the metrics', error);
-    this.events = new EventSource({ onError, wallMs: Date.now });
+    this.events = new EventSource({ onError, wallMs: () => this.#timeMs() });
     this.#paths = statePaths(configuration.stateDir, configuration.socket);
     if (configuration.development.control) this.#dropped = new DroppedPeers(configuration.stateDir);
-    this.#watch = new WatchStreams({ status: () => this.#request({ kind: 'status' }), wallMs: Date.now });
+    this.#watch = new WatchStreams({
+      status: () => this.#request({ kind: 'status' }),
+      wallMs: () => this.#timeMs(),
+    });
     const users = new SystemUsers();
     this.#access = new AccessControl({
       configuration: () => this.#membership.member?.configuration,
@@ -128,9 +131,9 @@ export class Daemon {
         request: (request) => this.#request(request),
       }),
       watch: this.#watch,
-      maySendLarge: (peer) => this.#access.requireFullWrite(peer, 'send a request of this size'),
-      mayWatch: (peer) => this.#access.requireWatch(peer),
-      visitorOf: (token) => authenticateToken(token, this.#membership.running, Date.now()),
+      maySendLarge: (peer) => this.#access.require(peer, 'write', 'send a request of this size'),
+      admit: (route, peer) => this.#access.admit(route, peer),
+      visitorOf: (token) => authenticateToken(token, this.#membership.running, this.#timeMs()),
       logger: options.logger,
       socketGroup: options.socketGroup ?? null,
     });
@@ -272,9 +275,15 @@ export class Daemon {
       addresses: configuration.links.map((link) => link.advertise),
       commands: this.#paths.commands,
       development: this.#dropped !== undefined,
+      clusterTimeMs: this.#timeMs(),
       timing: timingOf(configuration),
       ...(member ? { reach: member.reach() } : {}),
     };
+  }
+
+  /** Returns the cluster's time, or this host's outside a cluster. */
+  #timeMs(): number {
+    return Math.round(this.#membership.member?.seen.timeMs?.() ?? Date.now());
   }
 
   #log(level: LogRecord['level'], event: string, message: string): void {

@@ -92,7 +92,10 @@ export class MemberLifecycle {
     this.#store = await adapters.openStore({
       path: paths.store,
       scratch: dirname(configuration.socket),
-      onCondition: (condition) => shared.faults.onStoreCondition(condition),
+      onCondition: (condition) => {
+        shared.faults.onStoreCondition(condition);
+        if (condition.state === 'refusing' && condition.isFull) void shared.history.giveUpSpace();
+      },
     });
     return this.#store.load();
   }

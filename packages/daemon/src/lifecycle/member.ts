@@ -133,7 +133,7 @@ export class Member implements MeasuredMember {
       onMessage: (from, link, message) => {
         const nowMs = now();
         faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
-        this.#driver.feed({ kind: 'message', nowMs, from, link, message });
+        this.#driver.feed({ kind: 'message', nowMs, wallMs: SYSTEM_CLOCK.wallMs(), from, link, message });
       },
       onGossip: (from, topic, payload) => {
         this.observers.onGossip(from, topic, payload);

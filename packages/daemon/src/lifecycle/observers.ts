@@ -157,7 +157,10 @@ export class Observers {
     faults.guard('incidents', () => {
       const status = metrics.newestStatusIn(topic, payload);
       if (status)
-        this.#incidents.onStatus(status, faults.guard('metrics', () => metrics.countDowntime(status)) ?? []);
+        this.#incidents.onStatus(
+          status,
+          faults.guard('metrics', () => metrics.countDowntime(status, this.#node.seen.timeMs?.())) ?? [],
+        );
       else this.#incidents.onGossip(topic, payload);
     });
   }

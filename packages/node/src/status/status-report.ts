@@ -17,6 +17,7 @@ import { isMerelyExpired } from '../replicated/member-record.ts';
 import { isDiskStalled, stalledAtMs, unwrittenSinceMs } from '../stalled-disks.ts';
 import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
+import { clockWarnings } from './clock-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
@@ -267,7 +268,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         nodes: [name],
       });
   }
-  found.push(...dlmWarnings(context), ...timingWarnings(context));
+  found.push(...dlmWarnings(context), ...timingWarnings(context), ...clockWarnings(context));
   for (const name of state.members.keys()) {
     const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });

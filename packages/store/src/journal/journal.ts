@@ -78,12 +78,20 @@ export class Journal {
     return this.#queue.run(() => this.#write());
   }
 
+  /** Deletes every segment but the current one. */
+  discardOld(): Promise<void> {
+    return this.#queue.run(async () => {
+      for (const { path } of (await this.#files.list()).slice(0, -1)) await rm(path, { force: true });
+    });
+  }
+
   /** Yields the lines of each segment, newest segment first. Lines within a segment are in write order. */
   async *read(sinceMs = 0): AsyncGenerator<readonly JournalLine[]> {
     await this.flush();
     const segments = await this.#queue.run(() => this.#files.list()).catch(() => []);
-    for (const segment of segments.reverse())
-      if (segment.changedMs + MAX_CLOCK_SKEW_MS >= sinceMs)
+    // The host's clock may have been wrong at a segment's last write, so its successor must be too old as well.
+    for (const [at, segment] of [...segments.entries()].reverse())
+      if (Math.max(segment.changedMs, segments[at + 1]?.changedMs ?? sinceMs) + MAX_CLOCK_SKEW_MS >= sinceMs)
         yield await readLinesInChunks(await this.#queue.run(() => this.#files.read(segment)));
   }
 
