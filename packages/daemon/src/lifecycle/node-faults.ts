@@ -1,6 +1,12 @@
 import { ErrorBoundaries } from '@holdfast/node';
 import type { Logger, LogRecord, StoreCondition } from '@holdfast/ports';
-import { type StatusWarning, statusWarning, type WarningCode } from '@holdfast/protocol';
+import {
+  type EventFields,
+  type EventName,
+  type StatusWarning,
+  statusWarning,
+  type WarningCode,
+} from '@holdfast/protocol';
 
 /** Gossip topic on which a node publishes its faults. */
 export const FAULTS_TOPIC = 'faults';
@@ -115,10 +121,11 @@ export class NodeFaults {
     this.#peers.set(from, { warnings, atMs: performance.now() });
     const exit = warnings.find(({ code }) => code === 'DAEMON_EXITED');
     if (!exit || !this.#channel?.recordsExitOf(from)) return;
-    const fields = { node: from, reason: exit.cause ?? '' };
+    const event = 'daemon-exited' satisfies EventName;
+    const fields: EventFields[typeof event] = { node: from, reason: exit.cause ?? '' };
     this.#logger.log({
       level: 'error',
-      event: 'daemon-exited',
+      event,
       message: `the daemon of ${from} exited: ${fields.reason}`,
       fields,
     });

@@ -15,8 +15,8 @@ const REAL_TIME_BELOW_MS = 1000;
 
 /**
  * Runs the daemon in this process, with configuration, logging, signals and exit codes. SIGTERM and SIGINT start a
- * clean shutdown, and a second one exits at once. SIGHUP reopens the log file. An error of the node core, the store or the
- * watchdog logs a fatal record and exits, because a node in an unknown state must not keep running. Other uncaught
+ * clean shutdown, and a second one exits at once. SIGHUP reopens the log file. An error of the node core, the store or
+ * the watchdog logs a fatal record and exits, because a node in an unknown state must not keep running. Other uncaught
  * exceptions are only reported: safety never depends on an adapter making progress, and an exit gets the node fenced.
  */
 export async function runDaemon(configurationPath: string, adapters: MemberAdapters): Promise<void> {

@@ -124,7 +124,7 @@ export class Leadership {
         boundaries
           .attempt('the check for ticket users', () => readCluster(planner.view()))
           ?.instances.some(
-            // Only admitted nodes count: a resource left running on a node without its daemon may have lost power since.
+            // Only admitted nodes count: a node that has left its resources running may have lost power since.
             (each) =>
               usesTicket(each, ticket) &&
               context.replica.state.members.get(each.node ?? '')?.status === 'admitted',

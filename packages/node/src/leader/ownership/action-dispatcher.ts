@@ -139,8 +139,8 @@ export class ActionDispatcher {
   }
 
   /**
-   * Returns whether what is stopped now could be granted a start again. Disks that have become read-only show only at the
-   * next write, so an empty entry is committed first unless one has just been.
+   * Returns whether what is stopped now could be granted a start again. Disks that have become read-only show only at
+   * the next write, so an empty entry is committed first unless one has just been.
    */
   #mayStop(): boolean {
     const { replica, nowMs, timing } = this.#context;
