@@ -53,6 +53,7 @@ async function startCluster(): Promise<{ client: ControlClient; fatal: unknown[]
   });
   const client = new ControlClient({ socketPath: socket, origin: 'test' });
   await client.init({ clusterName: 'test' });
+  await vi.waitFor(async () => expect((await client.status()).leader).toBe('n1'), 20_000);
   return { client, fatal };
 }
 

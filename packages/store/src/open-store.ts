@@ -40,6 +40,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     const { level, read } = await openOrRead(directory, expected, settings.scratch);
     const { sequence } = read.start.head;
     const disk = new StoreDisk({ ...settings, directory, level, mark, reserve, sequence });
+    await disk.allocateReserve();
     return new LevelStore({ ...settings, disk, lock, read });
   } catch (error) {
     for (const each of opened.reverse()) await each.close();

@@ -76,6 +76,13 @@ export class StoreDisk {
     }
   }
 
+  /** Allocates the reserve if it is missing and the disk has room. The store also works without one. */
+  async allocateReserve(): Promise<void> {
+    const { reserve, reserveBytes } = this.#parts;
+    if (reserve.isAllocated || !(await this.#hasRoom(reserveBytes + ROOM.bytes))) return;
+    await this.#queue.run(() => reserve.allocate(reserveBytes)).catch(() => undefined);
+  }
+
   /** Makes a write that the disk refuses fail, instead of waiting. */
   stopWaiting(): void {
     this.#stopped.abort();
@@ -109,12 +116,10 @@ export class StoreDisk {
 
   /** Returns to LevelDB, and creates a missing reserve, as soon as the disk has room. */
   async #keepUp(): Promise<void> {
-    const { reserve, reserveBytes } = this.#parts;
-    do {
+    while (await this.#pause(5)) {
       if (!this.#level && (await this.#hasRoom(ROOM.bytes))) await this.#queue.run(() => this.#reopen());
-      if (!reserve.isAllocated && (await this.#hasRoom(reserveBytes + ROOM.bytes)))
-        await this.#queue.run(() => reserve.allocate(reserveBytes)).catch(() => undefined);
-    } while (await this.#pause(5));
+      await this.allocateReserve();
+    }
   }
 
   async #reopen(): Promise<void> {

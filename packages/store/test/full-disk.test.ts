@@ -43,7 +43,6 @@ async function create(): Promise<Store> {
   const store = await open();
   await store.write([{ op: 'put', key: 'old', value: 1 }]);
   await append(store, 1, 1);
-  await until(() => readFileSync(join(path, 'reserve')).length > 0);
   return store;
 }
 

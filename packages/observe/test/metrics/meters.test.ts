@@ -134,6 +134,7 @@ test('agent runs are measured and passed through unchanged', async () => {
     [1, 2],
     [1, 2],
   ]);
+  await Promise.resolve();
   const labels = '{agent="ocf:heartbeat:IPaddr2",action="monitor"}';
   expect(await lines(meter.families(), /_(count|sum|total|timeout_seconds)\{/)).toEqual([
     `holdfast_agent_duration_seconds_sum${labels} 20.03`,
