@@ -163,3 +163,14 @@ it.each([0, 1])(
       expect(c.where(resource), resource).toEqual([c.names[1 - at]]);
   },
 );
+
+it.each([0, 1])('one of two voters whose disk refuses writes loses a tie (node %i)', (at) => {
+  const c = cluster(2, { shape: 'pair', hosts: 2 });
+  const [sick = '', healthy = ''] = [c.names[at], c.names[1 - at]];
+  c.refuse([sick]);
+  c.busy(10);
+  c.run.lose(() => 1);
+  c.run.run(180_000);
+  expect([c.world.host(healthy).boots, c.world.checkers.findings]).toEqual([1, []]);
+  for (const resource of c.world.design.exclusive) expect(c.where(resource), resource).toEqual([healthy]);
+});

@@ -1,4 +1,5 @@
 import type { Core } from './core.ts';
+import { isDiskHung } from './hung-disk.ts';
 import { previousVoters } from './joint-quorum.ts';
 import { hasCommittedOwnTerm, quorumContactMs } from './leadership.ts';
 import { isReachable } from './membership-change.ts';
@@ -141,6 +142,11 @@ export class ConsensusView {
   /** Time since which no leader has been known, on this member's clock; undefined if one is known. */
   get leaderlessSinceMs(): number | undefined {
     return this.core.leaderlessSinceMs;
+  }
+
+  /** Whether this member's disk has completed no write for so long that it could not record a decision. */
+  get isDiskHung(): boolean {
+    return isDiskHung(this.core);
   }
 
   /** Leader only: time since which pending entries have waited for the commit index to advance. */

@@ -100,3 +100,25 @@ test.each([
   expect(world.where('d')).toHaveLength(1);
   expect([...world.hosts.values()].map(({ boots }) => boots)).toEqual([1, 1, 1]);
 });
+
+test('the forecast does not count the vote of a node whose disk hangs, and reads there fail at once', () => {
+  const world = new InMemoryWorld();
+  world.forecaster = () => [];
+  bootCluster(world, NAMES);
+  world.configure('n1', { resources: [fenceDevice()] });
+  world.run(9000);
+  const leader = world.leader()!;
+  const hung = NAMES.find((name) => name !== leader.name)!;
+  const survivable = () =>
+    leader.node!.status()!.forecast?.flatMap(({ member, quorum }) => (quorum ? member : []));
+  const release = hangDisk(world, hung);
+  world.configure(leader.name, { resources: [fenceDevice(), primitive('web')] });
+  world.run(15_000);
+  expect(survivable()).toEqual([hung]);
+  const read = world.request(hung, { kind: 'configuration' });
+  world.run(100);
+  expect(world.answers.get(read)).toMatchObject({ error: { code: 'STORE_WRITE_FAILED' } });
+  release();
+  world.run(15_000);
+  expect(survivable()).toEqual(NAMES);
+});

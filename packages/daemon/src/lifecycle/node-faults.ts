@@ -47,7 +47,7 @@ export class NodeFaults {
   readonly #self: string;
   readonly #logger: Logger;
   readonly #boundaries: ErrorBoundaries;
-  readonly #peers = new Map<string, { readonly warnings: readonly StatusWarning[]; readonly atMs: number }>();
+  readonly #peers = new Map<string, { warnings: readonly StatusWarning[]; readonly atMs: number }>();
   #store: StoreCondition = { state: 'normal' };
   #exit: StatusWarning | undefined;
   #channel: FaultChannel | undefined;
@@ -83,7 +83,11 @@ export class NodeFaults {
     if (this.#timer === undefined) this.#publishSoon(0);
   }
 
-  onRecord({ event, message }: LogRecord): void {
+  onRecord({ event, message, fields }: LogRecord): void {
+    // The faults of a daemon end with it. Only the reason for its exit still matters.
+    const gone =
+      event === 'peer-restarted' || event === 'peer-left' ? this.#peers.get(String(fields.peer)) : undefined;
+    if (gone) gone.warnings = gone.warnings.filter(({ code }) => code === 'DAEMON_EXITED');
     const part = FAILURE_EVENTS.get(event);
     if (part !== undefined) this.report(part, message);
   }

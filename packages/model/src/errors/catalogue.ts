@@ -378,7 +378,7 @@ export const CATALOGUE = {
   },
   STORE_WRITE_FAILED: {
     what: 'cannot write to disk: {problem}',
-    why: 'the daemon cannot start without saving its state; systemd restarts it until it can write again',
+    why: 'a node can neither start nor apply changes without saving its state; it recovers when the disk does',
     action: 'free up space on the disk that holds the state directory, or repair the disk',
     exitCode: EXIT.unavailable,
   },

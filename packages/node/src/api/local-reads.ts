@@ -39,10 +39,12 @@ export class LocalReads {
       if (replica.appliedIndex >= read.index) {
         const value = new StreamableConfiguration(replica.state.configuration);
         this.#respond(read.requestId, { ok: true, value });
-      } else if (nowMs >= read.deadlineMs || isStalled) {
-        const problem = `this node ${isStalled ? 'cannot write' : 'is behind on'} the replicated log; try another node`;
-        const timeoutMs = Math.round(timing.requestMs - Math.max(0, read.deadlineMs - nowMs));
-        const details = { operation: 'the read', timeoutMs, problem };
+      } else if (isStalled) {
+        const problem = `the disk of ${options.name} accepts no writes, so its configuration is out of date; use another node`;
+        this.#respond(read.requestId, refusal('STORE_WRITE_FAILED', { problem }));
+      } else if (nowMs >= read.deadlineMs) {
+        const problem = 'this node is behind on the replicated log; try another node';
+        const details = { operation: 'the read', timeoutMs: timing.requestMs, problem };
         this.#respond(read.requestId, refusal('TIMEOUT', details));
       } else this.#waiting.push(read);
     }

@@ -19,7 +19,9 @@ export class Autonomy {
 
   /** Whether this node may try to become the sole voter. Claiming a witness object does not itself affect services. */
   get mayBreakTie(): boolean {
-    return this.#lifecycle.state !== 'fenced' && !this.#replica.state.stopAll;
+    const { state, consensus } = this.#replica;
+    // A winner that cannot record its win would only have removed the node that can.
+    return this.#lifecycle.state !== 'fenced' && !state.stopAll && !consensus.isDiskHung;
   }
 
   /** Whether this node may fence its peer in a tie of two voters. */

@@ -8,6 +8,7 @@ import type { FenceCoordinator } from '../leader/fencing/fence-coordinator.ts';
 import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
+import { isDiskStalled } from '../stalled-disks.ts';
 import {
   afterFencing,
   afterLeave,
@@ -153,7 +154,7 @@ export class LossForecaster {
       store && replica.state.featureLevel >= WITNESS_OBJECT_LEVEL && !witnessObjects.problemOf(store);
     return {
       voters,
-      present: new Set(this.#inContact()),
+      present: new Set(this.#writing()),
       claimants: object === undefined ? undefined : new Set(this.#reachingStore()),
       nextClaimants: isUsable ? new Set(voters.map(({ name }) => name)) : undefined,
       isFenceable: (member, by) => this.#isFenceable(member, by),
@@ -180,12 +181,17 @@ export class LossForecaster {
       .map(({ name }) => name);
   }
 
+  /** Returns the nodes that could help to commit a recovery. */
+  #writing(): string[] {
+    return this.#inContact().filter((name) => !isDiskStalled(this.#context, name));
+  }
+
   /** Returns a fingerprint of everything that the forecast depends on. */
   #fingerprint(): string {
     const { state } = this.#context.replica;
     const { reports, hosts } = this.#sources;
     const versions = [state.configIndex, state.memberVersion, reports.planVersion, hosts.health.version];
-    return [...versions, ...this.#inContact(), ...this.#reachingStore()].join(' ');
+    return [...versions, ...this.#inContact(), '', ...this.#writing(), ...this.#reachingStore()].join(' ');
   }
 
   /** Returns the voters that could create the witness object. */

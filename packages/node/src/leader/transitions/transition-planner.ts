@@ -336,7 +336,9 @@ export class TransitionPlanner {
     const members = new Map(this.#context.replica.state.members);
     const record = members.get(member);
     if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
-    return this.view(undefined, { members, reports: this.#parts.reports.without(member) });
+    return this.#stalled.restrict(
+      this.view(undefined, { members, reports: this.#parts.reports.without(member) }),
+    );
   }
 
   /**
