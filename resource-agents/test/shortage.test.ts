@@ -29,14 +29,9 @@ describe.skipIf(isMissing({ root: isRoot }, 'a limit of processes'))('at the lim
 
   afterAll(() => agents.stop());
 
-  /** The number of threads of an agent that has loaded. */
-  const count = `console.log(require('fs').readdirSync('/proc/self/task').length)`;
-  const threads = Number(execFileSync(process.execPath, ['-e', count], { encoding: 'utf8' }));
-
   test.each([
     ['Node.js aborts', 1],
     ['Node.js hangs', 3],
-    ['the agent cannot start the service', threads],
   ])('a start waits while %s', async (_, spare) => {
     const hogs = Array.from({ length: LIMIT - spare }, () =>
       spawn('sleep', ['60'], { uid: USER, gid: USER }),
@@ -50,5 +45,27 @@ describe.skipIf(isMissing({ root: isRoot }, 'a limit of processes'))('at the lim
     expect(await result).toMatchObject({ rcCode: 0 });
     await agents.expectCode('limited:service', 'stop', parameters, 0);
     expect(wasStarted).toBe(false);
+  });
+
+  test('an agent that has loaded waits until it can start its service', async () => {
+    const started = join(home, 'started-late');
+    const source = new URL('../../packages/agent-sdk/src/process/supervised-process.ts', import.meta.url);
+    const script = `
+      const { SupervisedProcess } = await import('${source}');
+      process.setgid(${USER});
+      process.setuid(${USER});
+      console.log('loaded');
+      const service = { command: '/bin/sh', args: ['-c', ': > ${started}'], env: {}, logFile: '${home}/late.log' };
+      await new SupervisedProcess({ pidFile: '${home}/late.pid' }).start(service);`;
+    // The limit does not apply until the agent gives up root. Its threads alone then exceed it.
+    const node = [process.execPath, '--conditions=source', '--input-type=module', '-e', script];
+    const agent = spawn('prlimit', [`--nproc=1:${LIMIT}`, ...node], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const exited = once(agent, 'exit');
+    await once(agent.stdout, 'data');
+    await sleep(1000);
+    const wasStarted = existsSync(started);
+    execFileSync('prlimit', [`--pid=${agent.pid}`, `--nproc=${LIMIT}:`], { uid: USER, gid: USER });
+    expect([wasStarted, await exited]).toEqual([false, [0, null]]);
+    await expect.poll(() => existsSync(started)).toBe(true);
   });
 });

@@ -114,6 +114,8 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
         cause: 'it was lost, and has stopped its resources or been reset by its watchdog',
       }),
     });
+  else if (state === 'unknown' && quorate && status.leader !== null)
+    found.push({ level: 'warning', ...about, text: 'is unreachable', manyText: 'are unreachable' });
   else if (state === 'pending')
     found.push({ level: 'warning', ...about, text: 'is not ready yet', manyText: 'are not ready yet' });
   else if (state === 'online' && failure?.action === 'on' && isStillUsed(failure, status))

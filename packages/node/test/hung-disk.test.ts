@@ -66,7 +66,9 @@ test('the status warns when a majority of nodes is reachable but no majority of 
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(9000);
   const leader = world.leader()!.name;
-  const [hung = '', dead = ''] = NAMES.filter((name) => name !== leader);
+  const followers = NAMES.filter((name) => name !== leader);
+  const dead = world.where('web').find((name) => name !== leader) ?? followers[0]!;
+  const hung = followers.find((name) => name !== dead)!;
   hangDisk(world, hung);
   world.kill(dead, true);
   world.run(25_000);
@@ -75,6 +77,15 @@ test('the status warns when a majority of nodes is reachable but no majority of 
     /Nothing has been committed to the replicated log since 20\S+: too few voters can write to disk to form a majority/,
   );
   expect(warnings).toContain(`The disk of ${hung} has not completed a write`);
+  const { nodes, resources, warningDetails } = world.host(leader).node!.status()!;
+  expect(nodes.find(({ name }) => name === dead)?.state).toBe('unknown');
+  expect(resources.filter((each) => each.nodes.includes(dead)).map(({ role }) => role)).toEqual(['Unknown']);
+  expect(warningDetails).toContainEqual(
+    expect.objectContaining({ code: 'COMMITS_STALLED', level: 'critical' }),
+  );
+  const change = world.configure(leader, { resources: [] });
+  world.run(100);
+  expect(world.answers.get(change)).toMatchObject({ error: { code: 'STORE_WRITE_FAILED' } });
   // The leader stays because its leases keep the watchdogs fed. A stall of shared storage must not reset every host.
   expect(world.leader()?.name).toBe(leader);
 });

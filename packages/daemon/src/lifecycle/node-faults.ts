@@ -160,7 +160,7 @@ export class NodeFaults {
       const text = `The disk of ${self} refuses writes (${store.problem}): resources on that node keep running, but no others are started there, and it cannot vote. Free space on the disk or repair it; the node then recovers by itself.`;
       return [statusWarning('DISK_STALLED', text, about)];
     }
-    const text = `The disk of ${self} ${store.isFull ? 'is full' : 'has refused a write'}, so its store uses the reserve (${store.problem}). Failover still works, but history is lost. Free space on the disk of the state directory.`;
+    const text = `The disk of ${self} ${store.isFull ? 'is full' : 'has refused a write'}, so its store uses the reserve (${store.problem}). Failover still works, but history is lost. ${store.isFull ? 'Free space on' : 'Check'} the disk of the state directory.`;
     return [statusWarning('DISK_FULL', text, about)];
   }
 

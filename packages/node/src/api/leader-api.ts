@@ -206,7 +206,13 @@ export class LeaderApi {
   }
 
   #write(command: ReplicatedCommand, respond: Respond): void {
-    this.#context.replica.propose([command], (outcomes) => respond(commitResponse(outcomes)));
+    const { replica, nowMs, timing } = this.#context;
+    // The request would time out, and then take effect by surprise when the disks recover.
+    if (nowMs - (replica.consensus.commitStalledSinceMs ?? nowMs) >= timing.requestMs)
+      respond(
+        refusal('STORE_WRITE_FAILED', { problem: 'too few voters accept writes, so nothing was changed' }),
+      );
+    else replica.propose([command], (outcomes) => respond(commitResponse(outcomes)));
   }
 
   #cleanup(

@@ -130,9 +130,13 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   const drbd =
     leadership &&
     boundaries.attempt('the status of DRBD', () => drbdHealth(context, leadership.reports, resources));
+  const unreachable = base.nodes.flatMap(({ name, state }) => (state === 'unknown' ? name : []));
   const shown = resources.map((each) =>
     withAwaitedTicket(
-      withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases),
+      withMissingPrimary(
+        withSuspension(unlessUnreachable(each, unreachable), drbd?.warnings ?? []),
+        databases,
+      ),
       tickets,
       awaited,
     ),
@@ -178,6 +182,15 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   return leadership.degradedSince.stamp(joined, context.wallMs);
 }
 
+/** A node's last report proves nothing once the node is unreachable, even if the log cannot record its loss. */
+function unlessUnreachable(resource: ResourceReport, unreachable: readonly string[]): ResourceReport {
+  const promoted = resource.copies?.flatMap(({ node, role }) => (role === 'Promoted' ? node : [])) ?? [];
+  const needed = promoted.length > 0 ? promoted : resource.nodes;
+  if (needed.length === 0 || !needed.every((name) => unreachable.includes(name))) return resource;
+  const reason = `the loss of ${needed.join(', ')} cannot be committed`;
+  return { ...resource, role: 'Unknown', reason };
+}
+
 function nodeReport(context: StatusView, name: string, nodeState: NodeModes | undefined): NodeReport {
   const { replica, membership, options, nowMs } = context;
   const record = replica.state.members.get(name);
@@ -194,7 +207,7 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
   } as const;
   const hasExpired = record?.status === 'fenced' && isMerelyExpired(replica.state.proofs.get(name));
   const state =
-    stateWithoutLeader(context, name) ?? (hasExpired ? 'offline' : states[record?.status ?? 'new']);
+    stateWithStaleLog(context, name) ?? (hasExpired ? 'offline' : states[record?.status ?? 'new']);
   return {
     name,
     peerId: record?.peerId ?? '',
@@ -215,12 +228,13 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
 }
 
 /**
- * Overrides a node's state while there is no leader and the log may be stale. A peer then counts as online only if it
- * is reachable, and this node only if its current incarnation was admitted.
+ * Overrides a node's state while the log may be stale, because there is no leader or nothing can be committed. A peer
+ * then counts as online only if it is reachable, and this node only if its current incarnation was admitted.
  */
-function stateWithoutLeader(context: StatusView, name: string): 'unknown' | 'pending' | undefined {
-  const { replica, membership, options, incarnation } = context;
-  if (replica.consensus.leader !== undefined) return undefined;
+function stateWithStaleLog(context: StatusView, name: string): 'unknown' | 'pending' | undefined {
+  const { replica, membership, options, incarnation, nowMs, timing } = context;
+  const { leader, commitStalledSinceMs = nowMs } = replica.consensus;
+  if (leader !== undefined && nowMs - commitStalledSinceMs < timing.detectionMs) return undefined;
   const record = replica.state.members.get(name);
   const isAdmitted = record?.status === 'admitted';
   if (name === options.name) return isAdmitted && record.incarnation === incarnation ? undefined : 'pending';

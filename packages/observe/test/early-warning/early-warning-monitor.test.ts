@@ -201,8 +201,10 @@ it('warnings from other nodes are included until those nodes fall silent', () =>
   made.onGossip('stranger', WARNINGS_TOPIC, ['buy this']);
   expect(textsOf(made)).toEqual(['n2: the disk is full.']);
   expect(made.warnings()).toMatchObject([{ code: 'EARLY_WARNING', nodes: ['n2'] }]);
-  vi.advanceTimersByTime(4 * MINUTE_MS);
-  expect(textsOf(made)).toEqual([]);
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 4 * MINUTE_MS);
+  const later = textsOf(made);
+  clock.mockRestore();
+  expect(later).toEqual([]);
   made.stop();
 });
 
