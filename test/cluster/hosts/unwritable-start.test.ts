@@ -38,7 +38,7 @@ describe.skipIf(reason)('after a reboot, agents get their directory and their co
     const state = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
     onTestFinished(() => rmSync(state, { recursive: true }));
     const script = `mount -t tmpfs -o noexec tmpfs /run && mount -t tmpfs -o nr_inodes=20 tmpfs "$0" && cd "$0" &&
-      mkdir agents commands operations && echo earlier > agents/.boot-id && ${fault} && exec "$@"`;
+      mkdir agents commands operations && echo earlier > agents/.boot-id && : > agents/.retired && ${fault} && exec "$@"`;
     const node = [process.execPath, '--conditions=source', '--input-type=module', '-e', PROGRAM];
     const output = await run('unshare', ['--mount', 'sh', '-c', script, state, ...node]);
     expect(output).toMatch(/^n1 \/run\/holdfast-node-\w+\/agents$/m);

@@ -143,9 +143,11 @@ describe.each(formats)('a cluster started from the state of a released version, 
     const { outputs } = JSON.parse(textOf('expected.json')) as { outputs: Record<string, string[]> };
     for (const [file, words] of Object.entries(outputs)) {
       if (!file.endsWith('.json') || words.includes('--since')) continue;
-      // Version 0.9.0 printed the secret path of a webhook in the audit log.
-      const text =
-        file === 'audit.json' ? textOf(file).replaceAll(':8080/hook', ':8080/(hidden)') : textOf(file);
+      // Earlier audit logs showed the secret path of a webhook, and the arguments of a drain's command.
+      const masked = textOf(file)
+        .replaceAll(':8080/hook', ':8080/(hidden)')
+        .replace(/(node drain [^"]* -- true) [^"]*/g, '$1 (hidden)');
+      const text = file === 'audit.json' ? masked : textOf(file);
       expect(JSON.parse(await holdfast(...words)), file).toEqual(containing(JSON.parse(text)));
     }
   }
