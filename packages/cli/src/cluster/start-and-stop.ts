@@ -102,7 +102,8 @@ async function localDaemon(client: ControlClient): Promise<DaemonReport | undefi
 }
 
 function ignoreWhileStarting(error: unknown): undefined {
-  if (error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code)) return undefined;
+  if (error instanceof HoldfastError && ['MEMBER_STARTING', 'NO_LEADER', 'TIMEOUT'].includes(error.code))
+    return undefined;
   throw error;
 }
 
