@@ -95,7 +95,7 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
       );
       await onDisks('chattr -R -i "$0/store"');
       await until('the recovery', 60_000, async () => (await warnedOf('DISK_STALLED')) === '');
-      await room.configure('property cluster-delay=61s');
+      await room.configure('rsc_defaults resource-stickiness=1');
       await expectUndisturbed(before);
     });
 
