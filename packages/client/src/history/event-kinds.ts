@@ -15,6 +15,7 @@ const FAULTS: ReadonlySet<string> = new Set([
   'quorum-lost',
   'running-twice',
   'process-ended',
+  'daemon-exited',
   'fenced-alive',
   'tie-unbroken',
   'sole-voter',

@@ -172,7 +172,6 @@ function effectOf(event: HistoryEvent, quorum: QuorumLosses): Line[] {
   const typed = known(event);
   if (typed?.event === 'leader-changed' || typed?.event === 'member-admitted')
     return linesOf([event], quorum);
-  if (typed?.event === 'daemon-exited') return linesOf([event], quorum);
   if (typed?.event === 'quorum-reached' && quorum.beginningOf(event)) return linesOf([event], quorum);
   if (typed?.event === 'fencing-failed')
     return [lineOf(event, `fencing of ${typed.fields.target} FAILED: ${typed.fields.reason}`)];
