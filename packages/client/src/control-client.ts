@@ -203,6 +203,14 @@ export class ControlClient {
     return this.#call('removeMember', { node, origin: this.#origin }, options);
   }
 
+  /** Changes the timing of all nodes. Repeat the call until no node is pending. */
+  timing(
+    change: { toleranceMs?: number; detectionMs?: number },
+    options?: CallOptions,
+  ): Promise<ResponseOf<'timing'>> {
+    return this.#call('timing', { ...change, origin: this.#origin }, options);
+  }
+
   /** Gives a node a vote, or takes it. Repeat the call until the change is done. */
   memberVote(node: string, voter: boolean, options?: CallOptions): Promise<ResponseOf<'memberVote'>> {
     return this.#call('memberVote', { node, voter, origin: this.#origin }, options);

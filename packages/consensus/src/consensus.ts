@@ -21,7 +21,7 @@ import {
   proposeMembershipChange,
 } from './membership-change.ts';
 import type { Message } from './message.ts';
-import type { ConsensusOptions } from './options.ts';
+import { type ConsensusOptions, resolveOptions } from './options.ts';
 import type { Outputs } from './outputs.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { startPosition } from './pledge.ts';
@@ -60,6 +60,21 @@ export class Consensus extends ConsensusView {
       this.core.electionDeadlineMs = nowMs;
     else if (core.options.campaignsAtStart && !isWitness(core))
       core.electionDeadlineMs = core.leaderLeaseUntilMs + random() * turnMs(core);
+  }
+
+  /** Replaces the options. Timers that are running keep their deadlines. */
+  reconfigure(options: ConsensusOptions): void {
+    this.core.options = resolveOptions(options);
+  }
+
+  /** Lets a witness remain the leader, or makes it hand over again as usual (rule 12). */
+  keepLeadership(keeps: boolean, nowMs: number): void {
+    const { core } = this;
+    if (core.keepsLeadership === keeps) return;
+    this.#advance(nowMs);
+    core.keepsLeadership = keeps;
+    for (const name of [...core.peers.keys()])
+      if (isReachable(core, name)) maybeTransferLeadership(core, name);
   }
 
   /** Advances time. Call it at or after `nextDeadlineMs()`; extra calls are harmless. */

@@ -29,7 +29,9 @@ export interface PendingRead {
 
 /** The complete Raft state of one member, on which this package's functions operate. Package-private. */
 export interface Core {
-  readonly options: ResolvedConsensusOptions;
+  options: ResolvedConsensusOptions;
+  /** Whether this member, a witness, must not hand over the leadership. */
+  keepsLeadership: boolean;
   /** Seeded generator of numbers in [0, 1), supplied by the caller. */
   readonly random: () => number;
   readonly log: ReplicatedLog;

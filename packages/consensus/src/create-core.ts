@@ -22,6 +22,7 @@ export function createCore(
   });
   return {
     options: resolved,
+    keepsLeadership: false,
     random,
     log,
     persist: new PersistQueue(),

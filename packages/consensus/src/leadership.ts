@@ -162,7 +162,7 @@ export function hasCommittedOwnTerm(core: Core): boolean {
 
 /** Returns whether the leader must hand over: a transfer was requested, or it is a witness (rule 12) or non-voter. */
 export function isTransferringLeadership(core: Core): boolean {
-  return core.transfer !== undefined || isWitness(core) || !isVoter(core);
+  return core.transfer !== undefined || (isWitness(core) && !core.keepsLeadership) || !isVoter(core);
 }
 
 /** Transfers leadership to `member` if a transfer is due and `member` has the whole log. */

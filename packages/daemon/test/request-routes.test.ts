@@ -38,6 +38,7 @@ const REQUESTS: {
   confirmFenced: [CONTROL_PATHS.confirmFenced, { node: 'n1', operator: 'ann', reason: 'unplugged' }],
   removeMember: [CONTROL_PATHS.removeMember, { node: 'n1', origin }],
   memberVote: [CONTROL_PATHS.memberVote, { node: 'n1', voter: true, origin }],
+  timing: [CONTROL_PATHS.timing, { toleranceMs: 0, detectionMs: 300, origin }],
   memberAddresses: [CONTROL_PATHS.memberAddresses, { node: 'n1', addresses: ['n1:7000'], origin }],
   leave: [CONTROL_PATHS.leave, { timeoutMs: 5 }],
   stopAll: [CONTROL_PATHS.stopAll, { origin }],

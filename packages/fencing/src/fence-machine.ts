@@ -57,6 +57,8 @@ const machine = /* @__PURE__ */ createMachine(FENCE_CHART);
 
 /** The state of one fencing request, shared by the leader's coordinator and the `FenceRequest` that runs the agents. */
 export class FenceLifecycle {
+  /** Whether an agent has been run for the request, which may then have switched some of the target's outlets. */
+  hasRun = false;
   #snapshot = initialTransition(machine)[0];
 
   get state(): keyof typeof FENCE_CHART.states {
@@ -73,6 +75,7 @@ export class FenceLifecycle {
       state: this.state,
       event: type,
     });
+    this.hasRun ||= type === 'run';
     this.#snapshot = transition(machine, this.#snapshot, { type })[0];
     return this;
   }

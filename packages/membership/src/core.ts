@@ -7,7 +7,7 @@ import { directContactMs, type Link, type Peer } from './peer.ts';
 
 /** The complete failure detector state, on which this package's functions operate. Package-private. */
 export interface Core {
-  readonly options: ResolvedMembershipOptions;
+  options: ResolvedMembershipOptions;
   readonly random: () => number;
   /** Sorted by name, so that the order of outputs is deterministic. */
   readonly peers: Map<string, Peer>;
@@ -48,7 +48,8 @@ export function setState(core: Core, peer: Peer, state: PeerState): void {
   const { name, incarnation } = peer;
   switch (state) {
     case 'suspected':
-      core.events.push({ type: 'peer-suspected', peer: name, silentMs: silentMs(core, peer) });
+    case 'silent':
+      core.events.push({ type: `peer-${state}`, peer: name, silentMs: silentMs(core, peer) });
       break;
     case 'unreachable':
     case 'lost':
@@ -57,7 +58,7 @@ export function setState(core: Core, peer: Peer, state: PeerState): void {
       else core.events.push({ type: 'peer-lost', peer: name, incarnation, silentMs: silentMs(core, peer) });
       break;
     case 'alive':
-      if (before !== 'suspected') peer.aliveSinceMs = core.nowMs;
+      if (before !== 'suspected' && before !== 'silent') peer.aliveSinceMs = core.nowMs;
       core.events.push({ type: 'peer-alive', peer: name, incarnation: incarnation ?? 0, before });
       break;
     case 'left':

@@ -1,5 +1,5 @@
 import { type Core, contactMs, send, setState, timeoutMultiplier } from './core.ts';
-import { bestLink, directContactMs, linkContactMs, type Peer } from './peer.ts';
+import { bestLink, directContactMs, isTolerated, linkContactMs, type Peer } from './peer.ts';
 
 /** Updates a peer's state from the length of its silence, and probes it if needed. Returns when to check again. */
 export function evaluatePeer(core: Core, peer: Peer): number {
@@ -11,7 +11,8 @@ export function evaluatePeer(core: Core, peer: Peer): number {
   const directMs = directContactMs(peer, options.intervalMs);
   const directSilenceMs = nowMs - directMs;
   if (directSilenceMs < suspicionMs) {
-    if (peer.state === 'suspected') setState(core, peer, 'alive');
+    if (peer.state === 'suspected' || peer.state === 'silent') setState(core, peer, 'alive');
+    peer.isReportedDown = false;
     peer.indirectRequests = 0;
     peer.indirectReplies = 0;
     return directMs + suspicionMs;
@@ -21,20 +22,29 @@ export function evaluatePeer(core: Core, peer: Peer): number {
   // If most indirect probe requests went unanswered too, the fault is more likely on this node.
   const seemsIsolated =
     peer.state !== 'lost' && peer.indirectRequests >= 2 && peer.indirectReplies * 2 < peer.indirectRequests;
+  const lossMs = Math.max(timeoutMs, isTolerated(peer) ? options.toleranceMs : 0);
   if (silenceMs >= timeoutMs && seemsIsolated && core.ownHealth.health === 'good')
     core.ownHealth.noteIsolated(nowMs, options);
-  else if (silenceMs >= timeoutMs) setState(core, peer, 'lost');
-  else if (directSilenceMs >= timeoutMs && peer.state !== 'lost') setState(core, peer, 'unreachable');
-  return probe(core, peer, timeoutMs, suspicionMs);
+  else if (silenceMs >= lossMs) setState(core, peer, 'lost');
+  else if (silenceMs >= timeoutMs) {
+    peer.silentAtMs = nowMs;
+    if (peer.state === 'suspected') setState(core, peer, 'silent');
+  } else if (nowMs - Math.max(directMs, peer.silentAtMs) >= timeoutMs && peer.state !== 'lost') {
+    // After a silence, other nodes may merely have been the first to reach the peer again.
+    setState(core, peer, 'unreachable');
+  }
+  if (peer.state === 'lost') return Number.POSITIVE_INFINITY;
+  const dueMs = contactMs(core, peer) + (silenceMs < timeoutMs ? timeoutMs : lossMs);
+  return Math.min(dueMs, probe(core, peer, timeoutMs, suspicionMs));
 }
 
 /** Probes a silent peer directly and through other nodes. A lost peer returns only by its own heartbeats. */
 function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): number {
   const { options, nowMs } = core;
-  if (peer.state === 'lost') return Number.POSITIVE_INFINITY;
   const knownMs = contactMs(core, peer);
   if (nowMs >= peer.nextProbeMs) {
-    peer.nextProbeMs = nowMs + options.intervalMs / (peer.state === 'unreachable' ? 1 : 4);
+    const perInterval = peer.state === 'unreachable' ? 1 : peer.state === 'silent' ? 2 : 4;
+    peer.nextProbeMs = nowMs + options.intervalMs / perInterval;
     const message = { type: 'probe', incarnation: options.incarnation, sentAtMs: nowMs } as const;
     for (const link of peer.links) send(core, peer, link, message);
   }
@@ -44,7 +54,7 @@ function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): 
     peer.nextRequestMs = nowMs + options.intervalMs;
     sendIndirectProbes(core, peer);
   }
-  let deadlineMs = Math.min(peer.nextProbeMs, knownMs + timeoutMs);
+  let deadlineMs = peer.nextProbeMs;
   if (peer.state === 'suspected') {
     const unreachableMs = directContactMs(peer, options.intervalMs) + timeoutMs;
     if (unreachableMs > nowMs) deadlineMs = Math.min(deadlineMs, unreachableMs);

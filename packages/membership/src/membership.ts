@@ -5,7 +5,16 @@ import type { Message, OwnHealth } from './message.ts';
 import { type MembershipOptions, resolveOptions } from './options.ts';
 import type { LinkView, Outputs, PeerState, PeerView } from './outputs.ts';
 import { OwnHealthMonitor } from './own-health.ts';
-import { discountPause, lastReceivedMs, newLink, newPeer, type Peer, provenContactMs } from './peer.ts';
+import {
+  directContactMs,
+  discountPause,
+  isTolerated,
+  lastReceivedMs,
+  newLink,
+  newPeer,
+  type Peer,
+  provenContactMs,
+} from './peer.ts';
 import { receive } from './receive.ts';
 import { answerUnmonitored } from './unmonitored.ts';
 
@@ -29,6 +38,7 @@ export interface PeerDefinition {
  */
 export class Membership {
   readonly #core: Core;
+  #given: MembershipOptions;
 
   /** @param random seeded generator of numbers in [0, 1), used to choose peers for indirect probes */
   constructor(
@@ -37,6 +47,7 @@ export class Membership {
     random: () => number,
     nowMs: number,
   ) {
+    this.#given = options;
     this.#core = {
       options: resolveOptions(options),
       random,
@@ -74,6 +85,41 @@ export class Membership {
       core.peers.set(name, peer);
     }
     core.deadlineMs = core.nowMs;
+  }
+
+  /** Changes the intervals and timeouts. Silences that have begun are judged by the new values. */
+  retime(timing: Pick<MembershipOptions, 'intervalMs' | 'timeoutMs' | 'toleranceMs'>, nowMs: number): void {
+    const core = this.#core;
+    this.#advance(nowMs);
+    this.#given = { ...this.#given, ...timing };
+    core.options = resolveOptions(this.#given);
+    core.nextHeartbeatMs = Math.min(core.nextHeartbeatMs, core.nowMs + core.options.intervalMs);
+    if (!core.left) core.deadlineMs = core.nowMs;
+  }
+
+  /** Ends the tolerance for a peer's current silence, because the caller knows that the peer is down. */
+  reportDown(name: string, nowMs: number): void {
+    const core = this.#core;
+    const peer = core.peers.get(name);
+    this.#advance(nowMs);
+    if (peer) peer.isReportedDown = true;
+    if (!core.left) core.deadlineMs = core.nowMs;
+  }
+
+  /** Returns until when the silence of a peer is tolerated, whatever its state; -Infinity if it is not. */
+  toleratedUntilMs(name: string): number {
+    const { options, peers } = this.#core;
+    const peer = peers.get(name);
+    if (!peer || options.toleranceMs === 0 || !isTolerated(peer)) return Number.NEGATIVE_INFINITY;
+    return directContactMs(peer, options.intervalMs) + options.toleranceMs;
+  }
+
+  /** The number of peers that this node does not reach directly. */
+  get unreached(): number {
+    let count = 0;
+    for (const { state } of this.#core.peers.values())
+      if (state !== 'alive' && state !== 'suspected') count++;
+    return count;
   }
 
   /** Advances time. Call it at `nextDeadlineMs()`; a much later call is treated as a pause of this node. */
@@ -223,6 +269,7 @@ export class Membership {
     core.nextHeartbeatMs = core.nowMs + nextInMs;
     const { incarnation } = core.options;
     const { health } = core.ownHealth;
+    const { unreached } = this;
     for (const peer of core.peers.values()) {
       if (peer.state === 'left') continue;
       for (const link of peer.links) {
@@ -234,6 +281,7 @@ export class Membership {
           sentAtMs,
           echoMs: link.echoMs,
           health,
+          ...(unreached > 0 && { unreached }),
         } as const;
         send(core, peer, link, piggyback === undefined ? beat : { ...beat, piggyback });
       }
@@ -248,6 +296,8 @@ function viewOf(peer: Peer): PeerView {
     incarnation: peer.incarnation,
     lastHeardMs: finiteOrUndefined(lastReceivedMs(peer)),
     health: peer.health,
+    unreached: peer.unreached,
+    isReportedDown: peer.isReportedDown,
     links: peer.links.map(
       ({ name, up, receivedMs: atMs }): LinkView => ({
         link: name,

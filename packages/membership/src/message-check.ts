@@ -1,14 +1,21 @@
 import { codec } from '@holdfast/model';
 import type { Message } from './message.ts';
 
-const { accepts, byField, count, lenient, nullable, number, oneOf, string } = codec;
+const { accepts, byField, count, lenient, nullable, number, oneOf, optional, string } = codec;
 
 const incarnation = count;
 const target = string(1, 255);
 const health = oneOf('good', 'late', 'lossy', 'isolated');
 
 const message = byField('type', {
-  heartbeat: lenient({ incarnation, sequence: count, sentAtMs: number, echoMs: number, health }),
+  heartbeat: lenient({
+    incarnation,
+    sequence: count,
+    sentAtMs: number,
+    echoMs: number,
+    health,
+    unreached: optional(count),
+  }),
   probe: lenient({ incarnation, sentAtMs: number }),
   'probe-reply': lenient({ incarnation, echoMs: number }),
   'probe-request': lenient({ incarnation, target }),

@@ -20,6 +20,8 @@ export interface Heartbeat extends FromIncarnation {
   /** The latest `sentAtMs` that the sender has received from the recipient on this link; -1 if none. */
   readonly echoMs: number;
   readonly health: OwnHealth;
+  /** The number of peers that the sender does not reach directly. Absent if there is none, and before 0.11.0. */
+  readonly unreached?: number;
   /** Set if the sender does not monitor the recipient, and only answers its heartbeat. A reply gets no reply. */
   readonly isReply?: true;
   /** The value set with `setPiggyback`, if any. */

@@ -20,6 +20,11 @@ export interface MembershipOptions {
    */
   readonly timeoutMs?: number;
   /**
+   * If this exceeds the timeout, a peer is only `silent` until its silence has lasted this long. It is alive again as
+   * soon as it responds. @default 0
+   */
+  readonly toleranceMs?: number;
+  /**
    * Fraction of the timeout after which a silent peer is suspected. It is then probed directly, four times per
    * interval, and through other nodes. The rest of the timeout must allow about two round trips.
    * @default 0.6
@@ -47,6 +52,7 @@ export function resolveOptions(options: MembershipOptions): ResolvedMembershipOp
   const intervalMs = options.intervalMs ?? 200;
   const timeoutMs = options.timeoutMs ?? 1000;
   const resolved: ResolvedMembershipOptions = {
+    toleranceMs: 0,
     suspicionPart: 0.6,
     indirectProbes: 3,
     lateLimitMs: intervalMs,

@@ -1,14 +1,15 @@
 import type { Message, OwnHealth } from './message.ts';
 
 /**
- * The state of a peer. `waiting`: no heartbeat received yet. `suspected`: silent and being probed. `unreachable`:
- * silent here, but alive because other nodes reach it. `lost`: no node reaches it. `left`: it shut down cleanly.
+ * The state of a peer. `waiting`: no heartbeat received yet. `suspected`: overdue and being probed. `unreachable`:
+ * silent here, but alive because other nodes reach it. `silent`: no node has reached it for the timeout, but the
+ * tolerance has not passed. `lost`: no node reaches it. `left`: it shut down cleanly.
  */
-export type PeerState = 'waiting' | 'alive' | 'suspected' | 'unreachable' | 'lost' | 'left';
+export type PeerState = 'waiting' | 'alive' | 'suspected' | 'unreachable' | 'silent' | 'lost' | 'left';
 
 /** A change in the state of a peer, a link or this node's health. */
 export type MembershipEvent =
-  | { readonly type: 'peer-suspected'; readonly peer: string; readonly silentMs: number }
+  | { readonly type: 'peer-suspected' | 'peer-silent'; readonly peer: string; readonly silentMs: number }
   /** The peer is alive, but only other nodes can reach it. */
   | { readonly type: 'peer-unreachable'; readonly peer: string; readonly via: string }
   | {
@@ -34,6 +35,8 @@ export type MembershipEvent =
       readonly previousIncarnation: number;
     }
   | { readonly type: 'peer-health-changed'; readonly peer: string; readonly health: OwnHealth }
+  /** The number of nodes that the peer does not reach has changed. */
+  | { readonly type: 'peer-reach-changed'; readonly peer: string; readonly unreached: number }
   | { readonly type: 'link-up'; readonly peer: string; readonly link: string }
   | { readonly type: 'link-down'; readonly peer: string; readonly link: string }
   /** This node's own health changed. Its timeouts are longer while its health is not good. */
@@ -73,5 +76,9 @@ export interface PeerView {
   readonly lastHeardMs: number | undefined;
   /** The health that the peer reports for itself. */
   readonly health: OwnHealth;
+  /** The number of nodes that the peer, by its own account, does not reach directly. */
+  readonly unreached: number;
+  /** Whether `reportDown` was called during the current silence. */
+  readonly isReportedDown: boolean;
   readonly links: readonly LinkView[];
 }

@@ -4,6 +4,9 @@ import type { PeerState } from './outputs.ts';
 
 const never = Number.NEGATIVE_INFINITY;
 
+/** A daemon that has restarted this often, each time this soon after the last, is in a crash loop. */
+const CRASH_LOOP = { restarts: 5, withinMs: 10_000 };
+
 /** One network path to a peer. */
 export interface Link {
   readonly name: string;
@@ -44,6 +47,15 @@ export interface Peer {
   aliveSinceMs: number;
   /** Time since which contact over all links has had no gap as long as the failure timeout. */
   steadySinceMs: number;
+  /** The last time at which no node had reached the peer for the failure timeout. */
+  silentAtMs: number;
+  /** Whether the caller knows that waiting for the end of the current silence is useless. */
+  isReportedDown: boolean;
+  /** The number of restarts in quick succession, and the time of the last one. */
+  restarts: number;
+  restartedMs: number;
+  /** The number of nodes that the peer does not reach directly. */
+  unreached: number;
 }
 
 export function newPeer(name: string, links: readonly string[], nowMs: number): Peer {
@@ -67,6 +79,11 @@ export function newPeer(name: string, links: readonly string[], nowMs: number): 
     returning: newFlapDamping(),
     aliveSinceMs: nowMs,
     steadySinceMs: nowMs,
+    silentAtMs: never,
+    isReportedDown: false,
+    restarts: 0,
+    restartedMs: never,
+    unreached: 0,
   };
 }
 
@@ -101,6 +118,13 @@ export function lastReceivedMs(peer: Peer): number {
   return latestMs;
 }
 
+/** Returns whether the peer's silence is tolerated. A crash loop would otherwise never count as a failure. */
+export function isTolerated(peer: Peer): boolean {
+  const isLooping =
+    peer.restarts >= CRASH_LOOP.restarts && lastReceivedMs(peer) - peer.restartedMs < CRASH_LOOP.withinMs;
+  return !peer.isReportedDown && !isLooping;
+}
+
 /** Returns the link with the most recent traffic, for messages that are sent on one link only. */
 export function bestLink(peer: Peer): Link | undefined {
   let best: Link | undefined;
@@ -116,6 +140,9 @@ export function linkOf(peer: Peer, name: string): Link | undefined {
 
 /** Discards the state of the peer's previous incarnation. */
 export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: number): void {
+  peer.restarts = nowMs - peer.restartedMs < CRASH_LOOP.withinMs ? peer.restarts + 1 : 0;
+  peer.restartedMs = nowMs;
+  peer.isReportedDown = false;
   peer.incarnation = incarnation;
   peer.sequence = -1;
   peer.lossRate = 0;

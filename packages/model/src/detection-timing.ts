@@ -10,6 +10,9 @@ export const DEFAULT_TIMING: Timing = { heartbeatIntervalMs: 200, detectionTimeo
 /** The range of `detectionTimeoutMs` in the node settings. `cluster init` accepts no less than `minSupported`. */
 export const DETECTION_TIMEOUT_MS = { min: 100, minSupported: 300, max: 60_000 } as const;
 
+/** The silence tolerance: its range, and its value in a new cluster whose settings specify no timing. */
+export const SILENCE_TOLERANCE_MS = { min: 0, max: 600_000, initial: 5000 } as const;
+
 /** The range of `heartbeatIntervalMs` in the node settings. */
 export const HEARTBEAT_INTERVAL_MS = { min: 20, max: 10_000 } as const;
 

@@ -252,6 +252,8 @@ export interface NodeOptions {
   readonly heartbeatIntervalMs: number;
   /** How long a node must be silent on all links to count as lost. Default 1000. */
   readonly detectionTimeoutMs: number;
+  /** The silence tolerance of a cluster that this node founds. Default 0. */
+  readonly initialToleranceMs?: number;
   /** Returns the local time zone's offset at an epoch time (ms), in seconds ahead of UTC. Default: 0 */
   readonly utcOffsetSeconds?: (wallMs: number) => number;
   /** Seed of the node's random number generator (election timeouts). The daemon passes real entropy. */

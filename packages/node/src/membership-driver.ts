@@ -16,6 +16,7 @@ export interface MembershipDriverParts {
 
 const CONTACT_LOST: ReadonlySet<MembershipEvent['type']> = new Set([
   'peer-unreachable',
+  'peer-silent',
   'peer-lost',
   'link-down',
 ]);
@@ -89,11 +90,12 @@ export class MembershipDriver {
       });
       return;
     }
-    if (type === 'peer-health-changed') return;
+    if (type === 'peer-health-changed' || type === 'peer-reach-changed') return;
     if (CONTACT_LOST.has(type)) oneWayPeers.check(membership, event.peer, nowMs, timing.detectionMs);
-    const level = type === 'peer-lost' || type === 'peer-unreachable' ? 'warn' : 'debug';
+    const level = type !== 'link-down' && CONTACT_LOST.has(type) ? 'warn' : 'debug';
     outbox.log(level, type, `${event.peer}: ${type}`, { ...event });
-    if (type === 'peer-suspected' || type === 'peer-lost') this.#parts.suspicion.suspect(event.peer);
+    if (type === 'peer-suspected' || type === 'peer-silent' || type === 'peer-lost')
+      this.#parts.suspicion.suspect(event.peer);
     if (type === 'peer-left' || type === 'peer-restarted') replica.consensus.leaderExited(event.peer, nowMs);
   }
 }

@@ -30,6 +30,7 @@ import type { FirstRecord } from './first-record.ts';
 import type { IncarnationHistory } from './incarnations/incarnation-history.ts';
 import { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { NodeInput, NodeInspection, NodeOptions } from './io.ts';
+import { LeaderPlacement } from './leader/leader-placement.ts';
 import { LeaderRole } from './leader/leader-role.ts';
 import { Founder } from './leader/members/founder.ts';
 import { PolicyEngineWarmup } from './leader/transitions/policy-engine-warmup.ts';
@@ -60,6 +61,7 @@ import { STATUS_TOPIC, StatusPublisher } from './status/status-publisher.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
 import { soonestMs, type TimedPart } from './timed-part.ts';
 import { deriveTiming } from './timing.ts';
+import { TimingFollower } from './timing-follower.ts';
 
 export interface RunningNodeInit {
   readonly options: NodeOptions;
@@ -238,11 +240,14 @@ export class RunningNode {
     const lifecycleDriver = new LifecycleDriver(context, { member, leaderRole });
     this.#watches = [suspicion, rollback];
     this.#roles = [
+      new TimingFollower(context, member),
       new Founder(context),
       members,
       new ExpiryEnforcer(context, member),
       member,
+      tieBreak.silentPeers,
       tieBreak,
+      new LeaderPlacement(context),
       new ObjectStoreMonitor(context, member.operations.attributes),
       leaderRole,
       requests,

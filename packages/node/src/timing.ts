@@ -1,8 +1,9 @@
+import type { ConsensusOptions } from '@holdfast/consensus';
 import { DETECTION_TIMEOUT_MS } from '@holdfast/model';
-import type { NodeOptions } from './io.ts';
+import type { MemberTiming } from '@holdfast/protocol';
 import type { ReplicatedState } from './replicated/replicated-state.ts';
 
-/** Lowest feature level at which the log records the detection timeout of each node. */
+/** Lowest feature level at which the log records the timing of the cluster and of each node. */
 export const RECORDED_TIMING_LEVEL = 8;
 
 /**
@@ -13,6 +14,12 @@ export const RECORDED_TIMING_LEVEL = 8;
 export interface Timing {
   readonly heartbeatMs: number;
   readonly detectionMs: number;
+  /**
+   * How long after the last contact a silent node counts as lost, unless it is evidently down; 0 without a tolerance.
+   * The last contact precedes a pause by up to a heartbeat, and the next one takes another and a round trip, so this
+   * exceeds the tolerance by two heartbeats and 400 ms.
+   */
+  readonly toleratedMs: number;
   /**
    * Duration of the authority lease: 0.8 x detection timeout, counted from the send time of the message that earned it.
    * The lease must expire before this node can be declared lost (detection timeout) or another leader elected (election
@@ -72,24 +79,45 @@ export interface Timing {
   readonly flappingStableMs: number;
 }
 
-/** Derives a node's timeouts from its options. */
-export function deriveTiming(options: NodeOptions): Timing {
-  const { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs } = options;
+/** Derives a node's timeouts. A tolerance has passed when a grace period begins, and replaces as much of it. */
+export function deriveTiming(settings: MemberTiming, toleranceMs = 0): Timing {
+  const { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs } = settings;
+  const beyondTolerance = (graceMs: number) => Math.max(0, graceMs - toleranceMs);
   return {
     heartbeatMs,
     detectionMs,
+    toleratedMs: toleranceMs > 0 ? toleranceMs + 2 * heartbeatMs + 400 : 0,
     leaseMs: leaseFor(detectionMs),
     repeatMs: Math.min(500, heartbeatMs * 2),
     requestMs: Math.max(20_000, 4 * detectionMs),
     startGraceMs: Math.max(20_000, 4 * detectionMs),
     linksReturnMs: 4000 + Math.max(1000, 2 * heartbeatMs),
-    unreachableGraceMs: 5 * detectionMs,
-    bootGraceMs: Math.max(5000, 5 * detectionMs),
+    unreachableGraceMs: beyondTolerance(5 * detectionMs),
+    bootGraceMs: beyondTolerance(Math.max(5000, 5 * detectionMs)),
     followingGraceMs: 20 * detectionMs,
     settlingMs: Math.max(10_000, 10 * detectionMs),
     reportWaitMs: 3 * detectionMs,
     returningGraceMs: 10 * detectionMs,
     flappingStableMs: 45_000,
+  };
+}
+
+/** Returns the options of a node's Raft instance. */
+export function consensusOptions(
+  self: string,
+  { heartbeatMs, detectionMs }: Pick<Timing, 'heartbeatMs' | 'detectionMs'>,
+): ConsensusOptions {
+  return {
+    self,
+    heartbeatIntervalMs: heartbeatMs,
+    // Rule 5: a lease of 0.8 detection timeouts has expired by then, even on a clock that is 10 % slower. The election
+    // thus overlaps with the rest of the detection timeout.
+    leaderLeaseMs: Math.ceil(0.9 * detectionMs),
+    electionTimeoutMinMs: detectionMs,
+    electionTimeoutMaxMs: 2 * detectionMs,
+    campaignsAtStart: true,
+    // `LeaderSuspicion` staggers campaigns. This jitter separates nodes that get the same rank from different lists.
+    suspicionSpreadMs: 8,
   };
 }
 
@@ -99,20 +127,24 @@ function leaseFor(detectionMs: number): number {
 
 /**
  * Returns the length of another node's lease. If the node was lost before it could record that, the longest possible
- * lease is assumed. Older versions record nothing, and require the same timing on all nodes.
+ * lease is assumed. Older versions record nothing, and require the same timing on all nodes. A node adopts a
+ * longer timeout of the cluster before it records that.
  */
 export function leaseOf(
-  { members, featureLevel }: Pick<ReplicatedState, 'members' | 'featureLevel'>,
+  { members, featureLevel, timing }: Pick<ReplicatedState, 'members' | 'featureLevel' | 'timing'>,
   node: string,
   own: Timing,
 ): number {
   const assumedMs = featureLevel < RECORDED_TIMING_LEVEL ? own.detectionMs : DETECTION_TIMEOUT_MS.max;
-  return leaseFor(members.get(node)?.detectionMs ?? assumedMs);
+  return leaseFor(Math.max(members.get(node)?.detectionMs ?? assumedMs, timing.detection?.timeoutMs ?? 0));
 }
 
 /** Returns the detection timeouts of this node and of the others that may be running. */
-export function detectionTimeouts({ members }: Pick<ReplicatedState, 'members'>, own: Timing): number[] {
-  const found = [own.detectionMs];
+export function detectionTimeouts(
+  { members, timing }: Pick<ReplicatedState, 'members' | 'timing'>,
+  own: Timing,
+): number[] {
+  const found = [own.detectionMs, timing.detection?.timeoutMs ?? own.detectionMs];
   for (const { status, detectionMs } of members.values())
     if (detectionMs !== undefined && (status === 'admitted' || status === 'lost')) found.push(detectionMs);
   return found;

@@ -15,7 +15,10 @@ function coordinator(): FenceCoordinator {
   const fenceAgents = { version: 0, traitsOf: traitsByName };
   const fenceSetup = new FenceSetup(replica as unknown as NodeContext['replica'], fenceAgents);
   const context = { replica, nowMs: 0, wallMs: 0, random: () => 0, outbox, fenceAgents, fenceSetup };
-  return new FenceCoordinator(context as unknown as NodeContext, { of: () => ['n1'], bans: {} });
+  return new FenceCoordinator(context as unknown as NodeContext, {
+    hosts: { of: () => ['n1'], bans: {} },
+    leases: { newestGrantMs: () => 0 },
+  });
 }
 
 function ordered(all: FenceCoordinator, action: 'on' | 'off' | 'reboot'): string[] {

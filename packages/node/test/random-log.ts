@@ -87,6 +87,7 @@ export class RandomLog {
       probed: () => member,
       watchdog: () => ({ ...member, timeoutMs: flag ? 5000 : null }),
       timing: () => ({ ...member, detectionMs: flag ? 1000 : 4000 }),
+      clusterTiming: () => (flag ? { toleranceMs: 5000 } : { detectionMs: 3000 }),
       reset: () => member,
       lost: () => ({ ...member, unsafe: flag && id === 'a', atMs }),
       leaving: () => ({ ...member, demote: flag }),

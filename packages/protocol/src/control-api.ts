@@ -9,6 +9,7 @@ import type {
   PreviewAnswer,
   RemoveMemberAnswer,
   StateAnswer,
+  TimingAnswer,
 } from './control.ts';
 import type {
   ChangeAnswer,
@@ -123,6 +124,8 @@ export interface ControlApi {
   removeMember: { request: Sent<'removeMember'>; response: RemoveMemberAnswer };
   /** Gives a node a vote, or takes it. Repeat the request until it is `done`. */
   memberVote: { request: Sent<'memberVote'>; response: MemberVoteAnswer };
+  /** Changes the tolerance or the detection timeout of all nodes. Repeat the request until no node is `pending`. */
+  timing: { request: Sent<'timing'>; response: TimingAnswer };
   /** Changes the addresses at which a node is reached. Each link has one `host:port`. */
   memberAddresses: { request: Sent<'memberAddresses'>; response: null };
   /** Makes this node move its resources away and exit. The response is sent when that has begun. */

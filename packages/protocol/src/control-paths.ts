@@ -21,6 +21,7 @@ export const CONTROL_PATHS = {
   token: 'POST /v1/token',
   removeMember: 'POST /v1/remove-member',
   memberVote: 'POST /v1/member-vote',
+  timing: 'POST /v1/timing',
   memberAddresses: 'POST /v1/member-addresses',
   leave: 'POST /v1/leave',
   stopAll: 'POST /v1/stop-all',

@@ -113,6 +113,13 @@ type ApiRequestBody =
   | { readonly kind: 'removeMember'; readonly node: string; readonly origin: string }
   /** Gives a node a vote, or takes it. From level 7. */
   | { readonly kind: 'memberVote'; readonly node: string; readonly voter: boolean; readonly origin: string }
+  /** Changes the timing of all nodes. What is omitted stays as it is. From level 8. */
+  | {
+      readonly kind: 'timing';
+      readonly toleranceMs?: number;
+      readonly detectionMs?: number;
+      readonly origin: string;
+    }
   /** One `host:port` per link. */
   | {
       readonly kind: 'memberAddresses';
@@ -221,4 +228,10 @@ export interface ApiError {
   readonly why: string;
   readonly action: string;
   readonly details: Readonly<Record<string, string | number>>;
+}
+
+/** The response to a change of the timing, which has been committed. */
+export interface TimingAnswer {
+  /** The nodes that do not use the cluster's detection timeout yet. */
+  readonly pending: readonly string[];
 }

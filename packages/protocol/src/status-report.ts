@@ -26,6 +26,14 @@ export interface StatusReport {
   readonly appliedIndex: number;
   /** Milliseconds since the leader's last report; 0 on the leader, and null if none has been received. */
   readonly ageMs: number | null;
+  /** The cluster's timing in milliseconds. Absent before version 0.11.0. */
+  readonly timing?: {
+    /** The longest silence for which a node is not fenced; 0 if only the detection timeout applies. */
+    readonly toleranceMs: number;
+    readonly detectionMs: number;
+    /** Whether the cluster's detection timeout overrides the one in the nodes' settings. */
+    readonly isOverridden: boolean;
+  };
   readonly nodes: readonly NodeReport[];
   readonly resources: readonly ResourceReport[];
   readonly fencing: {

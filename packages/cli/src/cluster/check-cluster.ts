@@ -2,10 +2,12 @@ import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@h
 import {
   clockSkews,
   FENCE_SBD,
+  formatDuration,
   ipv4Network,
   isFenceAgent,
   MAX_CLOCK_SKEW_MS,
   mayMissPoisonPill,
+  SILENCE_TOLERANCE_MS,
 } from '@holdfast/model';
 import { checkSecrets } from './check-secrets.ts';
 
@@ -39,6 +41,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkVersions,
     checkClocks,
     checkTiming,
+    checkTolerance,
     checkAgents,
     checkSecrets,
     checkFencing,
@@ -188,14 +191,28 @@ function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[]
 }
 
 /** Reports unequal timing settings. A node with a longer timeout may still act after it is declared lost. */
-function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
+function checkTiming({ status, machines: { machines } }: CheckInput): Finding[] {
+  if (status.timing?.isOverridden) return [];
   return (['detectionTimeoutMs', 'heartbeatIntervalMs'] as const).flatMap((name): Finding[] => {
     const reported = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
     if (new Set(reported.map(({ ms }) => ms)).size < 2) return [];
     const text = `${name} differs between nodes: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
-    const action = 'set the same value in /etc/holdfast/holdfast.json on every node, and restart the daemons';
+    const action = 'choose one timing for all nodes: holdfast cluster timing --detection-timeout DURATION';
     return [{ level: 'problem', subject: 'timing', text, action }];
   });
+}
+
+function checkTolerance({ status: { timing, fencing } }: CheckInput): Finding[] {
+  if (!timing || fencing.unsafe) return [];
+  const subject = 'timing';
+  const { initial } = SILENCE_TOLERANCE_MS;
+  const { toleranceMs, detectionMs } = timing;
+  const longest = formatDuration(Math.max(toleranceMs, detectionMs));
+  if (Math.max(toleranceMs, detectionMs) >= initial)
+    return [{ level: 'good', subject, text: `a node is lost only after ${longest} of silence` }];
+  const text = `a node is lost after ${longest} of silence, such as a snapshot of a virtual machine or a bond failover`;
+  const action = `holdfast cluster timing --tolerance ${formatDuration(initial)}`;
+  return [{ level: 'advice', subject, text, action }];
 }
 
 function checkAgents({ status, machines: { machines, unheard } }: CheckInput): Finding[] {

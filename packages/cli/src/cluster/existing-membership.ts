@@ -62,8 +62,8 @@ function differences(report: DaemonReport, requested: RequestedMembership): stri
     found.push(`this node is at ${report.addresses.join(' and ')}, not at ${addresses.join(' and ')}`);
   if (timing && report.timing && !isSameTiming(report.timing, timing))
     found.push(
-      `this node has ${formatTiming(report.timing)}; to change the timing of an existing cluster, set ` +
-        `${formatTiming(timing)} in the settings file of every node, and restart the daemons`,
+      `this node has ${formatTiming(report.timing)}; to change the timing of an existing cluster, run: ` +
+        `holdfast cluster timing --detection-timeout ${timing.detectionTimeoutMs}ms`,
     );
   return found;
 }

@@ -4,6 +4,7 @@ import {
   formatDuration,
   fractionalDurationMs,
   HoldfastError,
+  SILENCE_TOLERANCE_MS,
   timingFor,
 } from '@holdfast/model';
 
@@ -12,19 +13,26 @@ const SINGLE_DURATION = /^\d+(?:\.\d+)?\s*([a-z]*)$/i;
 
 /** Returns the timing for a value of `--detection-timeout`. @throws HoldfastError USAGE */
 export function readTiming(value: string): MemberTiming {
-  const text = value.trim();
-  const unit = SINGLE_DURATION.exec(text)?.[1];
-  const ms = unit === undefined ? undefined : fractionalDurationMs(text);
-  if (ms === undefined) throw invalid(text, 'expected a duration such as 300ms, 1.5s or 5s');
-  const { minSupported, max } = DETECTION_TIMEOUT_MS;
-  const isSupported = (each: number): boolean => each >= minSupported && each <= max;
-  if (isSupported(ms)) return timingFor(ms);
-  const range = `must be from ${formatDuration(minSupported)} to ${formatDuration(max)}`;
-  if (unit !== '') throw invalid(text, range);
-  const suggestion = isSupported(Number(text)) ? `; did you mean ${text}ms?` : '';
-  throw invalid(text, `${range}, and a number without a unit is in seconds${suggestion}`);
+  const { minSupported: min, max } = DETECTION_TIMEOUT_MS;
+  return timingFor(readDuration('--detection-timeout', value, { min, max }));
 }
 
-function invalid(text: string, reason: string): HoldfastError {
-  return new HoldfastError('USAGE', { problem: `invalid --detection-timeout "${text}": ${reason}` });
+/** Returns a value of `--tolerance` in milliseconds. @throws HoldfastError USAGE */
+export function readTolerance(value: string): number {
+  return readDuration('--tolerance', value, SILENCE_TOLERANCE_MS);
+}
+
+function readDuration(flag: string, value: string, { min, max }: { min: number; max: number }): number {
+  const text = value.trim();
+  const invalid = (reason: string) =>
+    new HoldfastError('USAGE', { problem: `invalid ${flag} "${text}": ${reason}` });
+  const unit = SINGLE_DURATION.exec(text)?.[1];
+  const ms = unit === undefined ? undefined : fractionalDurationMs(text);
+  if (ms === undefined) throw invalid('expected a duration such as 300ms, 1.5s or 5s');
+  const isSupported = (each: number): boolean => each >= min && each <= max;
+  if (isSupported(ms)) return ms;
+  const range = `must be from ${formatDuration(min)} to ${formatDuration(max)}`;
+  if (unit !== '') throw invalid(range);
+  const suggestion = isSupported(Number(text)) ? `; did you mean ${text}ms?` : '';
+  throw invalid(`${range}, and a number without a unit is in seconds${suggestion}`);
 }

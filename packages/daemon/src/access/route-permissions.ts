@@ -49,6 +49,7 @@ const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   confirmFenced: ['write'],
   removeMember: ['write'],
   memberVote: ['write'],
+  timing: ['write'],
   memberAddresses: ['write'],
   leave: ['write'],
   stopAll: ['write'],

@@ -8,6 +8,7 @@ import {
   HoldfastError,
   hasPort,
   isMemberName,
+  SILENCE_TOLERANCE_MS,
   timingFor,
 } from '@holdfast/model';
 import type { ListenAddress } from '@holdfast/observe';
@@ -74,6 +75,8 @@ export interface LocalConfiguration {
   readonly heartbeatIntervalMs: number;
   /** How long a node must be silent on all links to be declared lost. At least 4 heartbeat intervals. */
   readonly detectionTimeoutMs: number;
+  /** The tolerance of a cluster that this node founds. Default 5000, or 0 if `detectionTimeoutMs` is set. */
+  readonly silenceToleranceMs: number;
   /** How long the daemon waits after a stop signal for resources to move away before it exits anyway. */
   readonly stopTimeoutMs: number;
   /** Listen address of the unauthenticated metrics endpoint; if null, only the control socket has metrics. */
@@ -116,6 +119,7 @@ export const SETTINGS: readonly string[] = [
   'watchdog',
   'heartbeatIntervalMs',
   'detectionTimeoutMs',
+  'silenceToleranceMs',
   'stopTimeoutMs',
   'metrics',
   'balancers',
@@ -178,7 +182,7 @@ export function parseLocalConfiguration(text: string, path: string): LocalConfig
   };
 }
 
-function readTiming(fields: FieldReader): MemberTiming {
+function readTiming(fields: FieldReader): MemberTiming & { silenceToleranceMs: number } {
   const count = (key: string, fallback: number, range: { readonly min: number; readonly max: number }) =>
     fields.count(key, fallback, range.min, range.max);
   const { heartbeatIntervalMs: usualMs, detectionTimeoutMs: defaultMs } = DEFAULT_TIMING;
@@ -189,7 +193,10 @@ function readTiming(fields: FieldReader): MemberTiming {
   const heartbeatIntervalMs = count('heartbeatIntervalMs', fallbackMs, HEARTBEAT_INTERVAL_MS);
   if (!fits(heartbeatIntervalMs))
     fields.refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
-  return { heartbeatIntervalMs, detectionTimeoutMs };
+  const isExplicit = count('detectionTimeoutMs', 0, { ...DETECTION_TIMEOUT_MS, min: 0 }) > 0;
+  const initialMs = isExplicit ? 0 : SILENCE_TOLERANCE_MS.initial;
+  const silenceToleranceMs = count('silenceToleranceMs', initialMs, SILENCE_TOLERANCE_MS);
+  return { heartbeatIntervalMs, detectionTimeoutMs, silenceToleranceMs };
 }
 
 function readAgentEnvironment(fields: FieldReader): Record<string, string> {

@@ -97,6 +97,12 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
     voter: fields.flag('voter'),
     origin: fields.text('origin'),
   }),
+  [CONTROL_PATHS.timing]: (fields) => ({
+    kind: 'timing',
+    ...fields.optionalNumber('toleranceMs'),
+    ...fields.optionalNumber('detectionMs'),
+    origin: fields.text('origin'),
+  }),
   [CONTROL_PATHS.memberAddresses]: (fields) => ({
     kind: 'memberAddresses',
     node: fields.text('node'),

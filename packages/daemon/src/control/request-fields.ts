@@ -25,6 +25,12 @@ export class RequestFields {
     return { [name]: this.text(name) } as { readonly [P in K]?: string };
   }
 
+  /** Reads an optional number in the same way. */
+  optionalNumber<K extends string>(name: K): { readonly [P in K]?: number } {
+    if (this.#record[name] === undefined || this.#record[name] === null) return {};
+    return { [name]: this.read(name, number, 'a number') } as { readonly [P in K]?: number };
+  }
+
   flag(name: string, fallback?: boolean): boolean {
     return this.read(name, flag, 'true or false', fallback);
   }

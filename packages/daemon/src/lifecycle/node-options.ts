@@ -23,6 +23,7 @@ export function nodeOptions({
     addresses: configuration.links.map((link) => link.advertise),
     heartbeatIntervalMs: configuration.heartbeatIntervalMs,
     detectionTimeoutMs: configuration.detectionTimeoutMs,
+    initialToleranceMs: configuration.silenceToleranceMs,
     randomSeed: randomBytes(4).readUInt32LE(),
     utcOffsetSeconds: (wallMs: number) => -new Date(wallMs).getTimezoneOffset() * 60,
     maxParallelActions: 0,

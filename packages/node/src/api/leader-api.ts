@@ -25,6 +25,7 @@ import { authorshipOf, recordRequest } from './request-author.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
+import { TimingRequests } from './timing-requests.ts';
 import { dryRunChange, explainTransition, previewChange } from './transition-queries.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
@@ -34,12 +35,14 @@ import { VoteRequests } from './vote-requests.ts';
 export class LeaderApi {
   readonly #members: MemberChanges;
   readonly #votes: VoteRequests;
+  readonly #timing: TimingRequests;
   readonly #joins: JoinHandler;
   readonly #context: NodeContext;
 
   constructor(context: NodeContext) {
     this.#members = new MemberChanges(context);
     this.#votes = new VoteRequests(context);
+    this.#timing = new TimingRequests(context);
     this.#joins = new JoinHandler(context);
     this.#context = context;
   }
@@ -128,6 +131,9 @@ export class LeaderApi {
         return;
       case 'memberVote':
         this.#votes.handle(request, respond);
+        return;
+      case 'timing':
+        this.#timing.handle(request, respond);
         return;
       case 'join':
         this.#joins.join(leadership, request, respond);

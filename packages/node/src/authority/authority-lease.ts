@@ -3,8 +3,9 @@
  * receiving this node's messages. It is measured from this node's own send times, so network delay can only shorten it.
  */
 export class AuthorityLease {
-  readonly #leaseMs: number;
+  #leaseMs: number;
   #baseMs = Number.NEGATIVE_INFINITY;
+  untilMs = Number.NEGATIVE_INFINITY;
 
   constructor(leaseMs: number) {
     this.#leaseMs = leaseMs;
@@ -14,15 +15,14 @@ export class AuthorityLease {
   extend(baseMs: number): boolean {
     if (baseMs <= this.#baseMs) return false;
     this.#baseMs = baseMs;
+    this.untilMs = baseMs + this.#leaseMs;
     return true;
   }
 
-  drop(): void {
-    this.#baseMs = Number.NEGATIVE_INFINITY;
-  }
-
-  get untilMs(): number {
-    return this.#baseMs + this.#leaseMs;
+  /** Changes the length of later leases. The current one can only become shorter. */
+  setLength(leaseMs: number): void {
+    this.#leaseMs = leaseMs;
+    this.untilMs = Math.min(this.untilMs, this.#baseMs + leaseMs);
   }
 
   holds(nowMs: number): boolean {

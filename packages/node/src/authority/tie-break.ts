@@ -4,14 +4,13 @@ import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import { refusal } from '../api/refusal.ts';
 import type { PeerFinding } from '../io.ts';
-import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
-import { ownFenceBans } from '../status/own-resources.ts';
 import { PeerWatcher } from './peer-watcher.ts';
 import { SettledCommits } from './settled-commits.ts';
+import { SilentPeers, toleranceEndingMs } from './silent-peers.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { type TiePeer, tieDelayMs } from './tie-precedence.ts';
@@ -33,6 +32,7 @@ type Proof = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
  * operator counts. With a witness object, the node that creates it continues and then fences like any leader (rule 19).
  */
 export class TieBreak {
+  readonly silentPeers: SilentPeers;
   readonly #context: NodeContext;
   readonly #fencing: TieFencing;
   readonly #member: LocalMember;
@@ -45,20 +45,13 @@ export class TieBreak {
   #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
   /** Whether fencing of the peer may be in progress. */
   #isFencing = false;
-  /** Cached for the duration of a tie, because the configuration cannot change without a leader. */
-  #bans: FenceBans | undefined;
   #yields = false;
 
   constructor(context: NodeContext, { member, runIds }: { member: LocalMember; runIds: RunIds }) {
     this.#context = context;
     this.#member = member;
-    this.#fencing = new TieFencing(context, runIds, () => {
-      this.#bans ??=
-        context.boundaries.attempt('the bans of fence devices', () =>
-          ownFenceBans(context, member.operations),
-        ) ?? {};
-      return this.#bans;
-    });
+    this.#fencing = new TieFencing(context, runIds, member.operations);
+    this.silentPeers = new SilentPeers(context, runIds, this.#fencing);
     this.#claim = new TieClaim(context);
     this.#requests = new TieRequests(context);
     this.#watcher = new PeerWatcher(context, (target) => this.#fencing.levelsOf(target));
@@ -82,7 +75,6 @@ export class TieBreak {
       this.#claim.abandon();
       this.#recordJointAuthority();
       this.#watcher.update(this.#jointAuthority);
-      this.#bans = undefined;
       const none = {
         sinceMs: undefined,
         problem: undefined,
@@ -119,6 +111,8 @@ export class TieBreak {
     const joint = this.#jointAuthority;
     const isSilent = (peer: string) =>
       membership.stateOf(peer) !== 'alive' &&
+      nowMs >= toleranceEndingMs(this.#context, peer) &&
+      !membership.peer(peer)?.isReportedDown &&
       nowMs - (membership.peer(peer)?.lastHeardMs ?? nowMs) >= timing.detectionMs / 2;
     const isWanted =
       joint !== undefined &&
@@ -130,8 +124,10 @@ export class TieBreak {
       this.#mayFence(joint) &&
       !this.#requests.first &&
       (this.#watcher.isWatching || this.#fenceOrderFor(joint).delayMs > 0);
-    if (isWanted) this.#fencing.gatherEvidence(joint.peer, this.#watcher.isWatching);
-    else this.#fencing.evidence.reset();
+    const { evidence } = this.#fencing;
+    if (!isWanted) evidence.reset();
+    else
+      evidence.advance(joint.peer, () => this.#fencing.queriedLevels(joint.peer), this.#watcher.isWatching);
   }
 
   peerProbed(token: number, finding: PeerFinding): void {
@@ -174,9 +170,12 @@ export class TieBreak {
 
   /** Returns true if the peer is lost, or has exited without logging that it left, so its services may still run. */
   #isGone(other: string): boolean {
-    const { replica, membership } = this.#context;
+    const { replica, membership, nowMs, timing } = this.#context;
     const state = membership.stateOf(other);
-    return state === 'lost' || (state === 'left' && replica.state.members.get(other)?.status !== 'left');
+    // Flap damping keeps a peer lost for some time after contact has returned.
+    if (state === 'lost') return nowMs - membership.contactMs(other) >= timing.detectionMs;
+    const isOverdue = state === 'left' && nowMs >= membership.toleratedUntilMs(other);
+    return isOverdue && replica.state.members.get(other)?.status !== 'left';
   }
 
   #wasSeen(other: string): boolean {
@@ -255,7 +254,7 @@ export class TieBreak {
 
   /** Handles a fence agent's result. Returns false if the run was not started by the tiebreaker. */
   result(result: FenceResult): boolean {
-    return this.#fencing.result(result);
+    return this.silentPeers.result(result) || this.#fencing.result(result);
   }
 
   /** Returns true if `node` is the other of two voters and is unreachable, so that this node has no quorum. */

@@ -12,6 +12,7 @@ import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { logFenceRun } from '../member/fence-run-log.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
+import { type OwnRecords, ownFenceBans } from '../status/own-resources.ts';
 import { TieEvidence } from './tie-evidence.ts';
 import { detectionSkewMs } from './tie-precedence.ts';
 import type { TieProblem } from './tie-state.ts';
@@ -43,7 +44,9 @@ export class TieFencing {
   readonly #runIds: RunIds;
   readonly #queue: FenceScheduler;
   readonly #running = new Map<number, FenceAttempt>();
-  readonly #bans: () => FenceBans;
+  readonly #operations: OwnRecords;
+  /** The nodes from which each device is banned. Cached until the next entry, which a tie cannot commit. */
+  #bans: { readonly index: number; readonly value: FenceBans } | undefined;
   #deviceCheck: DeviceCheck | undefined;
   #checkCount = 0;
   #target = '';
@@ -54,11 +57,10 @@ export class TieFencing {
   /** The most recent failure, if an attempt in this tie has failed. */
   problem: TieProblem | undefined;
 
-  /** @param bans returns, per device, the nodes from which location constraints ban it */
-  constructor(context: NodeContext, runIds: RunIds, bans: () => FenceBans) {
+  constructor(context: NodeContext, runIds: RunIds, operations: OwnRecords) {
     this.#context = context;
     this.#runIds = runIds;
-    this.#bans = bans;
+    this.#operations = operations;
     this.evidence = new TieEvidence(context, runIds);
     const { name } = context.options;
     this.#queue = new FenceScheduler({
@@ -89,18 +91,21 @@ export class TieFencing {
     return this.#queue.isPending(this.#target) || this.#deviceCheck !== undefined;
   }
 
-  /** Looks for evidence that the target is down, with the levels that this node can run. */
-  gatherEvidence(target: string, canProbe: boolean): void {
-    const isUsable = (device: FenceDevice) => this.#mayRun(device, this.#context.options.name);
-    const levelsOf = () =>
-      this.levelsOf(target)
-        .filter((level) => level.every(isUsable))
-        .map((level) => level.filter(isPowerDevice));
-    this.evidence.advance(target, levelsOf, canProbe);
+  /** Returns the levels that this node can run against the target, reduced to their power fence devices. */
+  queriedLevels(target: string): DeviceLevel[] {
+    return this.levelsOf(target)
+      .filter((level) => level.every((device) => this.#mayRun(device, this.#context.options.name)))
+      .map((level) => level.filter(isPowerDevice));
   }
 
   #mayRun(device: FenceDevice, node: string): boolean {
-    return !this.#bans()[device.id]?.includes(node);
+    const { boundaries, replica } = this.#context;
+    if (this.#bans?.index !== replica.appliedIndex) {
+      const compute = () => ownFenceBans(this.#context, this.#operations);
+      const value = boundaries.attempt('the bans of fence devices', compute) ?? {};
+      this.#bans = { index: replica.appliedIndex, value };
+    }
+    return !this.#bans.value[device.id]?.includes(node);
   }
 
   /** Ends every wait of an order that has not been sent yet, so that its delay is computed again. */
@@ -138,8 +143,9 @@ export class TieFencing {
 
   /** Starts the wait for this node's turn, and returns true once it is over. */
   #hasTurn({ target, delayMs }: FenceOrder): boolean {
-    const { nowMs, outbox, oneWayPeers } = this.#context;
-    if (this.evidence.isProbing && !this.evidence.isPeerDown) return false;
+    const { nowMs, outbox, oneWayPeers, membership } = this.#context;
+    const isDown = this.evidence.isPeerDown || membership.peer(target)?.isReportedDown === true;
+    if (this.evidence.isProbing && !isDown) return false;
     if (this.evidence.takeReturn() || this.waitsUntilMs === undefined) {
       this.waitsUntilMs = nowMs + delayMs;
       const problem = oneWayPeers.problem(target, nowMs);
@@ -153,7 +159,7 @@ export class TieFencing {
         );
       else outbox.log('warn', 'tie', `fencing ${target} to break the tie${why}`, { target, delayMs });
     }
-    if (this.evidence.isPeerDown) return true;
+    if (isDown) return true;
     return nowMs >= this.waitsUntilMs && !this.evidence.isUnknownSince(this.waitsUntilMs);
   }
 

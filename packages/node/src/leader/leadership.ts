@@ -86,7 +86,7 @@ export class Leadership {
     const { boundaries } = context;
     this.hosts = new FenceHosts(context, reports, new DeviceHealth(earlier?.fencing.unreached));
     const { hosts } = this;
-    this.fencing = new FenceCoordinator(context, hosts, earlier?.fencing.history);
+    this.fencing = new FenceCoordinator(context, { hosts, leases }, earlier?.fencing.history);
     this.current = new ActiveTransitions(context);
     this.schedule = new TransitionSchedule(context, this.current);
     this.#ownership = new OwnershipTracker(context, reports, this.current);

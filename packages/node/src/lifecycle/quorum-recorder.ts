@@ -36,7 +36,8 @@ export class QuorumRecorder {
     if (followed !== undefined) {
       const state = membership.stateOf(followed.leader);
       // The successor may be elected before the failure detector has given up on the old leader.
-      const isReplaced = state === 'suspected' && leader !== undefined && leader !== followed.leader;
+      const isReplaced =
+        (state === 'suspected' || state === 'silent') && leader !== undefined && leader !== followed.leader;
       if (isReplaced || (state === 'lost' && !this.#mayBeReachable(followed.leader))) {
         outbox.log('warn', 'leader-lost', `the leader ${followed.leader} was lost`, followed);
         this.#followed = undefined;

@@ -431,12 +431,14 @@ export class LocalMember implements MemberFacts {
     const { nowMs, timing, outbox, incarnation } = this.#context;
     if (nowMs < this.#helloAtMs) return;
     this.#helloAtMs = nowMs + timing.repeatMs;
+    const { detection } = this.#context.replica.state.timing;
     outbox.send(leader, {
       kind: 'hello',
       incarnation,
       life: this.#context.options.incarnationId,
       featureLevel: this.#context.replica.featureLevel,
       detectionMs: timing.detectionMs,
+      ...(detection && { timingIndex: detection.index }),
       ...this.#watchdog.announcement,
       ...(this.#watchdog.isResetting ? { isResetting: true } : {}),
     });

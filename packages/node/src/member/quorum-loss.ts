@@ -144,7 +144,8 @@ export class QuorumLoss {
   #stopAtMs(): number {
     const { replica, timing } = this.#context;
     const unsafe = replica.facts.value('unsafe-recovery');
-    const delayMs = replica.facts.value('no-quorum-delay') ?? (unsafe ? 0 : timing.detectionMs);
+    const usualMs = unsafe ? 0 : Math.max(timing.detectionMs, timing.toleratedMs);
+    const delayMs = replica.facts.value('no-quorum-delay') ?? usualMs;
     const contactUntilMs = unsafe
       ? Number.NEGATIVE_INFINITY
       : majorityContactMs(this.#context) + timing.leaseMs;

@@ -4,6 +4,8 @@ import type { MemberRecord } from '../replicated/member-record.ts';
 
 /** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
 const ELECTION_DETECTIONS = 3;
+/** The number of times that the device is fed within its timeout. */
+const FEEDINGS = 8;
 
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
@@ -115,7 +117,8 @@ export class WatchdogController {
     const { replica, outbox, autonomy, maintenanceScope, nowMs, wallMs } = this.#context;
     const configuredMs = replica.facts.value('fencing-watchdog-timeout');
     // Rule 21: in maintenance the watchdog is disarmed, with the same steps as when the option is switched off.
-    const wantedMs = configuredMs > 0 && autonomy.maySelfFence ? configuredMs : 0;
+    const wantedMs =
+      configuredMs > 0 && autonomy.maySelfFence ? Math.max(configuredMs, this.#tolerantMs()) : 0;
     if (configuredMs > 0) this.#recheckAtMs = nowMs + maintenanceScope.changesAtMs - wallMs;
     if (this.#device === 'idle') {
       if (wantedMs > 0 && wantedMs !== this.#requestedMs) {
@@ -145,7 +148,18 @@ export class WatchdogController {
   #effectiveMs(): number {
     const { replica, timing } = this.#context;
     const others = [...replica.state.members.values()].map(({ detectionMs = 0 }) => detectionMs);
-    return Math.max(this.#armedMs, ELECTION_DETECTIONS * Math.max(timing.detectionMs, ...others));
+    const electionMs = ELECTION_DETECTIONS * Math.max(timing.detectionMs, ...others);
+    return Math.max(this.#armedMs, electionMs, this.#tolerantMs());
+  }
+
+  /**
+   * Returns the shortest timeout, in whole seconds, that outlasts a tolerated silence and the election that follows
+   * it. The device itself needs that timeout, because a paused or restarting daemon does not feed it.
+   */
+  #tolerantMs(): number {
+    const { toleratedMs, detectionMs } = this.#context.timing;
+    const unfedMs = toleratedMs === 0 ? 0 : toleratedMs + detectionMs;
+    return 1000 * Math.ceil((unfedMs * FEEDINGS) / (FEEDINGS - 1) / 1000);
   }
 
   #announce(watchdogMs: number | null): void {
@@ -162,7 +176,7 @@ export class WatchdogController {
     const { nowMs, outbox } = this.#context;
     const isDue = nowMs >= this.#petAtMs;
     if (!isDue && !(this.#isOverdue && this.isArmed)) return;
-    if (isDue) this.#petAtMs = nowMs + Math.floor(this.#armedMs / 8);
+    if (isDue) this.#petAtMs = nowMs + Math.floor(this.#armedMs / FEEDINGS);
     const graceMs = Math.max(0, this.#promisedMs - this.#armedMs);
     const mayStay = nowMs - graceMs < this.#hooks.mayRunUntilMs() || !this.mayHost;
     this.#isOverdue = this.isResetting || this.#hooks.selfFence() || !mayStay;

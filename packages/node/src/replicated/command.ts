@@ -190,6 +190,12 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
+  /** Changes the timing of all nodes. From level 8, and in the entry with which such a node founds a cluster. */
+  | {
+      readonly kind: 'clusterTiming';
+      readonly toleranceMs?: number;
+      readonly detectionMs?: number;
+    }
   /** Removes a node that has left, was fenced, or was never admitted. From level 2. */
   | {
       readonly kind: 'removeMember';

@@ -25,6 +25,7 @@ import type { StoredState, StoreOperation } from '@holdfast/ports';
 import type { AuditRecord } from '@holdfast/protocol';
 import type { FirstRecord } from '../first-record.ts';
 import type { Outbox } from '../outbox.ts';
+import { consensusOptions } from '../timing.ts';
 import { ApplyQueue, type PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import { commandText } from './command-text.ts';
@@ -108,28 +109,13 @@ export class Replica {
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
-    const { self, heartbeatMs, detectionMs, random, nowMs } = options;
+    const { self, random, nowMs } = options;
     const state = this.#load();
     this.#knownIndex = options.stored.entries.at(-1)?.index ?? 0;
     this.#snapshotRecords = snapshotRecords(options.stored);
     this.#storedCommit = state.commitIndex;
     this.#vote = { term: state.term, votedFor: state.votedFor };
-    const timeouts = {
-      // Rule 5: a lease of 0.8 detection timeouts has expired by then, even on a clock that is 10 % slower. The
-      // election thus overlaps with the rest of the detection timeout.
-      leaderLeaseMs: Math.ceil(0.9 * detectionMs),
-      electionTimeoutMinMs: detectionMs,
-      electionTimeoutMaxMs: 2 * detectionMs,
-      campaignsAtStart: true,
-      // `LeaderSuspicion` staggers campaigns. This jitter separates nodes that get the same rank from different lists.
-      suspicionSpreadMs: 8,
-    };
-    this.consensus = new Consensus(
-      { self, heartbeatIntervalMs: heartbeatMs, ...timeouts },
-      state,
-      random,
-      nowMs,
-    );
+    this.consensus = new Consensus(consensusOptions(self, options), state, random, nowMs);
     if (state.snapshot) {
       this.#restore(state.snapshot, options.snapshot ?? runToCompletion(readSnapshot(state.snapshot.data)));
     }

@@ -8,6 +8,7 @@ import type { RecoveryReport } from '@holdfast/protocol';
 import type { PreparedChange } from './apply-queue.ts';
 import { AUDITED_LEVEL, AuditTrail, auditOf, authorOf } from './audit-trail.ts';
 import { Claims } from './claims.ts';
+import { applyClusterTiming, NO_CLUSTER_TIMING } from './cluster-timing.ts';
 import type { CommandOutcome, Holder, ReplicatedCommand } from './command.ts';
 import { DONE, VOID } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
@@ -69,6 +70,7 @@ export class ReplicatedState {
   unsafeSince = 0;
   /** Whether every node has reported applying the change at `unsafeSince`. */
   unsafeKnown = true;
+  timing = NO_CLUSTER_TIMING;
   hash = EMPTY_HASH;
   /** Incremented whenever nodes, invitations, addresses, tickets or drains change. */
   memberVersion = 0;
@@ -115,6 +117,7 @@ export class ReplicatedState {
       unsafeSince: this.unsafeSince,
       unsafeKnown: this.unsafeKnown,
       ...(attributes === undefined ? {} : { attributes }),
+      ...(this.timing === NO_CLUSTER_TIMING ? {} : { timing: this.timing }),
       hash: this.hash,
     };
     const staged = this.staged.size > 0 ? `,"staged":${this.staged.text()}` : '';
@@ -154,6 +157,7 @@ export class ReplicatedState {
     this.featureLevel = data.featureLevel ?? 1;
     this.unsafeSince = data.unsafeSince ?? 0;
     this.unsafeKnown = data.unsafeKnown ?? true;
+    this.timing = data.timing ?? NO_CLUSTER_TIMING;
     this.hash = data.hash;
     this.memberVersion++;
   }
@@ -181,6 +185,8 @@ export class ReplicatedState {
         return removeMember(this, index, command);
       case 'vote':
         return setVote(this, command);
+      case 'clusterTiming':
+        return applyClusterTiming(this, index, command);
       case 'addresses':
         return moveMember(this, command);
       case 'ticket':

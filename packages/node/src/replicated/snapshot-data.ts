@@ -7,6 +7,7 @@ import {
 } from '@holdfast/model';
 import type { AuditRecord, PageAuthority, PageToken, RecoveryReport } from '@holdfast/protocol';
 import type { ClaimsSnapshot } from './claims.ts';
+import type { ClusterTiming } from './cluster-timing.ts';
 import type { Holder } from './command.ts';
 import type { DrainSnapshot } from './drain-lock.ts';
 import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
@@ -48,6 +49,8 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot
   readonly staged?: unknown;
   /** Transient attributes by node. Absent when there are none, which is always so below feature level 2. */
   readonly attributes?: readonly (readonly [string, OwnAttributes])[];
+  /** Absent if the log has never set it. From level 8. */
+  readonly timing?: ClusterTiming;
   readonly hash: string;
 }
 

@@ -81,6 +81,11 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
     },
     appliedIndex: replica.appliedIndex,
     ageMs: null,
+    timing: {
+      toleranceMs: state.timing.toleranceMs,
+      detectionMs: state.timing.detection?.timeoutMs ?? context.timing.detectionMs,
+      isOverridden: state.timing.detection !== undefined,
+    },
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
     resources: [],
     fencing: {
@@ -229,14 +234,16 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
 
 /**
  * Overrides a node's state while the log may be stale, because there is no leader or nothing can be committed. A peer
- * then counts as online only if it is reachable, and this node only if its current incarnation was admitted.
+ * then counts as online only if it is reachable, and this node only if its current incarnation was admitted. The log
+ * does not record a tolerated silence either.
  */
 function stateWithStaleLog(context: StatusView, name: string): 'unknown' | 'pending' | undefined {
   const { replica, membership, options, incarnation, nowMs, timing } = context;
   const { leader, commitStalledSinceMs = nowMs } = replica.consensus;
-  if (leader !== undefined && nowMs - commitStalledSinceMs < timing.detectionMs) return undefined;
   const record = replica.state.members.get(name);
   const isAdmitted = record?.status === 'admitted';
+  if (isAdmitted && membership.stateOf(name) === 'silent') return 'unknown';
+  if (leader !== undefined && nowMs - commitStalledSinceMs < timing.detectionMs) return undefined;
   if (name === options.name) return isAdmitted && record.incarnation === incarnation ? undefined : 'pending';
   return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
 }
@@ -359,9 +366,9 @@ function timingWarnings({ replica }: StatusView): StatusWarning[] {
     ({ status, detectionMs }) => status === 'admitted' && detectionMs !== undefined,
   );
   const groups = [...Map.groupBy(known, ({ detectionMs }) => detectionMs)];
-  if (groups.length < 2) return [];
+  if (groups.length < 2 || replica.state.timing.detection) return [];
   const values = groups.map(([ms, nodes]) => `${ms} ms on ${nodes.map(({ name }) => name).join(', ')}`);
-  const text = `The detection timeouts differ (${values.join('; ')}): a failover may wait for the longest. Use the same settings on all nodes.`;
+  const text = `The detection timeouts differ (${values.join('; ')}): a failover may wait for the longest. Choose one: holdfast cluster timing --detection-timeout DURATION`;
   return [statusWarning('TIMING_DIFFERS', text, { nodes: known.map(({ name }) => name) })];
 }
 

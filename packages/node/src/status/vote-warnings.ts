@@ -28,7 +28,7 @@ export function isVotePresent(
   const state = membership.stateOf(name);
   if (name === options.name || state === 'alive') return true;
   const { leader, lastLeaderContactMs } = replica.consensus;
-  if (leader === undefined || state === 'suspected' || state === 'left') return false;
+  if (leader === undefined || state === 'suspected' || state === 'silent' || state === 'left') return false;
   if (leader === options.name) return replica.consensus.isActiveFollower(name);
   const receivedMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
   return receivedMs !== undefined && nowMs - receivedMs < timing.leaseMs;

@@ -52,6 +52,8 @@ export interface Hello {
   readonly watchdogRound: number;
   /** The node's detection timeout. Older versions do not send it. */
   readonly detectionMs?: number;
+  /** The log index of the last change of the detection timeout that the sender has applied, if any. */
+  readonly timingIndex?: number;
   /** Whether the node has permanently stopped feeding its watchdog, as the log has ordered. */
   readonly isResetting?: boolean;
 }

@@ -89,6 +89,7 @@ const message = byField('kind', {
     watchdogMs: nullable(count),
     watchdogRound: count,
     detectionMs: optional(count),
+    timingIndex: optional(count),
     isResetting: optional(flag),
   }),
   command: lenient({ token, afterIndex: count, action }),

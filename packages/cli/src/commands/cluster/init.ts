@@ -28,8 +28,8 @@ export class ClusterInit extends HoldfastCommand {
     }),
     'detection-timeout': Flags.string({
       description:
-        'Time after which a silent node counts as lost, from 300ms to 60s; nodes that join adopt it (default: the ' +
-        'value in the node settings, or 1s)',
+        'Time after which a silent node is fenced, from 300ms to 60s, with no tolerance; nodes that join adopt it ' +
+        '(default: the node settings, or a timeout of 1s and a tolerance of 5s)',
       helpValue: 'DURATION',
     }),
     machines: Flags.integer({
@@ -85,6 +85,8 @@ export class ClusterInit extends HoldfastCommand {
         operation: `the first start of ${report.name}`,
         problem,
       });
+      // A timeout that equals the default is not written to the settings, so the daemon has chosen a tolerance.
+      if (timing && (await client.status()).timing?.toleranceMs) await client.timing({ toleranceMs: 0 });
       if (flags.defaults) await writeInitialDefaults(client);
     }
     if (isRepeat && !(isNew && flags.defaults)) {

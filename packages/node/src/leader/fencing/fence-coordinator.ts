@@ -8,6 +8,7 @@ import {
 } from '@holdfast/fencing';
 import { type Configuration, type ConfigurationFacts, holdingSubject, optionValue } from '@holdfast/model';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
+import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
 import { isMerelyExpired } from '../../replicated/member-record.ts';
@@ -57,13 +58,16 @@ export class FenceCoordinator {
   /** @param earlier the fencing history of the previous leader */
   constructor(
     context: NodeContext,
-    hosts: Pick<FenceHosts, 'of' | 'bans'>,
+    {
+      hosts,
+      leases,
+    }: { hosts: Pick<FenceHosts, 'of' | 'bans'>; leases: Pick<LeaseGranter, 'newestGrantMs'> },
     earlier: readonly FenceReport[] = [],
   ) {
     this.#context = context;
     this.hosts = hosts;
     this.history = [...earlier];
-    this.watchdogs = new WatchdogFencing(context, (order) =>
+    this.watchdogs = new WatchdogFencing(context, leases, (order) =>
       this.#addToHistory(this.#report(order, 'done', 'watchdog')),
     );
     this.#commands = new FenceCommands(context);
@@ -122,7 +126,7 @@ export class FenceCoordinator {
       return;
     }
     const isRetry = this.#isRetry({ target, action, requestedBy: who });
-    if (isRetry && this.#returning.isReturning(target)) {
+    if (this.#isBack({ target, action, requestedBy: who }, isRetry)) {
       done(false, 'the node is reachable again');
       return;
     }
@@ -198,6 +202,16 @@ export class FenceCoordinator {
     const { target, action, requestedBy } = order;
     const isOwn = requestedBy === this.#context.replica.consensus.self;
     return isOwn && action !== 'on' && this.queue.backOff.failures(target) > 0;
+  }
+
+  /** Returns true if the cluster itself ordered this fencing, and the lost target is about to be admitted again. */
+  #isBack(
+    { target, action, requestedBy }: Pick<FenceOrder, 'target' | 'action' | 'requestedBy'>,
+    isRetry: boolean,
+  ): boolean {
+    if (isRetry) return this.#returning.isReturning(target);
+    const isOwn = requestedBy === this.#context.replica.consensus.self;
+    return isOwn && action !== 'on' && this.#returning.isInContact(target);
   }
 
   isOrdered(target: string): boolean {
@@ -289,7 +303,11 @@ export class FenceCoordinator {
       const isRetry = lifecycle.state === 'probingDevices' || this.#isRetry(order);
       if (incarnation > order.targetIncarnation && lifecycle.can('targetRestarted')) {
         this.#withdraw(work, 'targetRestarted', 'the node restarted and rejoined the cluster');
-      } else if (isRetry && lifecycle.can('targetReachable') && this.#returning.isReturning(target)) {
+      } else if (
+        (isRetry || !lifecycle.hasRun) &&
+        lifecycle.can('targetReachable') &&
+        this.#isBack(order, isRetry)
+      ) {
         this.#withdraw(work, 'targetReachable', 'the node is reachable again');
       } else if (lifecycle.state === 'probingDevices' && this.#preRetryChecks.mayRetry(target)) {
         this.#preRetryChecks.cancel(target);

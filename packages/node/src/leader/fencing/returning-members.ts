@@ -7,6 +7,11 @@ import type { NodeContext } from '../../node-context.ts';
 export class ReturningMembers {
   readonly #context: NodeContext;
   readonly #sinceMs = new Map<string, number>();
+  /** Per node, its first two-way contact since the admission that began at `presentSinceMs` ended in a loss. */
+  readonly #contacts = new Map<
+    string,
+    { readonly presentSinceMs: number | undefined; readonly atMs: number }
+  >();
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -24,5 +29,20 @@ export class ReturningMembers {
     const sinceMs = this.#sinceMs.get(name) ?? nowMs;
     this.#sinceMs.set(name, sinceMs);
     return nowMs < sinceMs + timing.returningGraceMs;
+  }
+
+  /**
+   * Returns true while a lost node is in two-way contact again, so that a first attempt to fence it is withheld. That
+   * grace period is granted once per loss, or a node with a flapping link would be neither admitted nor fenced.
+   */
+  isInContact(name: string): boolean {
+    const { replica, membership, nowMs, timing } = this.#context;
+    const record = replica.state.members.get(name);
+    const isSilent = nowMs - membership.contactMs(name) >= timing.detectionMs / 2;
+    if (record?.status !== 'lost' || isSilent || membership.stateOf(name) === 'left') return false;
+    const known = this.#contacts.get(name);
+    const atMs = known && known.presentSinceMs === record.sinceMs ? known.atMs : nowMs;
+    this.#contacts.set(name, { presentSinceMs: record.sinceMs, atMs });
+    return nowMs < atMs + timing.returningGraceMs;
   }
 }

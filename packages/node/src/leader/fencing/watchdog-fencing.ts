@@ -2,6 +2,7 @@ import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
+import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
@@ -31,11 +32,20 @@ export class WatchdogFencing {
   readonly #context: NodeContext;
   readonly #onReset: (order: FenceOrder) => void;
   readonly #requests = new Map<string, Request>();
-  /** Per lost node, when this leader first saw it lost, and when the node acknowledged an order to reset. */
+  /** Per lost node, a time by which its last lease had begun, and when the node acknowledged an order to reset. */
   readonly #waits = new Map<string, { readonly sinceMs: number; acknowledgedMs?: number }>();
 
-  constructor(context: NodeContext, onReset: (order: FenceOrder) => void) {
+  readonly #leases: Pick<LeaseGranter, 'newestGrantMs'>;
+  /** The index of the voter list, and since when this leader has known it to be committed. */
+  #list = { index: -1, sinceMs: NEVER };
+
+  constructor(
+    context: NodeContext,
+    leases: Pick<LeaseGranter, 'newestGrantMs'>,
+    onReset: (order: FenceOrder) => void,
+  ) {
     this.#context = context;
+    this.#leases = leases;
     this.#onReset = onReset;
   }
 
@@ -122,13 +132,15 @@ export class WatchdogFencing {
     // A node that was only cut off from a fabric may still own instances or DLM locks (rules 18 and 26).
     const isInDoubt = status === 'lost' || (status === 'fenced' && replica.state.mayBeInUse(name));
     // The time counts only under a voter list that the target knows to make it dispensable.
-    const isListKnown =
-      this.#waits.has(name) || replica.consensus.members.index <= replica.consensus.commitIndex;
+    const { index } = replica.consensus.members;
+    if (index <= replica.consensus.commitIndex && index !== this.#list.index)
+      this.#list = { index, sinceMs: nowMs };
+    const isListKnown = this.#waits.has(name) || index === this.#list.index;
     if (watchdogMs === null || !isInDoubt || !isListKnown || !this.#isDispensable(name)) {
       this.#waits.delete(name);
       return NEVER;
     }
-    const wait = this.#waits.get(name) ?? { sinceMs: nowMs };
+    const wait = this.#waits.get(name) ?? { sinceMs: this.#waitStartMs(name) };
     this.#waits.set(name, wait);
     const leaseEndMs = wait.sinceMs + leaseOf(replica.state, name, timing);
     // A node that has acknowledged the order stops feeding whatever its lease.
@@ -141,6 +153,13 @@ export class WatchdogFencing {
       ...proof,
       ...(wait.acknowledgedMs === undefined ? {} : { wasReset: true }),
     };
+  }
+
+  /** The tolerance counts towards the wait, as far as this leader knows that the node got no lease during it. */
+  #waitStartMs(name: string): number {
+    const { nowMs, timing } = this.#context;
+    const toleratedMs = Math.max(0, timing.toleratedMs - timing.detectionMs);
+    return Math.max(nowMs - toleratedMs, this.#list.sinceMs, this.#leases.newestGrantMs(name));
   }
 
   #finish({ order, done }: Request, { name, status }: MemberRecord): void {

@@ -195,9 +195,11 @@ export class Admissions {
     });
   }
 
-  #timingOf(record: MemberRecord, { incarnation, detectionMs }: Hello): ReplicatedCommand[] {
+  #timingOf(record: MemberRecord, { incarnation, detectionMs, timingIndex }: Hello): ReplicatedCommand[] {
+    const { featureLevel, timing } = this.#context.replica.state;
     if (detectionMs === undefined || detectionMs === record.detectionMs) return [];
-    if (this.#context.replica.state.featureLevel < RECORDED_TIMING_LEVEL) return [];
+    // A node that has yet to apply a change of the timing may adopt a longer timeout than it states.
+    if (featureLevel < RECORDED_TIMING_LEVEL || timingIndex !== timing.detection?.index) return [];
     return [{ kind: 'timing', node: record.name, incarnation, detectionMs }];
   }
 

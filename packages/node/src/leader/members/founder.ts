@@ -1,6 +1,7 @@
 import type { NodeContext } from '../../node-context.ts';
+import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
 
-/** Adds the node that bootstrapped the cluster to the member list. */
+/** Adds the node that bootstrapped the cluster to the member list, and records the cluster's first tolerance. */
 export class Founder {
   readonly #context: NodeContext;
   #proposedIn = 0;
@@ -17,6 +18,11 @@ export class Founder {
     this.#proposedIn = consensus.term;
     const { name, peerId, addresses } = options;
     const base = { name, peerId, addresses, voter: true, witness: false, ticketPeerId: null };
-    replica.propose([{ kind: 'addMember', ...base, atMs: wallMs }]);
+    const { initialToleranceMs: toleranceMs = 0 } = options;
+    const hasTolerance = toleranceMs > 0 && replica.featureLevel >= RECORDED_TIMING_LEVEL;
+    replica.propose([
+      { kind: 'addMember', ...base, atMs: wallMs },
+      ...(hasTolerance ? [{ kind: 'clusterTiming', toleranceMs } as const] : []),
+    ]);
   }
 }

@@ -54,6 +54,11 @@ export class NodeLossPolicy {
 
   /** Returns the time from which the node may be declared lost. */
   lossDueMs(record: MemberRecord, state: string | undefined): number {
+    // The tolerance also covers a daemon that has announced its exit or is restarting, and a broken path.
+    return Math.max(this.#dueMs(record, state), this.#context.membership.toleratedUntilMs(record.name));
+  }
+
+  #dueMs(record: MemberRecord, state: string | undefined): number {
     const { name } = record;
     const { nowMs, timing } = this.#context;
     if (!this.#evaluated.has(name)) {
@@ -65,6 +70,7 @@ export class NodeLossPolicy {
       this.#silences.delete(name);
       return NEVER;
     }
+    if (state === 'silent') return NEVER;
     if (!this.#hasMajority()) {
       // The leader itself is cut off, so it waits: a `lost` entry appended now would be committed if it were
       // re-elected.
@@ -215,7 +221,9 @@ export class NodeLossPolicy {
     // No node votes for a new leader until 0.9 detection timeouts after the contact that the old leases are based on.
     // Subtracting only 0.7 leaves room for 10% drift of the voter's clock and of the lease holder's.
     const shortestMs = Math.min(...detectionTimeouts(replica.state, timing));
-    const earlierMs = this.#sinceMs - (replica.consensus.electedEarly ? 0 : 0.7 * shortestMs);
+    // A voter that has just restarted uses the timeout of its settings until it has applied the cluster's.
+    const isUnknown = replica.consensus.electedEarly || replica.state.timing.detection !== undefined;
+    const earlierMs = this.#sinceMs - (isUnknown ? 0 : 0.7 * shortestMs);
     return (
       Math.max(earlierMs, this.#leases.newestGrantMs(name)) +
       leaseOf(replica.state, name, timing) +

@@ -31,7 +31,8 @@ export class FailoverPreparation implements TimedPart {
     for (const { name, status, incarnation } of replica.state.members.values()) {
       if (status !== 'admitted') continue;
       const contact = membership.stateOf(name);
-      if (suspect === undefined && (contact === 'suspected' || contact === 'lost')) suspect = name;
+      if (suspect === undefined && (contact === 'suspected' || contact === 'silent' || contact === 'lost'))
+        suspect = name;
       // A new leader waits for the reports of the other nodes.
       else if (!this.#reports.current(name, incarnation)) return;
     }

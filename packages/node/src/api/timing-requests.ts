@@ -1,0 +1,98 @@
+import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
+import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
+import { isPresent } from '../leader/members/voter-reconciler.ts';
+import type { NodeContext } from '../node-context.ts';
+import { nodesWithOtherTiming } from '../replicated/cluster-timing.ts';
+import { isDiskStalled } from '../stalled-disks.ts';
+import { RECORDED_TIMING_LEVEL } from '../timing.ts';
+import { commitResponse, type Respond } from './commit-response.ts';
+import { refusal } from './refusal.ts';
+import { authorshipOf } from './request-author.ts';
+
+type Request = Extract<ApiRequest, { kind: 'timing' }>;
+
+/** Handles requests to change the cluster's timing. It records the change, which each `TimingFollower` carries out. */
+export class TimingRequests {
+  readonly #context: NodeContext;
+  /** Whether a change is in flight. The next one must be checked against its result. */
+  #isProposing = false;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  handle(request: Request, respond: Respond): void {
+    const { replica, nowMs } = this.#context;
+    const invalid =
+      rangeProblem('toleranceMs', request.toleranceMs, SILENCE_TOLERANCE_MS) ??
+      rangeProblem('detectionMs', request.detectionMs, {
+        ...DETECTION_TIMEOUT_MS,
+        min: DETECTION_TIMEOUT_MS.minSupported,
+      });
+    if (invalid) respond(refusal('REQUEST_INVALID', { problem: invalid }));
+    else
+      replica.read(
+        (index) => (index === undefined ? respond(refusal('NO_LEADER')) : this.#decide(request, respond)),
+        nowMs,
+      );
+  }
+
+  #decide(request: Request, respond: Respond): void {
+    const { replica } = this.#context;
+    const { state } = replica;
+    const { toleranceMs = state.timing.toleranceMs, detectionMs, origin } = request;
+    const isDetectionNew = detectionMs !== undefined && detectionMs !== state.timing.detection?.timeoutMs;
+    const answer = (): TimingAnswer => ({ pending: nodesWithOtherTiming(state) });
+    if (!isDetectionNew && toleranceMs === state.timing.toleranceMs && !this.#isProposing) {
+      respond({ ok: true, value: answer() });
+      return;
+    }
+    const problem = this.#problem(isDetectionNew);
+    if (problem !== undefined) {
+      respond(refusal('CONFIG_UNSUPPORTED', { problem: `cannot change the timing: ${problem}` }));
+      return;
+    }
+    const change = { toleranceMs, ...(isDetectionNew && { detectionMs }) };
+    const action = `timing: tolerance ${toleranceMs} ms${isDetectionNew ? `, detection timeout ${detectionMs} ms` : ''}`;
+    const { by, atMs } = authorshipOf(this.#context, request);
+    const author = { who: by?.user ?? origin, reason: by?.command ?? '', atMs, ...(by && { by }) };
+    this.#isProposing = true;
+    replica.propose(
+      [
+        { kind: 'clusterTiming', ...change },
+        { kind: 'audit', action, ...author },
+      ],
+      (outcomes) => {
+        this.#isProposing = false;
+        respond(commitResponse(outcomes, answer));
+      },
+    );
+  }
+
+  #problem(isDetectionNew: boolean): string | undefined {
+    const { state, consensus } = this.#context.replica;
+    if (state.featureLevel < RECORDED_TIMING_LEVEL)
+      return 'some nodes run an older version; upgrade them first';
+    if (this.#isProposing) return 'another change is being committed';
+    if (!isDetectionNew) return undefined;
+    // `leaseOf` bounds a lease by the node's record and by the newest timeout, so no change may be skipped.
+    const pending = nodesWithOtherTiming(state);
+    if (pending.length > 0) return `the previous change has not reached ${pending.join(', ')}`;
+    const absent = [...state.members.values()].find(
+      ({ name, status }) =>
+        status === 'admitted' &&
+        name !== consensus.self &&
+        (!isPresent(this.#context, name) || isDiskStalled(this.#context, name)),
+    );
+    return absent && `${absent.name} does not respond`;
+  }
+}
+
+function rangeProblem(
+  name: string,
+  ms: number | undefined,
+  { min, max }: { min: number; max: number },
+): string | undefined {
+  const isValid = ms === undefined || (Number.isInteger(ms) && ms >= min && ms <= max);
+  return isValid ? undefined : `"${name}" must be a whole number from ${min} to ${max}`;
+}

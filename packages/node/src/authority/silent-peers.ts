@@ -1,0 +1,98 @@
+import { findVoter, isMajority } from '@holdfast/consensus';
+import { type FenceResult, NEVER } from '@holdfast/ports';
+import type { RunIds } from '../member/run-ids.ts';
+import type { NodeContext } from '../node-context.ts';
+import type { TimedPart } from '../timed-part.ts';
+import { campaignRank } from './leader-suspicion.ts';
+import { TieEvidence } from './tie-evidence.ts';
+import type { TieFencing } from './tie-fencing.ts';
+
+/** The number of nodes whose power is queried at the same time. Each query is a process. */
+const MAX_QUERIED = 8;
+
+/**
+ * Ends the tolerance for a silent node whose fence devices report that it is off. The node that would fence it asks:
+ * the leader, its likely successor, or the other of two voters. The evidence confirms nothing (rule 14).
+ */
+export class SilentPeers implements TimedPart {
+  readonly #context: NodeContext;
+  readonly #runIds: RunIds;
+  readonly #devices: Pick<TieFencing, 'queriedLevels'>;
+  readonly #queries = new Map<string, TieEvidence>();
+  #dueMs = NEVER;
+
+  constructor(context: NodeContext, runIds: RunIds, devices: Pick<TieFencing, 'queriedLevels'>) {
+    this.#context = context;
+    this.#runIds = runIds;
+    this.#devices = devices;
+  }
+
+  advance(): void {
+    const { membership, nowMs, dirtyFlags } = this.#context;
+    const tolerated = this.#findTolerated();
+    const wanted = tolerated.length > 0 && this.#wouldFence() ? tolerated.slice(0, MAX_QUERIED) : [];
+    for (const [name, evidence] of this.#queries) {
+      if (wanted.includes(name)) continue;
+      evidence.reset();
+      this.#queries.delete(name);
+    }
+    for (const name of wanted) {
+      const evidence = this.#queries.get(name) ?? new TieEvidence(this.#context, this.#runIds);
+      this.#queries.set(name, evidence);
+      if (evidence.isPeerDown) {
+        membership.reportDown(name, nowMs);
+        dirtyFlags.dirty = true;
+        this.#context.outbox.log('warn', 'peer-off', `${name} is silent, and its power is off`, {
+          peer: name,
+        });
+      } else evidence.advance(name, () => this.#devices.queriedLevels(name), false);
+      this.#dueMs = Math.min(this.#dueMs, evidence.nextDeadlineMs());
+    }
+  }
+
+  /** Handles a fence agent's result. Returns false if the run is not one of these queries. */
+  result(result: FenceResult): boolean {
+    return [...this.#queries.values()].some((evidence) => evidence.result(result));
+  }
+
+  nextDeadlineMs(): number {
+    return this.#dueMs;
+  }
+
+  /** Returns the admitted nodes that are silent, and whose tolerance is not about to end anyway. */
+  #findTolerated(): string[] {
+    const { replica, membership, timing, nowMs } = this.#context;
+    const found: string[] = [];
+    this.#dueMs = NEVER;
+    if (timing.toleratedMs === 0) return found;
+    for (const { name, status } of replica.state.members.values()) {
+      const state = membership.stateOf(name);
+      if (status !== 'admitted' || (state !== 'suspected' && state !== 'silent' && state !== 'left'))
+        continue;
+      const endMs = membership.toleratedUntilMs(name);
+      const lastQueryMs = toleranceEndingMs(this.#context, name);
+      if (nowMs < lastQueryMs) found.push(name);
+      if (nowMs < endMs) this.#dueMs = Math.min(this.#dueMs, nowMs < lastQueryMs ? lastQueryMs : endMs);
+    }
+    return found;
+  }
+
+  #wouldFence(): boolean {
+    const { replica, membership, fenceSetup, autonomy } = this.#context;
+    const { self, leader, members } = replica.consensus;
+    const { voters } = members.members;
+    if (!fenceSetup.enabled || autonomy.isFencingSuspended) return false;
+    if (replica.isLeader) return true;
+    if (leader !== undefined && membership.stateOf(leader) === 'alive') return false;
+    if (findVoter(members.members, self)?.witness !== false || campaignRank(this.#context) > 0) return false;
+    return (
+      voters.length === 2 ||
+      isMajority(voters, (name) => name === self || membership.stateOf(name) === 'alive')
+    );
+  }
+}
+
+/** Returns the time from which the loss of a silent peer is imminent, so that a tie begins to use the devices. */
+export function toleranceEndingMs({ membership, timing }: NodeContext, peer: string): number {
+  return membership.toleratedUntilMs(peer) - timing.detectionMs / 2;
+}

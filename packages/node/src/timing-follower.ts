@@ -1,0 +1,73 @@
+import { isSameTiming, timingFor } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { MemberTiming } from '@holdfast/protocol';
+import type { LocalMember } from './member/local-member.ts';
+import type { NodeContext } from './node-context.ts';
+import type { TimedPart } from './timed-part.ts';
+import { consensusOptions, deriveTiming } from './timing.ts';
+
+/**
+ * Returns the tolerance in force. There is none with `unsafe-recovery`: a node then stops its resources when its lease
+ * expires, so waiting for it would only prolong the outage.
+ */
+export function toleranceOf({ state, facts }: Pick<NodeContext['replica'], 'state' | 'facts'>): number {
+  return state.timing.toleranceMs > 0 && !facts.value('unsafe-recovery') ? state.timing.toleranceMs : 0;
+}
+
+/**
+ * Keeps a running node's timing at what the log prescribes. The nodes apply a change at different times, so it takes
+ * two steps. A longer timeout and faster heartbeats harm no peer, and apply at once. A shorter timeout and slower
+ * heartbeats follow when the peers have had time for the first step.
+ */
+export class TimingFollower implements TimedPart {
+  readonly #context: NodeContext;
+  readonly #member: LocalMember;
+  #inForce: MemberTiming;
+  #toleranceMs = 0;
+  #secondStepMs = NEVER;
+
+  constructor(context: NodeContext, member: LocalMember) {
+    this.#context = context;
+    this.#member = member;
+    this.#inForce = context.options;
+  }
+
+  advance(): void {
+    const { replica, timing, membership, options, outbox, nowMs, dirtyFlags } = this.#context;
+    const next = this.#nextStep();
+    const toleranceMs = toleranceOf(replica);
+    if (toleranceMs === this.#toleranceMs && isSameTiming(next, this.#inForce)) return;
+    this.#toleranceMs = toleranceMs;
+    this.#inForce = next;
+    Object.assign(timing, deriveTiming(next, toleranceMs));
+    const { heartbeatMs, detectionMs, toleratedMs, leaseMs } = timing;
+    membership.retime({ intervalMs: heartbeatMs, timeoutMs: detectionMs, toleranceMs: toleratedMs }, nowMs);
+    replica.consensus.reconfigure(consensusOptions(options.name, timing));
+    this.#member.lease.setLength(leaseMs);
+    dirtyFlags.dirty = true;
+    const text = `the detection timeout is ${detectionMs} ms, and the tolerance ${toleranceMs} ms`;
+    outbox.log('info', 'timing-changed', text, { heartbeatMs, detectionMs, toleranceMs });
+  }
+
+  nextDeadlineMs(): number {
+    return this.#secondStepMs;
+  }
+
+  #nextStep(): MemberTiming {
+    const { replica, options, nowMs } = this.#context;
+    const { detection } = replica.state.timing;
+    const wanted = detection ? timingFor(detection.timeoutMs) : options;
+    const now = this.#inForce;
+    // A node that is not admitted is catching up with a change that the others have completed.
+    if (isSameTiming(wanted, now) || !this.#member.admitted || nowMs >= this.#secondStepMs) {
+      this.#secondStepMs = NEVER;
+      return wanted;
+    }
+    const detectionTimeoutMs = Math.max(now.detectionTimeoutMs, wanted.detectionTimeoutMs);
+    this.#secondStepMs = Math.min(this.#secondStepMs, nowMs + Math.max(1000, now.detectionTimeoutMs));
+    return {
+      detectionTimeoutMs,
+      heartbeatIntervalMs: Math.min(now.heartbeatIntervalMs, wanted.heartbeatIntervalMs),
+    };
+  }
+}
