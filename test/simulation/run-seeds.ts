@@ -2,10 +2,12 @@
  * Runs simulation seeds on several worker threads and prints their findings.
  *
  *   node --conditions=source test/simulation/run-seeds.ts [--seeds N] [--first SEED] [--minutes M] [--all]
- *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--dlm] [--shape pair|witness|...] [--trace LINES]
- *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
+ *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--dlm] [--tolerant] [--shape pair|witness|...]
  *     [--trace LINES]
- *   node --conditions=source test/simulation/run-seeds.ts --plain-failures [--seeds N] [--first SEED] [--trace LINES]
+ *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
+ *     [--tolerant] [--trace LINES]
+ *   node --conditions=source test/simulation/run-seeds.ts --plain-failures|--silences [--seeds N] [--first SEED]
+ *     [--trace LINES]
  *
  * Exits with 1 if a checker fired. A single seed (`--seeds 1 --first N --trace 400`) prints its trace.
  */
@@ -28,6 +30,8 @@ const { values } = parseArgs({
     dlm: { type: 'boolean', default: false },
     operator: { type: 'boolean', default: false },
     'plain-failures': { type: 'boolean', default: false },
+    silences: { type: 'boolean', default: false },
+    tolerant: { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
     workers: { type: 'string', default: String(availableParallelism()) },
@@ -108,6 +112,8 @@ function runWorker(): Promise<void> {
         dlm: values.dlm,
         operator: values.operator,
         plainFailures: values['plain-failures'],
+        silences: values.silences,
+        tolerant: values.tolerant,
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),
       });
@@ -136,7 +142,7 @@ if (coverage.length > 1) {
 }
 printWorstRecoveries();
 const content = values['plain-failures'] ? 'plain failures' : `${values.minutes} virtual minutes`;
-const kind = values.operator ? 'with an operator' : `of ${content}`;
+const kind = values.operator ? 'with an operator' : `of ${values.silences ? 'silences' : content}`;
 console.log(
   `${finished} seeds ${kind} in ${seconds.toFixed(1)} s: ` +
     `${perCore.toFixed(2)} seeds/s per core (${(finished / cpuSeconds).toFixed(2)} per CPU second), ` +

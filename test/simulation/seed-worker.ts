@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads';
-import { type ClusterShape, runPlainFailures, runSeed } from '@holdfast/simulator';
+import { type ClusterShape, runPlainFailures, runSeed, runSilences } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 import { operatorSeed } from './operator-seed.ts';
 
@@ -17,14 +17,17 @@ parentPort?.on(
     dlm: boolean;
     operator: boolean;
     plainFailures: boolean;
+    silences: boolean;
+    tolerant: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {
-    const { shape, operator, plainFailures, ...options } = task;
-    const { seed, dlm, traceLines } = task;
+    const { shape, operator, plainFailures, silences, ...options } = task;
+    const { seed, dlm, tolerant, traceLines } = task;
     const design = shape === undefined ? {} : { design: { shape } };
     if (plainFailures) parentPort?.postMessage(runPlainFailures({ seed, traceLines, computePolicy }));
-    else if (operator) parentPort?.postMessage(operatorSeed(seed, { dlm, traceLines }));
+    else if (silences) parentPort?.postMessage(runSilences({ seed, traceLines, computePolicy }));
+    else if (operator) parentPort?.postMessage(operatorSeed(seed, { dlm, tolerant, traceLines }));
     else parentPort?.postMessage(runSeed({ ...options, ...design, computePolicy }));
   },
 );

@@ -11,6 +11,7 @@ export { spellConfiguration } from './operator/spelling.ts';
 export { runPlainFailures } from './plain-failures.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario } from './scenario.ts';
+export { runSilences } from './silences.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';
 export type { ClusterShape } from './workload/cluster-shape.ts';
 export { SimulatedDisk } from './world/disk.ts';

@@ -12,10 +12,16 @@ import { drawFaultSet, type FaultKind, type FaultSet } from './faults/fault-set.
 import { HungClients } from './faults/hung-clients.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { TargetedFaults } from './faults/targeted-faults.ts';
+import { startTimingChurn } from './faults/timing-churn.ts';
 import { startVoteChurn } from './faults/vote-churn.ts';
 import { WorldFaultTarget } from './faults/world-fault-target.ts';
 import { Bootstrap } from './workload/bootstrap.ts';
-import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workload/cluster-design.ts';
+import {
+  type ClusterDesign,
+  drawClusterDesign,
+  type FixedDesign,
+  TOLERANT,
+} from './workload/cluster-design.ts';
 import { type ClusterShape, survives } from './workload/cluster-shape.ts';
 import { CounterClient } from './workload/counter-client.ts';
 import { drawExtras, NO_EXTRAS, withExtras } from './workload/extras.ts';
@@ -49,6 +55,8 @@ export interface SeedOptions {
   readonly hanging?: boolean;
   /** Whether the hosts run the DLM controller, mount cluster filesystems and take POSIX locks. Default false. */
   readonly dlm?: boolean;
+  /** Whether the cluster has a tolerance and ordered streams, and operators change its timing. Default false. */
+  readonly tolerant?: boolean;
   /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;
   /** Number of trace lines to keep for a failing seed. Default 0. */
@@ -86,7 +94,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const drawn = drawClusterDesign(random.fork(), options.design);
   const wide = options.wide ? drawExtras(options.seed, drawn) : undefined;
   const extras = { ...(wide?.extras ?? NO_EXTRAS), dlm: options.dlm ?? false };
-  const design = withExtras(drawn, extras);
+  const design = { ...withExtras(drawn, extras), ...(options.tolerant && TOLERANT) };
   const drawnCodec = random.chance(0.1);
   const world = new World({
     random: random.fork(),
@@ -145,6 +153,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   changes?.start(endMs - QUIET_MS);
   targeted?.start(endMs - QUIET_MS);
   if (design.shape === 'large') startVoteChurn(world, options.seed, endMs - QUIET_MS);
+  if (options.tolerant) startTimingChurn(world, options.seed, endMs - QUIET_MS);
   const hung = options.hanging ? new HungClients(world, options.seed) : undefined;
   hung?.start(endMs - QUIET_MS);
   const dlm = options.dlm ? new DlmWorkload(world, options.seed) : undefined;

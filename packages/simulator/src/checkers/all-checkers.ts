@@ -87,7 +87,7 @@ export class Checkers {
     });
     this.quorum = new QuorumChecker(report);
     this.authority = new ZeroAuthorityChecker(report);
-    this.losing = new LosingSideChecker(report);
+    this.losing = new LosingSideChecker(report, options.design.toleranceMs);
     this.obedience = new StaleCommandChecker(report);
     this.proofs = new ProofChecker({
       livingIncarnation: options.livingIncarnation,

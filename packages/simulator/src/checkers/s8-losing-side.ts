@@ -13,8 +13,10 @@ const CONNECT_MS = 5000;
 export class LosingSideChecker {
   readonly #startedIn = new Map<string, number>();
   readonly #report: Report;
+  readonly #boundMs: number;
 
-  constructor(report: Report) {
+  constructor(report: Report, toleranceMs = 0) {
+    this.#boundMs = STOP_BOUND_MS + toleranceMs;
     this.#report = report;
   }
 
@@ -29,12 +31,12 @@ export class LosingSideChecker {
 
   /** Called every second for each running daemon, with the time for which it has had no quorum. */
   check(host: string, generation: number, withoutQuorumMs: number, active: readonly string[]): void {
-    if (withoutQuorumMs < STOP_BOUND_MS) return;
+    if (withoutQuorumMs < this.#boundMs) return;
     for (const resource of active) {
       const startedIn = this.#startedIn.get(`${host}/${resource}`);
       if (
         startedIn === undefined ||
-        (startedIn !== generation && withoutQuorumMs < STOP_BOUND_MS + CONNECT_MS)
+        (startedIn !== generation && withoutQuorumMs < this.#boundMs + CONNECT_MS)
       )
         continue;
       const seconds = Math.round(withoutQuorumMs / 1000);

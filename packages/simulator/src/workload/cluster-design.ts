@@ -8,6 +8,7 @@ import type {
   Resource,
   Template,
 } from '@holdfast/model';
+import { SILENCE_TOLERANCE_MS } from '@holdfast/model';
 import type { NodeOptions } from '@holdfast/node';
 import type { SeededRandom } from '../world/random.ts';
 import { type ClusterShape, drawRoles, drawShape, type HostRole } from './cluster-shape.ts';
@@ -18,6 +19,9 @@ export type ClusterTiming = Pick<NodeOptions, 'heartbeatIntervalMs' | 'detection
 /** The daemon's default timing. */
 export const DEFAULT_TIMING: ClusterTiming = { heartbeatIntervalMs: 200, detectionTimeoutMs: 1000 };
 
+/** The part of a design that makes it a new cluster on the daemon's transport. */
+export const TOLERANT = { toleranceMs: SILENCE_TOLERANCE_MS.initial, hasStreams: true } as const;
+
 /** The topology and configuration of one seed's cluster. */
 export interface ClusterDesign {
   readonly shape: ClusterShape;
@@ -26,6 +30,10 @@ export interface ClusterDesign {
   readonly linkCount: number;
   /** Default: `DEFAULT_TIMING`. */
   readonly timing?: ClusterTiming;
+  /** The silence tolerance with which the cluster is founded. Default 0. */
+  readonly toleranceMs?: number;
+  /** Whether messages travel in ordered streams, and their liveness parts also in datagrams. Default false. */
+  readonly hasStreams?: boolean;
   readonly fencing: boolean;
   readonly options: AttributeBlock;
   /** Further property sets. Default: none. */

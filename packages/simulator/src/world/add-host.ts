@@ -90,6 +90,7 @@ function nodeOptionsOf(world: World, host: SimulatedHost, clusterUuid: string): 
     peerId: host.peerId,
     addresses: world.contact(host.name).addresses,
     ...timing,
+    initialToleranceMs: world.design.toleranceMs ?? 0,
     randomSeed: world.random.uint32(),
     maxParallelActions: 0,
     cores: 2,

@@ -1,8 +1,9 @@
 import { decodePeerEnvelope } from '@holdfast/node';
-import { type Envelope, encodeEnvelope } from '@holdfast/protocol';
+import { type Envelope, encodeEnvelope, livenessPartsOf } from '@holdfast/protocol';
 import { CodecSample } from './codec-sample.ts';
 import { Connection } from './connection.ts';
 import type { SimulatedHost } from './host.ts';
+import { OrderedStreams } from './streams.ts';
 import type { World } from './world.ts';
 
 /** A message in flight, with the peer id of the sender's connection. */
@@ -15,6 +16,8 @@ interface Frame {
 
 /** Simulates the transport between nodes: delivers over open connections, on the first link that works. */
 export class Messenger {
+  /** Set if the design has streams. Otherwise every message may be lost, duplicated or overtaken. */
+  readonly streams: OrderedStreams | undefined;
   readonly #world: World;
   readonly #clusterUuid: string;
   /** Set only if messages are serialized. */
@@ -22,6 +25,9 @@ export class Messenger {
 
   constructor(world: World, options: { readonly clusterUuid: string; readonly codec: boolean }) {
     this.#world = world;
+    this.streams = world.design.hasStreams
+      ? new OrderedStreams(world, (frame) => this.deliver(frame))
+      : undefined;
     this.#clusterUuid = options.clusterUuid;
     this.#sample = options.codec ? new CodecSample() : undefined;
   }
@@ -37,7 +43,15 @@ export class Messenger {
       ? encodeEnvelope(message as Envelope)
       : message;
     const frame: Frame = { connection, link: best, peerId, content };
-    this.#world.network.send(host.name, to, best, frame);
+    if (!this.streams) {
+      this.#world.network.send(host.name, to, best, frame);
+      return;
+    }
+    this.streams.send(connection, best, frame);
+    const copy = this.streams.isInTrouble(connection) && livenessPartsOf(message as Envelope);
+    if (!copy) return;
+    for (const each of link === undefined ? this.#world.linkNumbers() : [link])
+      this.#world.network.send(host.name, to, each, { ...frame, link: each, content: copy });
   }
 
   deliver(frame: unknown): void {

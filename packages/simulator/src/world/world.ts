@@ -53,6 +53,7 @@ export class World implements PowerSwitch {
   readonly hosts = new Map<string, SimulatedHost>();
   readonly services = new Map<string, HostServices>();
   readonly network: SimulatedNetwork;
+  readonly streams: Messenger['streams'];
   readonly fencing: FenceDevice;
   readonly checkers: Checkers;
   readonly trace: Trace;
@@ -95,6 +96,7 @@ export class World implements PowerSwitch {
     this.trace = new Trace(options.traceLines);
     const { codec, computePolicy } = options;
     const messenger = new Messenger(this, { clusterUuid: CLUSTER_UUID, codec });
+    this.streams = messenger.streams;
     this.#effects = new NodeEffects(this, messenger, computePolicy);
     const deliver: Deliver = (message) => messenger.deliver(message);
     this.network = new SimulatedNetwork({ queue: this.queue, random: this.random.fork(), deliver });
