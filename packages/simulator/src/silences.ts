@@ -10,6 +10,12 @@ const SHAPES = ['pair', 'pair', 'object', 'witness', 'plain', 'plain', 'learners
 const FAULTS_PER_RUN = 8;
 /** Longer than the tolerance and a watchdog's timeout, so that every consequence of a fault has shown. */
 const AFTERMATH_MS = 9000;
+/** With its address, one of two voters can probe the other on the network of the device. */
+const DEVICE_ADDRESS = {
+  id: 'power-address',
+  rules: [],
+  pairs: [{ id: 'power-ip', name: 'ip', value: '192.0.2.1' }],
+};
 const CHANGING = new Set(['start', 'stop', 'promote', 'demote', 'migrate_to']);
 
 /**
@@ -25,9 +31,10 @@ export function runSilences(options: Pick<SeedOptions, 'seed' | 'computePolicy' 
   const reshape = (drawn: ClusterDesign): ClusterDesign => ({
     ...drawn,
     ...TOLERANT,
-    resources: drawn.resources.filter(
-      (each) => hasDevice || each.kind !== 'primitive' || each.class !== 'stonith',
-    ),
+    resources: drawn.resources.flatMap((each) => {
+      if (each.kind !== 'primitive' || each.class !== 'stonith') return each;
+      return hasDevice ? { ...each, params: [...each.params, DEVICE_ADDRESS] } : [];
+    }),
   });
   const scenario = new Scenario({
     seed,

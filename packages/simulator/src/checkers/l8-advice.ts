@@ -17,7 +17,7 @@ import { serviceOf } from '../world/service-name.ts';
 
 const EFFECT_MS = 8000;
 /** Commands that only give information, or that the status suggests as a test. */
-const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --help|status)/;
+const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --help|cluster timing|status)/;
 
 /** Throws the error with which a daemon would reject `cluster recover`, given its own status. */
 export type RecoveryGuard = (host: string, status: StatusReport) => void;

@@ -50,8 +50,12 @@ export class TransitionWalk implements ActiveTransition {
     const { holdings, configuration } = replica.state;
     const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
     const ordered = withRenamedProbedLast(withMigrationsCompleted(withTimeouts), replica.state, facts);
+    const hasRestarted = (node: string) => {
+      const entry = parts.reports.get(node);
+      return replica.state.members.get(node)?.probed === false && entry?.bootSince !== entry?.incarnation;
+    };
     this.walker = new GraphWalker({
-      graph: withOwnedProbedFirst(ordered, holdings, configuration.configuration),
+      graph: withOwnedProbedFirst(ordered, holdings, configuration.configuration, hasRestarted),
       limits: {
         batchLimit: Number(graph.header['batch-limit'] ?? 0) || 0,
         migrationLimit: Number(graph.header['migration-limit'] ?? 0) || 0,
