@@ -35,8 +35,6 @@ export type MembershipEvent =
       readonly previousIncarnation: number;
     }
   | { readonly type: 'peer-health-changed'; readonly peer: string; readonly health: OwnHealth }
-  /** The number of nodes that the peer does not reach has changed. */
-  | { readonly type: 'peer-reach-changed'; readonly peer: string; readonly unreached: number }
   | { readonly type: 'link-up'; readonly peer: string; readonly link: string }
   | { readonly type: 'link-down'; readonly peer: string; readonly link: string }
   /** This node's own health changed. Its timeouts are longer while its health is not good. */

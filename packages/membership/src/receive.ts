@@ -68,15 +68,11 @@ function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): vo
     peer.health = message.health;
     core.events.push({ type: 'peer-health-changed', peer: peer.name, health: message.health });
   }
-  const { unreached = 0 } = message;
-  if (unreached !== peer.unreached && message.sequence > peer.sequence) {
-    peer.unreached = unreached;
-    core.events.push({ type: 'peer-reach-changed', peer: peer.name, unreached });
-  }
   if (message.piggyback !== undefined) core.piggybacks.push({ from: peer.name, value: message.piggyback });
   if (message.sequence > peer.sequence) {
     updateLossRate(peer, message.sequence);
     peer.sequence = message.sequence;
+    peer.unreached = message.unreached ?? 0;
     noteAlive(core, peer, message.sequence);
   }
   evaluatePeer(core, peer);

@@ -90,7 +90,7 @@ export class MembershipDriver {
       });
       return;
     }
-    if (type === 'peer-health-changed' || type === 'peer-reach-changed') return;
+    if (type === 'peer-health-changed') return;
     if (CONTACT_LOST.has(type)) oneWayPeers.check(membership, event.peer, nowMs, timing.detectionMs);
     const level = type !== 'link-down' && CONTACT_LOST.has(type) ? 'warn' : 'debug';
     outbox.log(level, type, `${event.peer}: ${type}`, { ...event });

@@ -47,8 +47,6 @@ function describeEvent(event: MembershipEvent): string {
       return `suspects ${event.peer}, silent for ${Math.round(event.silentMs)} ms`;
     case 'peer-silent':
       return `tolerates the silence of ${event.peer}`;
-    case 'peer-reach-changed':
-      return `${event.peer} misses ${event.unreached} nodes`;
     case 'peer-unreachable':
       return `reaches ${event.peer} only through ${event.via}`;
     case 'peer-lost':

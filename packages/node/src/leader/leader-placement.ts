@@ -13,6 +13,7 @@ import { isPresent } from './members/voter-reconciler.ts';
 export class LeaderPlacement implements TimedPart {
   readonly #context: NodeContext;
   #transferAtMs = NEVER;
+  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -23,8 +24,10 @@ export class LeaderPlacement implements TimedPart {
     const { consensus, state } = replica;
     // Older nodes do not say which peers they miss.
     if (state.featureLevel < RECORDED_TIMING_LEVEL) return;
-    if (findVoter(consensus.members.members, consensus.self)?.witness)
-      consensus.keepLeadership(this.#isBetterThanDataVoters(), nowMs);
+    const isWitness = findVoter(consensus.members.members, consensus.self)?.witness === true;
+    if (isWitness) consensus.keepLeadership(this.#isBetterThanDataVoters(), nowMs);
+    // No event announces that a path between two other nodes has recovered.
+    this.#recheckAtMs = isWitness && replica.isLeader ? nowMs + timing.detectionMs : NEVER;
     const cutOff = replica.isLeader ? this.#cutOffNodes() : [];
     // The other voters notice a broken path of their own at the same time, and need a heartbeat to say so.
     const nextMs = nowMs + 2 * timing.heartbeatMs;
@@ -40,7 +43,7 @@ export class LeaderPlacement implements TimedPart {
   }
 
   nextDeadlineMs(): number {
-    return this.#transferAtMs;
+    return Math.min(this.#transferAtMs, this.#recheckAtMs);
   }
 
   /** Returns the admitted nodes that only others reach. Flap damping keeps that state after a path has recovered. */

@@ -1,0 +1,164 @@
+import { describe, expect, test } from 'vitest';
+import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+import { resets } from './crm-fixtures.ts';
+
+const PAIR = ['n1', 'n2'];
+const WATCHDOG = 'property fencing-watchdog-timeout=5s';
+
+/** Returns a cluster whose service runs on n2, with the given tolerance. */
+function tolerant(text: string, nodes = NODES, toleranceMs = 5000): CrmCluster {
+  const cluster = new CrmCluster(`${text}\n${service('web')}\nlocation home web 100: n2`, nodes);
+  cluster.submit({ kind: 'timing', toleranceMs, origin: 'test' });
+  cluster.run(2000);
+  expect(cluster.takeOperations()).toContain('n2 start web');
+  return cluster;
+}
+
+/** Returns how long it takes until the service starts on another node than n2. */
+function recoveryMs(cluster: CrmCluster): number {
+  const sinceMs = cluster.nowMs;
+  expect(cluster.run(60_000, () => cluster.where('web').some((name) => name !== 'n2'))).toBe(true);
+  return cluster.nowMs - sinceMs;
+}
+
+const SILENCES: Record<string, (cluster: CrmCluster, node: string) => () => void> = {
+  pause: (cluster, node) => {
+    cluster.pause(node);
+    return () => cluster.resume(node);
+  },
+  cut: (cluster, node) => {
+    cluster.isolate(node);
+    return () => cluster.cuts.clear();
+  },
+  'killed daemon': (cluster, node) => {
+    cluster.kill(node, false);
+    return () => cluster.boot(node);
+  },
+};
+
+describe.each([
+  ['three nodes that stop without quorum', `${FENCING}\nproperty no-quorum-policy=stop`, NODES],
+  ['three nodes with watchdogs', WATCHDOG, NODES],
+  ['two nodes', FENCING, PAIR],
+])('with %s', (_, text, nodes) => {
+  test.each(Object.entries(SILENCES))('a %s of 5 s costs nothing on any node', (_name, begin) => {
+    const cluster = tolerant(text, nodes);
+    for (const node of nodes) {
+      const end = begin(cluster, node);
+      cluster.run(5000);
+      end();
+      cluster.run(12_000);
+    }
+    expect([cluster.fenceRuns, resets(cluster), cluster.takeOperations()]).toEqual([[], [], []]);
+    expect(cluster.status().nodes.map(({ state }) => state)).toEqual(nodes.map(() => 'online'));
+  });
+});
+
+describe('a node that stays silent', () => {
+  test.each([[NODES], [PAIR]])('is fenced after the detection timeout if it is off (%j)', (nodes) => {
+    const cluster = tolerant(FENCING, nodes);
+    cluster.kill('n2', true);
+    expect(recoveryMs(cluster)).toBeLessThan(1200);
+  });
+
+  test('is shown as unknown, and fenced after the tolerance, while its power is on', () => {
+    const cluster = tolerant(FENCING);
+    cluster.pause('n2');
+    cluster.run(5500);
+    expect([cluster.fenceRuns, cluster.status().nodes[1]?.state]).toEqual([[], 'unknown']);
+    expect(recoveryMs(cluster)).toBeLessThan(1000);
+  });
+
+  test('is not queried from a node on which the device is banned', () => {
+    const cluster = tolerant(`${FENCING}\nlocation not-here power -inf: n1`);
+    const asking = new Set<string>();
+    cluster.onFence = (host) => asking.add(host);
+    cluster.kill('n2', true);
+    recoveryMs(cluster);
+    expect([...asking]).toEqual(['n3']);
+  });
+
+  test('has stopped its service when its watchdog time ends, of which the tolerance is a part', () => {
+    const cluster = tolerant(WATCHDOG);
+    cluster.isolate('n2');
+    const tookMs = recoveryMs(cluster);
+    expect(cluster.where('web')).toHaveLength(1);
+    // The lease, and twice the timeout of 8 s.
+    expect(tookMs).toBeGreaterThan(16_800);
+    expect(tookMs).toBeLessThan(18_500);
+  });
+
+  test('gets no tolerance with unsafe-recovery, because it stops its service anyway', () => {
+    const cluster = tolerant('property unsafe-recovery=true unsafe-stop-allowance=1s');
+    cluster.isolate('n2');
+    expect(recoveryMs(cluster)).toBeLessThan(3000);
+  });
+
+  test('is fenced if its daemon keeps crashing', () => {
+    const cluster = tolerant(FENCING);
+    for (let crashes = 0; crashes < 8 && cluster.fenceRuns.length === 0; crashes++) {
+      cluster.kill('n2', false);
+      cluster.run(2000);
+      cluster.boot('n2');
+      cluster.run(500);
+    }
+    expect(cluster.fenceRuns).toEqual([expect.stringContaining('reboot n2')]);
+  });
+});
+
+test('a restarted daemon attracts no resource while it seems idle', () => {
+  const cluster = new CrmCluster(['a', 'b', 'c', 'd', 'e', 'f'].map((id) => service(id)).join('\n'));
+  cluster.submit({ kind: 'timing', toleranceMs: 5000, origin: 'test' });
+  cluster.takeOperations();
+  for (const node of NODES) {
+    cluster.kill(node, false);
+    cluster.run(2000);
+    cluster.boot(node);
+    cluster.run(5000);
+  }
+  expect(cluster.takeOperations()).toEqual([]);
+});
+
+describe('fencing that has not begun', () => {
+  const DELAYED = `${FENCING} pcmk_delay_base=10s`;
+
+  test('is withdrawn when the node is back', () => {
+    const cluster = tolerant(DELAYED, NODES, 0);
+    cluster.isolate('n2');
+    cluster.run(2000);
+    expect(cluster.status().fencing.pending).toHaveLength(1);
+    cluster.cuts.clear();
+    cluster.run(30_000);
+    expect([cluster.fenceRuns, cluster.takeOperations()]).toEqual([[], []]);
+    expect(cluster.status().nodes[1]?.state).toBe('online');
+  });
+
+  test('is carried out if the link keeps failing', () => {
+    const cluster = tolerant(DELAYED, NODES, 0);
+    for (let flaps = 0; flaps < 12 && cluster.fenceRuns.length === 0; flaps++) {
+      cluster.isolate('n2');
+      cluster.run(2000);
+      cluster.cuts.clear();
+      cluster.run(1000);
+    }
+    expect(cluster.fenceRuns).toEqual([expect.stringContaining('reboot n2')]);
+  });
+});
+
+describe('a broken path between the leader and a follower', () => {
+  test.each([0, 5000])('moves the leadership once, and costs no node (tolerance %i ms)', (toleranceMs) => {
+    const cluster = tolerant(`${FENCING}\n${WATCHDOG}`, NODES, toleranceMs);
+    cluster.cut('n1', 'n2');
+    cluster.run(60_000);
+    expect([cluster.leader()?.name, cluster.logged('leader-moving').length]).toEqual(['n3', 1]);
+    expect([cluster.fenceRuns, resets(cluster), cluster.takeOperations()]).toEqual([[], [], []]);
+  });
+
+  test('costs a node if no voter reaches all', () => {
+    const cluster = tolerant(FENCING, ['n1', 'n2', 'n3', 'n4']);
+    cluster.cut('n1', 'n2');
+    cluster.cut('n3', 'n4');
+    cluster.run(15_000, () => cluster.fenceRuns.length > 0);
+    expect([cluster.logged('leader-moving'), cluster.fenceRuns.length]).toEqual([[], 1]);
+  });
+});
