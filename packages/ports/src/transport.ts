@@ -25,6 +25,10 @@ export interface LinkState {
   readonly queuedBytes: number;
   /** Time since data was last received; Infinity if not connected. Milliseconds. */
   readonly silentMs: number;
+  /** Duration of the latest ping on the current connection; absent until one is answered. Milliseconds. */
+  readonly roundTripMs?: number | undefined;
+  /** The number of connections after the first. */
+  readonly reconnections?: number;
 }
 
 /** Callbacks for transport events. They must not throw. */

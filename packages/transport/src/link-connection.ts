@@ -4,6 +4,8 @@ import { abortConnection } from './abort-connection.ts';
 import { pingOf } from './muxer.ts';
 import { MAX_LINKS, type TransportLimits } from './transport-options.ts';
 
+const MEASUREMENT_INTERVAL_MS = 10_000;
+
 /** Callbacks from a `LinkConnection` to its owner. */
 export interface LinkConnectionEvents {
   /** Called first, when the peer's hello identifies the link. */
@@ -36,6 +38,8 @@ export class LinkConnection {
   #unansweredMs: number | undefined;
   #pingSentMs = Number.NEGATIVE_INFINITY;
   #isPingPending = false;
+  #nextMeasurementMs = 0;
+  roundTripMs: number | undefined;
 
   constructor(connection: Connection, stream: Stream, limits: TransportLimits, events: LinkConnectionEvents) {
     this.connection = connection;
@@ -100,6 +104,22 @@ export class LinkConnection {
         this.#isPingPending = false;
       },
       // The connection has closed.
+      () => undefined,
+    );
+  }
+
+  /** Updates `roundTripMs` about every ten seconds. Unlike `ping`, it has no effect on the choice of a link. */
+  measureRoundTrip(): void {
+    const sentMs = performance.now();
+    // yamux would answer with the result of the pending ping, which was sent earlier.
+    if (this.#isPingPending || sentMs < this.#nextMeasurementMs) return;
+    this.#nextMeasurementMs = Number.POSITIVE_INFINITY;
+    this.#ping().then(
+      () => {
+        this.roundTripMs = performance.now() - sentMs;
+        // The jitter spreads the pings of a large cluster over time.
+        this.#nextMeasurementMs = performance.now() + MEASUREMENT_INTERVAL_MS * (0.5 + Math.random());
+      },
       () => undefined,
     );
   }

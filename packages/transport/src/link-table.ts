@@ -166,6 +166,8 @@ export function linkState(link: PeerLink): LinkState {
     connected: link.current !== undefined,
     queuedBytes: link.current?.queuedBytes ?? 0,
     silentMs: link.current?.silentMs(performance.now()) ?? Number.POSITIVE_INFINITY,
+    roundTripMs: link.current?.roundTripMs,
+    reconnections: Math.max(0, link.connections - 1),
   };
 }
 

@@ -39,6 +39,8 @@ export interface PeerLinkOwner {
  */
 export class PeerLink {
   readonly link: number;
+  /** The number of connections that this link has had. */
+  connections = 0;
   #peer: TransportPeer;
   readonly #owner: PeerLinkOwner;
   readonly #backOff: BackOff;
@@ -118,6 +120,7 @@ export class PeerLink {
       if ((this.#current?.silentMs(nowMs) ?? 0) > this.#owner.timing.idleMs) this.#current?.close();
       return;
     }
+    this.#current?.measureRoundTrip();
     const stalled = this.#current?.isStalled(nowMs, this.#owner.timing.stallMs) ?? false;
     if (stalled && !this.#dialling && !this.#timer) void this.#dial();
   }
@@ -164,6 +167,7 @@ export class PeerLink {
     this.#timer = undefined;
     this.#backOff.reset();
     this.#current = connection;
+    this.connections++;
     old?.close(new Error('replaced by a newer connection of the same link'));
     if (!old) this.#owner.onChange(this, undefined);
   }

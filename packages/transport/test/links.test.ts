@@ -40,6 +40,7 @@ describe('links', () => {
       await until(() => isConnected(stays) && isConnected(after));
       expect(stays.transport.send('restarts', Buffer.from('again'))).toBe(true);
       await until(() => after.received.length === 1);
+      expect(stays.transport.links().map(({ reconnections }) => reconnections)).toEqual([1, 1]);
     });
   }
 
@@ -241,6 +242,13 @@ describe('links', () => {
       expect(isConnected(member)).toBe(true);
       expect(member.log.filter((record) => record.event === 'link-down')).toEqual([]);
     }
+  });
+
+  test('are each pinged for their round trip', async () => {
+    const [a, b] = [await startMember('a'), await startMember('b')];
+    await connectMembers(a, b);
+    await until(() => a.transport.links().every(({ roundTripMs = 0 }) => roundTripMs > 0));
+    expect(a.transport.links()).toMatchObject([{ reconnections: 0 }, { reconnections: 0 }]);
   });
 
   test('are limited to the number of addresses that both sides have', async () => {
