@@ -27,6 +27,7 @@ export interface MachineSettings {
   readonly watchdog?: string;
   readonly heartbeatIntervalMs?: number;
   readonly detectionTimeoutMs?: number;
+  readonly silenceToleranceMs?: number;
 }
 
 /** A transient node attribute, which lasts until the node's next boot. */

@@ -18,13 +18,13 @@ const NODES = `nodelist {
 }`;
 
 describe('a modern cluster', () => {
-  test('each node gets its links, detection timeout and watchdog', () => {
+  test('each node gets its links, silence tolerance and watchdog', () => {
     const result = imported(DUMMY, {
       corosync: `totem {\n version: 2\n transport: knet\n token: 5000\n}\n${NODES}\nquorum {\n two_node: 1\n}`,
       sbd: 'SBD_WATCHDOG_DEV="/dev/watchdog1" # the one on the board\nSBD_DEVICE=""\nSBD_WATCHDOG_TIMEOUT=10',
       hosts: { 'node-two': '10.0.0.2' },
     });
-    const timing = { detectionTimeoutMs: 5000, watchdog: '/dev/watchdog1' };
+    const timing = { silenceToleranceMs: 11_000, watchdog: '/dev/watchdog1' };
     expect(result.machines).toEqual([
       { name: 'n1', links: ['10.0.0.1', '10.0.1.1'], ...timing },
       { name: 'n2', links: ['10.0.0.2', '10.0.1.2'], ...timing },
@@ -33,16 +33,29 @@ describe('a modern cluster', () => {
     expect(result.notes.find(({ subject }) => subject.startsWith('quorum.two_node'))?.line).toBe(20);
   });
 
-  test('the detection timeout grows with the number of nodes, as the Corosync token timeout does', () => {
-    const node = (at: number): string => `node {\n ring0_addr: 10.0.0.${at}\n name: n${at}\n}`;
-    const corosync = `totem {\n token: 1000\n}\nnodelist {\n${[1, 2, 3, 4].map(node).join('\n')}\n}`;
-    const result = imported(DUMMY, { corosync });
-    expect(result.machines.map(({ detectionTimeoutMs }) => detectionTimeoutMs)).toEqual([
-      2300, 2300, 2300, 2300,
-    ]);
-    expect(noteOf(result, 'totem.token')).toMatch(/^changed/);
-    expect(noteOf(imported(DUMMY, { corosync: NODES }), 'totem.token')).toMatch(
-      /^changed: was not set.*cluster init --detection-timeout 3s/,
+  // Except for the capped sum, these are the `runtime.config.totem` values of Corosync 3.1.7.
+  test.each([
+    [2, '', 'changed', { silenceToleranceMs: 3000 + 3600 }],
+    [3, '', 'changed', { silenceToleranceMs: 3650 + 4380 }],
+    [2, 'token: 0\nconsensus: 0', 'changed', { silenceToleranceMs: 3000 + 3600 }],
+    [4, 'token: 1000', 'kept', { silenceToleranceMs: 2300 + 2760 }],
+    [3, 'token: 5000\nconsensus: 2000', 'kept', { silenceToleranceMs: 5650 + 2000 }],
+    [2, 'token: 300000', 'changed', { silenceToleranceMs: 600_000 }],
+    [
+      3,
+      'token: 333\ntoken_coefficient: 0',
+      'kept',
+      { silenceToleranceMs: 333 + 399, detectionTimeoutMs: 333, heartbeatIntervalMs: 66 },
+    ],
+  ])('%i nodes with %j tolerate token plus consensus', (count, totem, outcome, settings) => {
+    const nodes = Array.from(
+      { length: count },
+      (_, at) => `node {\nring0_addr: 10.0.0.${at + 1}\nname: n${at + 1}\n}`,
+    );
+    const result = imported(DUMMY, { corosync: `totem {\n${totem}\n}\nnodelist {\n${nodes.join('\n')}\n}` });
+    expect(result.machines[0]).toEqual({ name: 'n1', links: ['10.0.0.1'], ...settings });
+    expect(noteOf(result, 'totem.token')).toMatch(
+      new RegExp(`^${outcome}: .*silenceToleranceMs is ${settings.silenceToleranceMs}`),
     );
   });
 
@@ -92,7 +105,8 @@ service {
 }`;
     const nodes = '<node id="1084753665" uname="old1" type="normal"/><node id="7" uname="old2"/>';
     const result = imported(DUMMY, { corosync, nodes, schema: 'pacemaker-1.2' });
-    expect(result.machines).toEqual([{ name: 'old1', links: ['192.168.7.1'] }, { name: 'old2' }]);
+    expect(result.machines).toMatchObject([{ name: 'old1', links: ['192.168.7.1'] }, { name: 'old2' }]);
+    expect(result.machines[1]?.links).toBeUndefined();
     expect(noteOf(result, 'addresses of old2')).toMatch(/--address IP/);
     expect(noteOf(result, 'service.name')).toMatch(/^dropped/);
   });
@@ -109,7 +123,7 @@ service {
 }`;
     const corosync = `totem {\n${ring(1)}\n${ring(0)}\n}`;
     const nodes = '<node id="167772161" uname="a"/><node id="167772162" uname="b"/>';
-    expect(imported(DUMMY, { corosync, nodes }).machines).toEqual([
+    expect(imported(DUMMY, { corosync, nodes }).machines).toMatchObject([
       { name: 'a', links: ['10.0.0.1', '10.0.1.1'] },
       { name: 'b', links: ['10.0.0.2', '10.0.1.2'] },
     ]);

@@ -1,10 +1,4 @@
-import {
-  DEFAULT_TIMING,
-  DETECTION_TIMEOUT_MS,
-  HoldfastError,
-  isSecretName,
-  timingFor,
-} from '@holdfast/model';
+import { HoldfastError, isSecretName } from '@holdfast/model';
 import type { ForeignFile, ImportReport, MachineSettings, Outcome } from '../import-result.ts';
 import {
   type CorosyncMember,
@@ -14,8 +8,9 @@ import {
   ringsOf,
   usableAddresses,
 } from './corosync-members.ts';
+import { corosyncTiming } from './corosync-timing.ts';
 import { differingQuorumDefaults, ignoredLines, outcomeOf } from './option-outcomes.ts';
-import { type CorosyncSection, entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';
+import { entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';
 
 /** Context for importing a `corosync.conf`. */
 export interface CorosyncContext {
@@ -26,13 +21,6 @@ export interface CorosyncContext {
 
 /** A valid `corosync.conf` has at least one of these sections. */
 const SECTIONS = ['totem', 'nodelist', 'quorum'];
-const HEARTBEAT_MS = DEFAULT_TIMING.heartbeatIntervalMs;
-/** Corosync's default `token_coefficient`: the milliseconds added for each node beyond the second. */
-const TOKEN_COEFFICIENT_MS = 650;
-
-const DEFAULT_TOKEN =
-  'was not set to a positive number; Corosync 3.1 then waits at least 3 s for a silent node, and Holdfast 1 s: ' +
-  'use holdfast cluster init --detection-timeout 3s if the hosts can pause for that long';
 
 /** Imports a `corosync.conf` of Corosync 1 to 3. @throws HoldfastError CONFIG_SYNTAX */
 export function importCorosync(
@@ -49,7 +37,7 @@ export function importCorosync(
     );
   const members = corosyncMembers(root, nodes);
   const rings = ringsOf(root);
-  const timing = timingOf(root, members.length);
+  const timing = corosyncTiming(root, members.length);
   const ofRings = ringOutcomes(rings, members);
   for (const entry of entriesOf(root)) {
     const { path, key, value, line } = entry;
@@ -57,7 +45,7 @@ export function importCorosync(
     if (/^nodelist\.node\.ring[0-7]_addr$/.test(path)) continue;
     // `key` is the cluster's encryption key, so its value is omitted like other secrets.
     const subject = key === 'key' || isSecretName(key) ? path : `${path}: ${value}`;
-    const translated = ofRings.get(line) ?? timing?.fates.get(path);
+    const translated = ofRings.get(line) ?? timing.outcomes.get(path);
     const [outcome, reason] = translated ?? outcomeOf(entry, members.length);
     const isReplaced = /^(totem|quorum)\.\w+$/.test(path) && entryOf(root, path)?.line !== line;
     if (isReplaced) list.add('dropped', file, line, subject, 'a later line replaces it');
@@ -65,13 +53,13 @@ export function importCorosync(
   }
   for (const line of ignoredLines(root))
     list.add('dropped', file, line, 'this line', 'invalid syntax, which Corosync cannot parse either');
-  if (!timing) list.add('changed', file, 1, 'totem.token', DEFAULT_TOKEN);
+  if (!entryOf(root, 'totem.token')) list.add('changed', file, 1, 'totem.token', timing.token[1]);
   for (const [path, reason] of differingQuorumDefaults(root, members.length))
     list.add('changed', file, 1, path, reason);
   return members.map((member) => {
     const { links, outcome } = linksOf(member, rings, resolve);
     list.add(outcome[0], file, member.line, `addresses of ${member.name}`, outcome[1]);
-    return { name: member.name, ...(links.length > 0 ? { links } : {}), ...timing?.settings };
+    return { name: member.name, ...(links.length > 0 ? { links } : {}), ...timing.settings };
   });
 }
 
@@ -95,34 +83,6 @@ function ringOutcomes(
     }
   }
   return outcomes;
-}
-
-/** Converts an explicit token timeout to failure detection settings, as it usually means that the hosts pause. */
-function timingOf(root: CorosyncSection, members: number) {
-  const written = Number(entryOf(root, 'totem.token')?.value);
-  if (!(written > 0)) return undefined;
-  const coefficient = entryOf(root, 'totem.token_coefficient')?.value ?? '';
-  const hasCoefficient = /^\d+$/.test(coefficient);
-  const coefficientMs = hasCoefficient ? Number(coefficient) : TOKEN_COEFFICIENT_MS;
-  const ofCoefficient: Outcome = hasCoefficient
-    ? ['kept', 'included in detectionTimeoutMs']
-    : ['dropped', 'not a number: the default is used for detectionTimeoutMs'];
-  const isListed = root.sections.some(({ name }) => name === 'nodelist');
-  const wholeMs = written + (isListed && members > 2 ? (members - 2) * coefficientMs : 0);
-  const detectionTimeoutMs = Math.min(Math.max(wholeMs, DETECTION_TIMEOUT_MS.min), DETECTION_TIMEOUT_MS.max);
-  const heartbeatIntervalMs = Math.min(HEARTBEAT_MS, timingFor(detectionTimeoutMs).heartbeatIntervalMs);
-  const isSame = detectionTimeoutMs === written;
-  const why = isSame ? '' : `, derived from the effective token timeout with ${members} nodes`;
-  return {
-    settings: {
-      detectionTimeoutMs,
-      ...(heartbeatIntervalMs === HEARTBEAT_MS ? {} : { heartbeatIntervalMs }),
-    },
-    fates: new Map<string, Outcome>([
-      ['totem.token', [isSame ? 'kept' : 'changed', `detectionTimeoutMs is ${detectionTimeoutMs}${why}`]],
-      ['totem.token_coefficient', ofCoefficient],
-    ]),
-  };
 }
 
 /** Returns a node's links. They count as kept only if the file states an IP address for it on every ring. */
