@@ -15,6 +15,7 @@ export interface MembershipDriverParts {
 }
 
 const CONTACT_LOST: ReadonlySet<MembershipEvent['type']> = new Set([
+  'peer-suspected',
   'peer-unreachable',
   'peer-lost',
   'link-down',
@@ -79,7 +80,7 @@ export class MembershipDriver {
   }
 
   #handleEvent(event: MembershipEvent): void {
-    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, membership, timing } = this.#context;
+    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, timing } = this.#context;
     dirtyFlags.dirty = true;
     const { type } = event;
     if (type === 'own-health-changed') {
@@ -90,7 +91,7 @@ export class MembershipDriver {
       return;
     }
     if (type === 'peer-health-changed') return;
-    if (CONTACT_LOST.has(type)) oneWayPeers.check(membership, event.peer, nowMs, timing.detectionMs);
+    if (CONTACT_LOST.has(type)) oneWayPeers.check(event.peer, nowMs, timing.detectionMs);
     const level = type === 'peer-lost' || type === 'peer-unreachable' ? 'warn' : 'debug';
     outbox.log(level, type, `${event.peer}: ${type}`, { ...event });
     if (type === 'peer-suspected' || type === 'peer-lost') this.#parts.suspicion.suspect(event.peer);

@@ -6,28 +6,54 @@ import type { Membership } from '@holdfast/membership';
  */
 const RETENTION_MS = 60_000;
 
+/** A loss of two-way contact with one incarnation of a peer. */
+interface ContactLoss {
+  readonly incarnation: number | undefined;
+  /** The time of the last two-way contact, which identifies the loss. */
+  readonly contactMs: number;
+  /** Whether it began with silence or a pause. After those, one direction of a connection can resume seconds late. */
+  readonly isExplained: boolean;
+  /** When a loss of contact with this incarnation was last found to be one-way. */
+  readonly oneWayMs: number;
+  readonly detectionMs: number;
+}
+
 /** Tracks peers whose messages arrive but that do not receive this node's: a network fault, not a dead node. */
 export class OneWayPeers {
   readonly #self: string;
-  readonly #untilMs = new Map<string, number>();
+  readonly #membership: Membership;
+  readonly #losses = new Map<string, ContactLoss>();
 
-  constructor(self: string) {
+  constructor(self: string, membership: Membership) {
     this.#self = self;
+    this.#membership = membership;
   }
 
-  /** Checks for one-way connectivity to a peer with which this node has just lost contact. */
-  check(membership: Membership, name: string, nowMs: number, detectionMs: number): void {
-    const receivedMs = membership.peer(name)?.lastHeardMs ?? Number.NEGATIVE_INFINITY;
-    const isReceiving = nowMs - receivedMs < detectionMs / 2;
+  /** Call it when a peer is suspected, and again when contact is lost. It must be heard both times. */
+  check(name: string, nowMs: number, detectionMs: number): void {
+    const membership = this.#membership;
+    const { incarnation, health, lastHeardMs = Number.NEGATIVE_INFINITY } = membership.peer(name) ?? {};
     const contactMs = membership.contactMs(name);
-    // Require earlier two-way contact: if either node has just started, the peer has had no time to receive anything.
-    if (isReceiving && Number.isFinite(contactMs) && receivedMs - contactMs >= detectionMs / 2)
-      this.#untilMs.set(name, nowMs + RETENTION_MS);
+    const known = this.#losses.get(name);
+    const last = known?.incarnation === incarnation ? known : undefined;
+    const isExplained =
+      nowMs - lastHeardMs >= detectionMs / 2 ||
+      health === 'late' ||
+      membership.ownHealth === 'late' ||
+      // If either node has just started, the peer has had no time to receive anything.
+      !Number.isFinite(contactMs) ||
+      (last?.contactMs === contactMs && last.isExplained);
+    const earlierMs = last && !isExplained ? last.oneWayMs : Number.NEGATIVE_INFINITY;
+    const oneWayMs = !isExplained && nowMs - contactMs >= detectionMs ? nowMs : earlierMs;
+    this.#losses.set(name, { incarnation, contactMs, isExplained, oneWayMs, detectionMs });
   }
 
-  /** Describes the network fault and its likely cause. Returns undefined if none is known for this peer. */
+  /** Describes the network fault and its likely cause. Returns undefined if none is known, or the peer is silent. */
   problem(name: string, nowMs: number): string | undefined {
-    if (nowMs >= (this.#untilMs.get(name) ?? Number.NEGATIVE_INFINITY)) return undefined;
+    const loss = this.#losses.get(name);
+    if (!loss || nowMs - loss.oneWayMs >= RETENTION_MS) return undefined;
+    const { incarnation, lastHeardMs = Number.NEGATIVE_INFINITY } = this.#membership.peer(name) ?? {};
+    if (incarnation !== loss.incarnation || nowMs - lastHeardMs >= loss.detectionMs / 2) return undefined;
     return (
       `${this.#self} receives heartbeats from ${name}, but not the reverse: the network between them drops ` +
       'either large packets (the path MTU is smaller than the MTU of the nodes) or all packets in one direction'

@@ -149,7 +149,7 @@ export class RunningNode {
       holdsBack: false,
       resourceAction: undefined,
     };
-    const oneWayPeers = new OneWayPeers(self);
+    const oneWayPeers = new OneWayPeers(self, membership);
     const witnessObjects = new WitnessObjects(outbox, replica);
     const wonObjects = new WonWitnessObjects(stored.records, (batch) => persist(batch, () => undefined));
     const shared = { fenceAgents, fenceRuns, dirtyFlags, oneWayPeers, witnessObjects, wonObjects, tie };

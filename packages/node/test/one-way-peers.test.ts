@@ -61,6 +61,51 @@ test('a dead node is reported as lost, not as having a one-way link', () => {
   expect(world.host(leader).node!.status()!.warnings.join()).not.toContain('MTU');
 });
 
+function startCluster() {
+  const world = new InMemoryWorld();
+  bootCluster(world, NAMES);
+  world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
+  world.run(9000);
+  const leader = world.leader()!.name;
+  /** Fails if a warning or a fencing reason on any node names a one-way path within this time. */
+  const expectNoBlame = (forMs: number) => {
+    for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += 100) {
+      world.run(100);
+      for (const name of NAMES)
+        expect(JSON.stringify(world.host(name).node?.status() ?? '')).not.toContain('MTU');
+    }
+  };
+  return { world, leader, other: NAMES.find((name) => name !== leader)!, expectNoBlame };
+}
+
+test.each([700, 900, 1500])('a pause of %i ms is not a one-way path if one direction resumes late', (ms) => {
+  const { world, other, expectNoBlame } = startCluster();
+  world.pause(other);
+  world.isolate(other);
+  world.run(ms);
+  // TCP retransmits towards the paused host with a growing delay, while that host sends at once.
+  for (const name of NAMES) world.cuts.delete(`${other}>${name}`);
+  world.resume(other);
+  expectNoBlame(1500);
+  world.cuts.clear();
+  expectNoBlame(3000);
+});
+
+test.each(['crash', 'reboot', 'pause'])('an earlier one-way cut is not blamed for a %s', (fault) => {
+  const { world, leader, other, expectNoBlame } = startCluster();
+  world.cuts.add(`${leader}>${other}`);
+  world.run(2000);
+  expect(world.host(leader).node!.status()!.warnings.join()).toContain(PROBLEM(other, leader));
+  world.cuts.clear();
+  world.run(8000);
+  if (fault === 'pause') world.pause(other);
+  else world.kill(other, true);
+  if (fault === 'reboot') world.boot(other);
+  // The other nodes show the leader's last status until it publishes the next.
+  world.run(2000);
+  expectNoBlame(3000);
+});
+
 // Regression test: the node was reset every twelve seconds for as long as the network fault lasted.
 test('a node whose only link drops large packets is reset once, then waits for the network to recover', () => {
   const world = new InMemoryWorld();
