@@ -49,6 +49,17 @@ describe('cluster check', () => {
     expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
   });
 
+  test('reports a lossy link between any two nodes, and no other early warning', () => {
+    const lossy = 'b: 5 % of the heartbeats on link 1 to a are late or lost';
+    const warningDetails = [`${lossy}.`, 'b: 96 % of the memory is in use.'].map((text) => ({
+      code: 'EARLY_WARNING',
+      text,
+    }));
+    const status = { ...statusOf([LINK, LINK], {}), warningDetails } as unknown as StatusReport;
+    const findings = checkCluster({ status, machines: { machines: [machine('a')], unheard: [] } });
+    expect(textsOf(findings, 'links').slice(1)).toEqual([`problem: ${lossy}`]);
+  });
+
   test('points out a network that two voters share without a link on it', () => {
     const host = (name: string, last: number) =>
       machine(name, {

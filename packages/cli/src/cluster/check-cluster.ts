@@ -7,6 +7,7 @@ import {
   MAX_CLOCK_SKEW_MS,
   mayMissPoisonPill,
 } from '@holdfast/model';
+import { checkLossyLinks } from './check-lossy-links.ts';
 import { checkSecrets } from './check-secrets.ts';
 
 /** The result of one check. */
@@ -35,6 +36,7 @@ export function checkCluster(input: CheckInput): Finding[] {
   return [
     checkMembers,
     checkLinks,
+    checkLossyLinks,
     checkSharedNetworks,
     checkVersions,
     checkClocks,
