@@ -93,6 +93,11 @@ describe.skipIf(reason !== undefined)(
         page = await open(address);
         await page.getByRole('heading', { level: 1 }).getByText('All 4 resources are running.').waitFor();
         expect(await page.getByRole('columnheader').getByRole('button').count()).toBe(3);
+        await page
+          .getByRole('region', { name: 'Links' })
+          .getByText(/round trip \d/)
+          .first()
+          .waitFor();
         expect(page.url()).not.toContain('key');
         const second = await open(address);
         await second.getByRole('alert').getByText('Invalid dashboard sign-in link or token').waitFor();

@@ -24,7 +24,7 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
   const { seesSection } = view;
   const { object: _, ...votes } = status.votes;
   const { recovery, ...cluster } = status.cluster;
-  const { leader, answeredBy, fencing, forecast, tickets, incidents } = status;
+  const { leader, answeredBy, fencing, forecast, tickets, incidents, linkQuality } = status;
   const shown = <T>(list: readonly T[]) => list.filter((each) => seesSection && !view.mentionsHidden(each));
   return {
     ...status,
@@ -45,6 +45,7 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
     },
     ...(tickets && { tickets: shown(tickets) }),
     ...(incidents && { incidents: shown(incidents) }),
+    ...(linkQuality && { linkQuality: linkQuality.filter(({ peer }) => view.seesNode(peer)) }),
     ...(forecast && {
       forecast: forecast.filter(({ member }) => view.seesNode(member)).map((each) => view.loss(each)),
     }),

@@ -36,6 +36,7 @@ const status = {
   leader: 'vault',
   votes: { total: 2, present: 2, needed: 2 },
   nodes: [node('front'), node('vault')],
+  linkQuality: [{ peer: 'vault', link: 0 }],
   resources: [
     resource('db', ['front']),
     resource('payroll', ['vault']),

@@ -31,6 +31,7 @@ export {
   timelineOf,
 } from './history/incident-timeline.ts';
 export { isAbout, type Story, type Subject, storiesOf } from './history/stories.ts';
+export { type LinkRow, linkRows } from './link-rows.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';
 export type { Problem, ProblemLevel } from './problem.ts';

@@ -30,6 +30,7 @@ export { FailoverMeter } from './metrics/failover-meter.ts';
 export { haClusterExporterMetrics } from './metrics/ha-cluster-exporter-metrics.ts';
 export { Histogram } from './metrics/histogram.ts';
 export { holdfastMetrics } from './metrics/holdfast-metrics.ts';
+export { linkMetrics } from './metrics/link-metrics.ts';
 export { measuredStore } from './metrics/measured-store.ts';
 export { type MetricFamily, type Sample, writeMetrics } from './metrics/metric-family.ts';
 export { MetricsListener } from './metrics/metrics-listener.ts';

@@ -56,6 +56,26 @@ export interface StatusReport {
   readonly forecast?: readonly LossForecast[];
   /** The open incidents known to the responding node, oldest first; absent if there are none. */
   readonly incidents?: readonly Incident[];
+  /** The links of the responding node to the peers with which it exchanges heartbeats. Version 0.10.0 omits it. */
+  readonly linkQuality?: readonly LinkQuality[];
+}
+
+/** A node's measurements of one link to one peer. The counts start with the node's daemon. */
+export interface LinkQuality {
+  readonly peer: string;
+  readonly link: number;
+  /** A `lossy` link works, but has often delayed or lost heartbeats in the last two minutes. */
+  readonly state: 'up' | 'lossy' | 'down';
+  /** The quickest ping of about the last 40 s; null if the link is down or none has been answered. */
+  readonly roundTripMs: number | null;
+  /** The heartbeats that the peer has sent. */
+  readonly heartbeats: number;
+  /** The heartbeats that the link has delayed or lost, except during a stall of either host. */
+  readonly lateHeartbeats: number;
+  /** The longest wait for a heartbeat in the last hour; null if none has ever arrived. */
+  readonly longestSilenceMs: number | null;
+  /** The number of connections after the first, including those after a restart of the peer. */
+  readonly reconnections: number;
 }
 
 /** Returns whether `report` is older than `known`, since gossip can arrive out of order. */

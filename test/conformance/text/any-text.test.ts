@@ -122,7 +122,13 @@ async function expectStatusReadable(cluster: TextCluster): Promise<void> {
   expect(
     shown.split('\n').filter((line) => /undefined|native code|NaN [a-z]+ ago|Invalid Date/.test(line)),
   ).toEqual([]);
-  const member = { seen: cluster.viewOf('n2'), audits: [], links: () => [], early: { families: () => [] } };
+  const member = {
+    seen: cluster.viewOf('n2'),
+    audits: [],
+    links: () => [],
+    early: { families: () => [] },
+    observers: { completeStatus: () => status },
+  };
   const metrics = await new DaemonMetrics({ configuration: SETTINGS, version: '1' }).text(member);
   const sample = /^(# [^\n]*|\w+(\{(\w+="([^"\\]|\\[\\"n])*",?)+\})? (-?[\d.e+-]+|[+-]Inf))$/;
   expect(

@@ -9,6 +9,7 @@ import {
 } from '@holdfast/client';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { foldNodes } from './fold-nodes.ts';
+import { formatLinks } from './format-links.ts';
 import { formatResources } from './format-resources.ts';
 import { isIsolated } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
@@ -45,6 +46,7 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
       format,
     ),
     ...section('Tickets:', (status.tickets ?? []).map(formatTicket), format),
+    ...section(`Links of ${status.answeredBy}:`, formatLinks(status.linkQuality ?? [], format.paint), format),
     ...section('Fencing:', formatFencing(status, format), format),
     ...section(
       'Warnings:',

@@ -124,11 +124,12 @@ export class WatchStreams {
   }
 }
 
-/** Strips the ages from a status, because they grow constantly and do not count as a change. */
+/** Strips the ages and measurements from a status, because they vary constantly and do not count as a change. */
 function withoutAges(status: StatusReport): unknown {
   return {
     ...status,
     ageMs: null,
+    linkQuality: status.linkQuality?.map(({ state }) => state),
     nodes: status.nodes.map((node) => ({
       ...node,
       links: node.links.map((link) => ({ link: link.link, up: link.up })),

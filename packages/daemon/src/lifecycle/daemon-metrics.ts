@@ -9,13 +9,14 @@ import {
   Histogram,
   haClusterExporterMetrics,
   holdfastMetrics,
+  linkMetrics,
   type MetricFamily,
   measuredStore,
   type Sample,
   writeMetrics,
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { LinkState, Store } from '@holdfast/ports';
+import type { LinkState, LogRecord, Store } from '@holdfast/ports';
 import {
   type AuditRecord,
   isOutdated,
@@ -32,6 +33,7 @@ export interface MeasuredMember {
   links(): readonly LinkState[];
   /** The node's early-warning metrics. */
   readonly early: { families(): readonly MetricFamily[] };
+  readonly observers: { completeStatus(status: StatusReport): StatusReport };
 }
 
 /** Write latency buckets in seconds, from a disk with a protected write cache to a failing one. */
@@ -50,6 +52,7 @@ export class DaemonMetrics {
   readonly #downtime = new DowntimeMeter();
   readonly #writes = new Histogram(WRITE_BOUNDS);
   readonly #leaders = new Counter();
+  #expiredLeases = 0;
   #newest: StatusReport | undefined;
   #facts: { readonly of: unknown; readonly facts: ConfigurationFacts } | undefined;
 
@@ -61,6 +64,10 @@ export class DaemonMetrics {
   take(event: TypedEvent): void {
     this.#failovers.onEvent(event);
     if (event.event === 'leader-changed' && event.fields.leader !== null) this.#leaders.add({});
+  }
+
+  onRecord({ event, fields }: LogRecord): void {
+    if (event === 'lifecycle' && fields.to === 'lostQuorum') this.#expiredLeases++;
   }
 
   /** Returns the status that a leader, which may be this node, has published, unless the payload is not the newest. */
@@ -86,8 +93,9 @@ export class DaemonMetrics {
     const answer = await member?.seen.request({ kind: 'status' });
     const families: MetricFamily[] = [];
     if (member && answer?.ok) {
-      const view = this.#viewOf(member, answer.value as StatusReport);
+      const view = this.#viewOf(member, member.observers.completeStatus(answer.value as StatusReport));
       families.push(...haClusterExporterMetrics(view), ...holdfastMetrics(view), ...member.early.families());
+      families.push(...linkMetrics(view.status.linkQuality ?? []));
     }
     return writeMetrics([...families, ...this.#ownCounts()]);
   }
@@ -143,6 +151,12 @@ export class DaemonMetrics {
         type: 'counter',
         help: 'Leader changes seen by this node',
         samples: this.#leaders.samples(),
+      },
+      {
+        name: 'holdfast_leases_expired_total',
+        type: 'counter',
+        help: 'Times that this node lost its lease, without which it starts no resources',
+        samples: one(this.#expiredLeases),
       },
       {
         name: 'holdfast_process_cpu_seconds_total',

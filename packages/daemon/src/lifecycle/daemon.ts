@@ -6,7 +6,6 @@ import {
   type ApiResponse,
   type DaemonReport,
   type StatusReport,
-  type StatusWarning,
   statusWarning,
   warningFields,
   warningsOf,
@@ -239,13 +238,8 @@ export class Daemon {
     const member = this.#membership.running;
     const answer = await member.request(request);
     if (request.kind !== 'status' || !answer.ok) return answer;
-    const status = answer.value as StatusReport;
-    const own = member.observers.warnings();
-    // A node's own warning about its disk replaces the leader's, which cannot name the cause.
-    const explained = own.flatMap(({ code, nodes }) => (code === 'DISK_STALLED' ? nodes : []));
-    const isExplained = ({ code, nodes }: StatusWarning) =>
-      code === 'DISK_STALLED' && explained.includes(nodes[0] ?? '');
-    const warnings = [...warningsOf(status).filter((each) => !isExplained(each)), ...own];
+    const status = member.observers.completeStatus(answer.value as StatusReport);
+    const warnings = [...warningsOf(status)];
     const { problem } = this.#options.logger;
     if (problem !== undefined)
       warnings.push(
@@ -299,6 +293,7 @@ export class Daemon {
   #logAndWatch(record: LogRecord): void {
     this.#options.logger.log(record);
     this.faults.onRecord(record);
+    this.#metrics.onRecord(record);
     this.events.onRecord(record);
     // Strip the values from audit events, because a client that may watch events may not be allowed to read values.
     const isAudit = record.event === 'audit';

@@ -101,9 +101,10 @@ export class Member implements MeasuredMember {
     const applied = () => this.configuration?.configuration;
     const runners = adapters.createRunners({ configuration, paths, logger, applied });
     this.early = new EarlyWarningMonitor({
-      heartbeatIntervalMs: configuration.heartbeatIntervalMs,
       detectionTimeoutMs: configuration.detectionTimeoutMs,
       stateDir: paths.root,
+      links: () => this.links(),
+      nowMs: now,
       seen: () => this.seen,
       publish: (topic, payload) => this.#peers.asDriverPort().publish(topic, payload),
       raise: (facts) => this.observers.alerts.raise(facts),

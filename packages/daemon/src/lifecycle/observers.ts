@@ -10,7 +10,14 @@ import {
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
-import { type Incident, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import {
+  type Incident,
+  type StatusReport,
+  type StatusWarning,
+  statusWarning,
+  warningFields,
+  warningsOf,
+} from '@holdfast/protocol';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
@@ -80,7 +87,7 @@ export class Observers {
     this.#incidents = new IncidentManager({
       seen,
       delivery: this.alerts,
-      warnings: () => this.warnings(),
+      warnings: () => this.#warnings(),
       file: join(paths.history, 'incidents.json'),
       isVoter,
       publish,
@@ -127,8 +134,20 @@ export class Observers {
     return this.#incidents.open;
   }
 
-  /** Returns the warnings that the daemons know of, which are not in the leader's status. */
-  warnings(): StatusWarning[] {
+  /** Adds to the leader's status what only the daemons know: their warnings, and this node's links. */
+  completeStatus(status: StatusReport): StatusReport {
+    const own = this.#warnings();
+    // A node's own warning about its disk replaces the leader's, which cannot name the cause.
+    const explained = own.flatMap(({ code, nodes }) => (code === 'DISK_STALLED' ? nodes : []));
+    const isExplained = ({ code, nodes }: StatusWarning) =>
+      code === 'DISK_STALLED' && explained.includes(nodes[0] ?? '');
+    const warnings = [...warningsOf(status).filter((each) => !isExplained(each)), ...own];
+    const linkQuality =
+      this.#options.faults.guard('early warnings', () => this.#node.early.linkQuality()) ?? [];
+    return { ...status, ...warningFields(warnings), linkQuality };
+  }
+
+  #warnings(): StatusWarning[] {
     const { faults } = this.#options;
     const undelivered = faults.guard('alerts', () => this.alerts.warnings()) ?? [];
     return [

@@ -158,7 +158,7 @@ export class LiveCluster {
     else if (event === 'stories') this.#set({ stories: value as readonly StoryView[] });
     else if (event === 'timeline') this.#set({ timeline: value as TimelineView });
     else if (event === 'age' && state.view)
-      this.#set({ heardMs, view: { ...state.view, ...(value as Pick<ClusterView, 'ageMs'>) } });
+      this.#set({ heardMs, view: { ...state.view, ...(value as Pick<ClusterView, 'ageMs' | 'links'>) } });
   }
 
   #set(change: Partial<LiveState>): void {

@@ -5,6 +5,7 @@ import type { Subject } from './available-actions.ts';
 import { ConfigurationEditor } from './configuration-editor.tsx';
 import { freshnessOf } from './data-freshness.ts';
 import { Freshness, HealthBanner } from './health-banner.tsx';
+import { Links } from './links.tsx';
 import { LiveCluster, type LiveState } from './live-cluster.ts';
 import { Matrix } from './matrix.tsx';
 import { Panel } from './panel.tsx';
@@ -92,6 +93,7 @@ function Overview({
         <Timeline timeline={timeline} onChoose={onChoose} />
         {stories && <RecentHistory stories={stories} />}
         <Fencing fencing={view.fencing} />
+        {view.links.length > 0 && <Links node={view.answeredBy} links={view.links} />}
       </aside>
     </div>
   );

@@ -7,8 +7,8 @@ import { HistoryCache } from './history-cache.ts';
 /** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =
   | { readonly kind: 'view'; readonly value: ClusterView }
-  /** The view is unchanged except for its age. */
-  | { readonly kind: 'age'; readonly value: Pick<ClusterView, 'ageMs'> }
+  /** The view is unchanged except for its age and the measurements of links. */
+  | { readonly kind: 'age'; readonly value: Pick<ClusterView, 'ageMs' | 'links'> }
   | { readonly kind: 'stories'; readonly value: readonly StoryView[] }
   | { readonly kind: 'timeline'; readonly value: TimelineView }
   /** No node is reachable. */
@@ -135,12 +135,16 @@ export class ClusterFeed {
     const view = viewCluster(status);
     this.#status = status;
     if (!this.#last.has('stories')) this.#readStoriesSoon(client, 0);
-    const fingerprint = JSON.stringify({ ...view, ageMs: null });
+    const fingerprint = JSON.stringify({ ...view, ageMs: null, links: null });
     const isSame = fingerprint === this.#viewFingerprint && !this.#last.has('silent');
     this.#viewFingerprint = fingerprint;
     this.#last.delete('silent');
     this.#last.set('view', { kind: 'view', value: view });
-    this.#send(isSame ? { kind: 'age', value: { ageMs: view.ageMs } } : { kind: 'view', value: view });
+    this.#send(
+      isSame
+        ? { kind: 'age', value: { ageMs: view.ageMs, links: view.links } }
+        : { kind: 'view', value: view },
+    );
     if (this.#last.has('timeline') && (!isSame || performance.now() - this.#timelineAtMs > TIMELINE_MS))
       this.#publishTimeline();
   }

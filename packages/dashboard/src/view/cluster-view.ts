@@ -1,4 +1,4 @@
-import type { ProblemLevel } from '@holdfast/client';
+import type { LinkRow, ProblemLevel } from '@holdfast/client';
 import type { OperatorAction } from '../actions/operator-action.ts';
 
 /** The cluster state that the dashboard displays, as one node sees it. */
@@ -19,6 +19,8 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
   readonly resources: readonly ResourceView[];
   readonly fencing: FencingView;
+  /** The links of `answeredBy`. */
+  readonly links: readonly LinkRow[];
   /** This site's tickets; absent if it has none. */
   readonly tickets?: readonly TicketView[];
   /** Progress of the current transition; absent if there is none. */

@@ -1,6 +1,7 @@
 import {
   headlineOf,
   levelOf,
+  linkRows,
   lossOf,
   type NodeReport,
   type Problem,
@@ -44,6 +45,7 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
     members: status.nodes.map((node) => viewMember(node, status)),
     resources: status.resources.map((resource) => viewResource(resource, status, problems)),
     fencing: viewFencing(status, { problems: problemViews, incidents }, nowMs),
+    links: linkRows(status.linkQuality ?? []),
     ...viewTickets(status),
     ...(transition?.state === 'running'
       ? { underWay: `${transition.done} of ${transition.done + transition.pending} actions completed` }

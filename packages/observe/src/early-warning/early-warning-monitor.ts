@@ -1,17 +1,18 @@
 import { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
-import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import type { LinkQuality, StatusWarning } from '@holdfast/protocol';
 import type { AlertFacts } from '../alerts/alert-event.ts';
 import { measuredStore } from '../metrics/measured-store.ts';
 import type { MetricFamily } from '../metrics/metric-family.ts';
+import { LinkMonitor, type LinkMonitorOptions } from './link-monitor.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
-import { diskErrorText, type Health, healthOf, warningText } from './warning-messages.ts';
+import { diskErrorText, type Health, healthOf, statusWarnings, warningText } from './warning-messages.ts';
 
 /** Gossip topic on which nodes publish their early warnings. */
 export const WARNINGS_TOPIC = 'warnings';
 
-export interface EarlyWarningOptions extends MeasurementOptions {
+export interface EarlyWarningOptions extends MeasurementOptions, LinkMonitorOptions {
   /** A function, because the cluster is created after the agent runner and store that this monitor wraps. */
   readonly seen: () => Cluster;
   readonly publish: (topic: string, payload: unknown) => void;
@@ -33,11 +34,13 @@ interface PeerWarnings {
   readonly atMs: number;
 }
 
-/** Checks the local measurements once a minute and gossips warnings about those approaching a limit. */
+/** Checks the local measurements once a minute, and gossips warnings about lossy links and approaching limits. */
 export class EarlyWarningMonitor {
   readonly #options: EarlyWarningOptions;
   readonly #measurements: Measurements;
+  readonly #links: LinkMonitor;
   readonly #peers = new Map<string, PeerWarnings>();
+  #trends: readonly Finding[] = [];
   #findings: readonly Finding[] = [];
   #texts: readonly string[] = [];
   #alerted = new Set<string>();
@@ -47,14 +50,17 @@ export class EarlyWarningMonitor {
   constructor(options: EarlyWarningOptions) {
     this.#options = options;
     this.#measurements = new Measurements(options);
+    this.#links = new LinkMonitor(options);
   }
 
   start(): void {
     this.#timer = setInterval(() => void this.#check(Date.now()), CHECK_INTERVAL_MS);
+    this.#links.start(() => this.#announce(Date.now()));
   }
 
   stop(): void {
     clearInterval(this.#timer);
+    this.#links.stop();
   }
 
   wrapAgentRunner(runner: AgentRunner): AgentRunner {
@@ -86,7 +92,11 @@ export class EarlyWarningMonitor {
   }
 
   onMessage(from: string, link: number, message: unknown, nowMs: number): void {
-    this.#measurements.onMessage(from, link, message, nowMs);
+    this.#links.onMessage(from, link, message, nowMs);
+  }
+
+  linkQuality(): LinkQuality[] {
+    return this.#links.quality();
   }
 
   onGossip(from: string, topic: string, payload: unknown): void {
@@ -106,9 +116,8 @@ export class EarlyWarningMonitor {
     const others = [...this.#peers].filter(
       ([name, { atMs }]) => members.has(name) && performance.now() - atMs < PEER_EXPIRY_MS,
     );
-    return [[this.#options.seen().self, { texts: this.#texts }] as const, ...others].flatMap(
-      ([node, { texts }]) => texts.map((text) => statusWarning('EARLY_WARNING', text, { nodes: [node] })),
-    );
+    const all = [[this.#options.seen().self, { texts: this.#texts }] as const, ...others];
+    return statusWarnings(all.flatMap(([node, { texts }]) => texts.map((text) => ({ node, text }))));
   }
 
   families(): MetricFamily[] {
@@ -135,10 +144,18 @@ export class EarlyWarningMonitor {
   }
 
   async #check(atMs: number): Promise<void> {
+    for (const [link, tookMs] of this.#links.roundTripsMs()) this.#measurements.roundTrip(link, tookMs);
+    this.#trends = await this.#measurements.aggregate(atMs);
+    this.#checks++;
+    this.#announce(atMs);
+    await this.#updateHealth();
+  }
+
+  /** Updates this node's warnings, publishes them, and raises an alert for each new one. */
+  #announce(atMs: number): void {
     const { publish, raise } = this.#options;
     const seen = this.#options.seen();
-    this.#findings = await this.#measurements.aggregate(atMs);
-    this.#checks++;
+    this.#findings = [...this.#links.findings(), ...this.#trends];
     const before = this.#texts.length;
     const own = seen.attributesOf(seen.self);
     // Health agents such as ocf:pacemaker:HealthSMART report through `#health` attributes.
@@ -160,7 +177,6 @@ export class EarlyWarningMonitor {
       if (!this.#alerted.has(key))
         raise({ kind: 'node', atMs, node: seen.self, fields: { desc: text }, text });
     this.#alerted = new Set(found.map(({ key }) => key));
-    await this.#updateHealth();
   }
 
   /** Updates the health attribute, if enabled, so that `node-health-strategy` can move resources away. */

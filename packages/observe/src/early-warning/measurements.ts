@@ -3,20 +3,19 @@ import { freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { AgentRun } from '@holdfast/ports';
-import type { Envelope } from '@holdfast/protocol';
 import { type MeasuredKind, THRESHOLDS } from './thresholds.ts';
 import { median, type Outlook, Trend } from './trend.ts';
 
 /** A measured quantity that is approaching its limit. */
 export interface Finding {
-  readonly kind: MeasuredKind;
+  /** `loss` is twice the share of late heartbeats on a link. It has no trend, because it must warn at once. */
+  readonly kind: MeasuredKind | 'loss';
   /** For example `monitor of db` or `link 0 to n2`. Empty for the host itself. */
   readonly subject: string;
   readonly outlook: Outlook;
 }
 
 export interface MeasurementOptions {
-  readonly heartbeatIntervalMs: number;
   readonly detectionTimeoutMs: number;
   readonly stateDir: string;
 }
@@ -43,17 +42,6 @@ interface Series {
   outlook: Outlook | undefined;
 }
 
-interface LinkStats {
-  readonly from: string;
-  readonly link: number;
-  last: number;
-  lastMs: number;
-  /** Heartbeat intervals elapsed. `absent` counts those without a heartbeat, since TCP turns loss into delay. */
-  due: number;
-  absent: number;
-  readonly roundTrips: number[];
-}
-
 /** Collects the timings that a node observes anyway and reduces each series to one value per minute. */
 export class Measurements {
   readonly #options: MeasurementOptions;
@@ -62,7 +50,6 @@ export class Measurements {
     string,
     { readonly kind: MeasuredKind; readonly subject: string; parts: number[] }
   >();
-  readonly #links = new Map<string, LinkStats>();
   #maxDelayMs = 0;
   #diskError: string | undefined;
   #diskProbe: Promise<string | undefined> | undefined;
@@ -90,47 +77,13 @@ export class Measurements {
     this.#maxDelayMs = Math.max(this.#maxDelayMs, byMs);
   }
 
-  /** Records the heartbeats in a peer message. `nowMs` is on the clock of this node's own heartbeats. */
-  onMessage(from: string, link: number, message: unknown, nowMs: number): void {
-    for (const part of (message as Partial<Envelope>).parts ?? []) {
-      if (part.kind !== 'membership') continue;
-      const { type, sequence, echoMs } = part.body as { type?: string; sequence?: number; echoMs?: number };
-      if (type !== 'heartbeat' || typeof sequence !== 'number' || typeof echoMs !== 'number') continue;
-      const key = `${from} ${link}`;
-      const known = this.#links.get(key);
-      // The sequence number restarts with each incarnation of the peer, so a lower one resets the statistics.
-      if (!known || sequence < known.last) {
-        this.#links.set(key, {
-          from,
-          link,
-          last: sequence,
-          lastMs: nowMs,
-          due: 0,
-          absent: 0,
-          roundTrips: [],
-        });
-        continue;
-      }
-      const passed = Math.round((nowMs - known.lastMs) / this.#options.heartbeatIntervalMs);
-      known.due += passed;
-      known.absent += Math.max(0, passed - 1);
-      known.last = sequence;
-      known.lastMs = nowMs;
-      if (echoMs >= 0 && known.roundTrips.length < MAX_SAMPLES) known.roundTrips.push(nowMs - echoMs);
-    }
+  roundTrip(link: string, tookMs: number): void {
+    this.#sample('way', link, tookMs / this.#options.detectionTimeoutMs);
   }
 
   /** Aggregates the samples of the past minute and returns the current findings. */
   async aggregate(atMs: number): Promise<Finding[]> {
-    const { detectionTimeoutMs, heartbeatIntervalMs, stateDir } = this.#options;
-    for (const [key, { from, link, due, absent, roundTrips }] of this.#links) {
-      this.#links.delete(key);
-      if (due < 10) continue;
-      const subject = `link ${link} to ${from}`;
-      this.#addPoint('loss', subject, (2 * absent) / due, atMs);
-      const roundTripMs = Math.max(0, median(roundTrips) - heartbeatIntervalMs);
-      this.#addPoint('way', subject, roundTripMs / detectionTimeoutMs, atMs);
-    }
+    const { detectionTimeoutMs, stateDir } = this.#options;
     const isProbed = --this.#minutesToProbe <= 0 && !this.#samples.has(WRITE);
     const probeError = isProbed ? await this.#probeDisk() : undefined;
     const samples = [...this.#samples.values()];

@@ -10,9 +10,7 @@ export const THRESHOLDS = {
   write: { near: 0.25, floor: 0.05, horizonMs: 2 * HOUR_MS },
   /** Longest event loop delay in a minute, as a fraction of the detection timeout. */
   late: { near: 0.5, floor: 0.2, horizonMs: HOUR_MS },
-  /** Heartbeat loss from a peer on one link, where 1 means that half of the heartbeats are missing. */
-  loss: { near: 0.2, floor: 0.1, horizonMs: HOUR_MS },
-  /** Round-trip time on a link, less one heartbeat interval, as a fraction of the detection timeout. */
+  /** Round-trip time on a link, as a fraction of the detection timeout. */
   way: { near: 0.25, floor: 0.1, horizonMs: HOUR_MS },
   memory: { near: 0.95, floor: 0.8, horizonMs: 12 * HOUR_MS },
   /** Usage of the file system that holds the state directory. */

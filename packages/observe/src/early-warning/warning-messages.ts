@@ -1,12 +1,15 @@
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { Finding } from './measurements.ts';
-import type { MeasuredKind } from './thresholds.ts';
 import type { Outlook } from './trend.ts';
 
 const HOUR_MS = 3_600_000;
 /** Findings that concern the host itself, so that moving resources to another node helps. */
-const HOST_KINDS: ReadonlySet<MeasuredKind> = new Set(['write', 'late', 'memory', 'disk']);
+const HOST_KINDS: ReadonlySet<Finding['kind']> = new Set(['write', 'late', 'memory', 'disk']);
 /** A node turns red at this fraction of the limit, or with this little time left. */
 const URGENT = { ratio: 0.97, leftMs: HOUR_MS };
+
+/** Warnings about the same link of more nodes than this are merged. */
+export const MAX_LISTED_PEERS = 4;
 
 /** Formats a finding: `n2: the disk of the state directory is 91 % full and will be full in about 5 hours.` */
 export function warningText(node: string, { kind, subject, outlook }: Finding): string {
@@ -14,18 +17,28 @@ export function warningText(node: string, { kind, subject, outlook }: Finding): 
   const percent = Math.round(ratio * 100);
   const left = leftMs === undefined ? '' : ` in about ${roughly(leftMs)}`;
   const reaches = left === '' ? '' : ` and will reach it${left}`;
-  const texts: Record<MeasuredKind, string> = {
+  const texts: Record<Finding['kind'], string> = {
     agent: `${subject} takes ${percent} % of its timeout${reaches}`,
     write: `synchronous writes to the store take ${percent} % of the detection timeout${reaches}`,
     late: `the CPU scheduling delay of the daemon is ${percent} % of the detection timeout${reaches}`,
-    loss:
-      `${Math.round(percent / 2)} % of the heartbeats on ${subject} are late or lost` +
-      (left === '' ? '' : `, rising to 50 %${left}`),
+    loss: `${Math.max(1, Math.round(percent / 2))} % of the heartbeats on ${subject} are late or lost`,
     way: `the latency of ${subject} is ${percent} % of the detection timeout${reaches}`,
     memory: `${percent} % of the memory is in use${left === '' ? '' : `, rising to 100 %${left}`}`,
     disk: `the disk of the state directory is ${percent} % full${left === '' ? '' : ` and will be full${left}`}`,
   };
   return `${node}: ${texts[kind]}.`;
+}
+
+/** Converts the texts of all nodes to warnings. Every node reports a voter's lossy link, so those are merged. */
+export function statusWarnings(texts: readonly { node: string; text: string }[]): StatusWarning[] {
+  const groups = Map.groupBy(texts, (each) => /heartbeats on link \d+ to .*/.exec(each.text)?.[0] ?? each);
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    if (!first || group.length <= MAX_LISTED_PEERS)
+      return group.map(({ node, text }) => statusWarning('EARLY_WARNING', text, { nodes: [node] }));
+    const text = first.text.replace(/^[^:]*/, 'Many nodes');
+    return statusWarning('EARLY_WARNING', text, { nodes: group.map(({ node }) => node) });
+  });
 }
 
 /** Returns the part of a warning that stays the same while it lasts. Nodes gossip only the texts. */

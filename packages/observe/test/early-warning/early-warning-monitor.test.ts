@@ -59,7 +59,8 @@ function startMonitor(
     },
   } as unknown as Cluster;
   const made = new EarlyWarningMonitor({
-    heartbeatIntervalMs: 200,
+    links: () => [],
+    nowMs: () => performance.now(),
     detectionTimeoutMs: 1000,
     stateDir: directory,
     seen: () => seen,
@@ -165,20 +166,6 @@ it('a health attribute set by an earlier incarnation is cleared once the node is
   await advanceMinutes({ made, said }, 7, () => undefined);
   made.stop();
   expect(asked).toEqual([expect.objectContaining({ name: '#health-early-warning', value: null })]);
-});
-
-it('a link that retransmits lost packets is reported, even though every heartbeat eventually arrives', async () => {
-  const { made, said } = startMonitor();
-  await advanceMinutes({ made, said }, 12, (minute) => {
-    for (let beat = 0; beat < 60; beat++) {
-      // One in three heartbeats is lost at first and arrives together with the next one.
-      const nowMs = minute * MINUTE_MS + 200 * (beat % 3 === 1 ? beat + 1 : beat);
-      const body = { type: 'heartbeat', sequence: 1000 * minute + beat, echoMs: nowMs - 150 };
-      made.onMessage('n2', 1, { parts: [{ kind: 'membership', body }] }, nowMs);
-    }
-  });
-  made.stop();
-  expect(textsOf(made)).toContain('n1: 34 % of the heartbeats on link 1 to n2 are late or lost.');
 });
 
 it('disk latency is measured even while the store is idle', async () => {

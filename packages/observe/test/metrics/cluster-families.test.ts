@@ -124,6 +124,13 @@ test('open incidents and warnings are counted by code, and each series occurs on
   expect(await metricsText({ status: statusOf({}) })).not.toContain('holdfast_incident');
 });
 
+test('expired leases are counted', async () => {
+  const metrics = new DaemonMetrics({ configuration: SETTINGS, version: '1.2.3' });
+  for (const to of ['member', 'lostQuorum', 'leader', 'lostQuorum'])
+    metrics.onRecord({ level: 'info', event: 'lifecycle', message: '', fields: { to } });
+  expect(await metrics.text(undefined)).toContain('holdfast_leases_expired_total 2\n');
+});
+
 test('a host that belongs to no cluster exports only daemon metrics', async () => {
   const text = await new DaemonMetrics({ configuration: SETTINGS, version: '1.2.3' }).text(undefined);
   expect(text).toContain('holdfast_build_info{version="1.2.3"} 1\n');

@@ -79,7 +79,13 @@ export function clusterOf({ status, configuration = '', attributes = {} }: Clust
 export function memberOf(facts: ClusterFixture): MeasuredMember {
   const link = { peer: 'n2', link: 0, connected: true, queuedBytes: 0, silentMs: 100 };
   const audit = { action: 'configure', who: 'root', reason: '', atMs: 1_700_000_000_999 };
-  return { seen: clusterOf(facts), audits: [audit], links: () => [link], early: { families: () => [] } };
+  return {
+    seen: clusterOf(facts),
+    audits: [audit],
+    links: () => [link],
+    early: { families: () => [] },
+    observers: { completeStatus: (status) => status },
+  };
 }
 
 /** Returns the Prometheus metrics text of a node with the given cluster state. */
