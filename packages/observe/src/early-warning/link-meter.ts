@@ -7,6 +7,12 @@ export interface Heartbeat {
   readonly sentAtMs: number;
 }
 
+/** The times at which this process was not reading its sockets. */
+export interface OwnStalls {
+  readonly lastEndMs: number;
+  readonly totalMs: number;
+}
+
 /** How often the owner of a meter calls `advance`. */
 export const SLOT_MS = 5000;
 const WINDOW_MS = 120_000;
@@ -26,8 +32,13 @@ const MAX_GAP_INTERVALS = 1.125;
 const GAP_SAMPLES = 15;
 /** This many heartbeats before and after a stall of the peer are not held against the link. */
 const STALL_MARGIN = 3;
-/** A link is lossy from this many delays in the window, and this many per heartbeat. A cut is a single delay. */
-const LOSSY = { minDelays: 4, delaysPerHeartbeat: 0.0125 } as const;
+/** A paused virtual machine also drops packets, so TCP's backoff can make a delay this much longer than the pause. */
+const DELAY_PER_OWN_STALL = 8;
+/**
+ * A link is lossy from this many delays in the window, and this many per heartbeat. A cut is a single delay. The limit
+ * is far below 5 %, because TCP repairs many losses within milliseconds, often most of those in one direction.
+ */
+const LOSSY = { minDelays: 4, delaysPerHeartbeat: 0.0065 } as const;
 /** A peer that often stalls between heartbeats sometimes also stalls between stamping one and sending it. */
 const DELAYS_PER_STALL = 0.25;
 
@@ -49,7 +60,7 @@ export class LinkMeter {
   isLossy = false;
   #slot = noCounts();
   readonly #slots = [this.#slot];
-  #last: (Heartbeat & { readonly receivedMs: number }) | undefined;
+  #last: (Heartbeat & { readonly receivedMs: number; readonly stalledMs: number }) | undefined;
   #usualTransitMs = 0;
   readonly #gapsMs: number[] = [];
   #intervalMs = 0;
@@ -62,14 +73,11 @@ export class LinkMeter {
   #silences: { readonly endMs: number; readonly lengthMs: number }[] = [];
   readonly #roundTripsMs: number[] = [];
 
-  /**
-   * Records a heartbeat, and returns whether it was late for any reason.
-   * @param ownStallMs the last time at which this process was not reading its sockets
-   */
-  record({ incarnation, sequence, sentAtMs }: Heartbeat, nowMs: number, ownStallMs: number): boolean {
+  /** Records a heartbeat, and returns whether it was late for any reason. */
+  record({ incarnation, sequence, sentAtMs }: Heartbeat, nowMs: number, stalls: OwnStalls): boolean {
     const last = this.#last?.incarnation === incarnation ? this.#last : undefined;
     if (last && sequence <= last.sequence) return false;
-    this.#last = { incarnation, sequence, sentAtMs, receivedMs: nowMs };
+    this.#last = { incarnation, sequence, sentAtMs, receivedMs: nowMs, stalledMs: stalls.totalMs };
     const transitMs = nowMs - sentAtMs;
     if (!last) {
       this.#usualTransitMs = transitMs;
@@ -86,7 +94,9 @@ export class LinkMeter {
     const delayMs = transitMs - this.#usualTransitMs;
     const late = sent - 1 + Number(delayMs > this.#lateMs);
     const dueMs = sent > 1 ? last.receivedMs : nowMs - delayMs;
-    const isHost = ownStallMs > dueMs || sequence - this.#stalledSequence <= STALL_MARGIN;
+    const explainedMs =
+      stalls.lastEndMs > dueMs ? DELAY_PER_OWN_STALL * (stalls.totalMs - last.stalledMs) : 0;
+    const isHost = explainedMs > nowMs - dueMs || sequence - this.#stalledSequence <= STALL_MARGIN;
     const delays = Number(this.#delayedBy === undefined);
     this.#delayedBy = late === 0 ? undefined : (this.#delayedBy ?? (isHost ? 'host' : 'link'));
     if (this.#delayedBy === 'link') this.#unconfirmed.push({ sequence, late, delays });

@@ -53,7 +53,7 @@ export class LinkMonitor {
       const key = keyOf({ peer: from, link });
       const meter = this.#meters.get(key) ?? new LinkMeter();
       this.#meters.set(key, meter);
-      if (meter.record(body, nowMs, this.#stalls.lastStallMs(nowMs))) this.#stalls.watchClosely(nowMs);
+      if (meter.record(body, nowMs, this.#stalls.stalls(nowMs))) this.#stalls.watchClosely(nowMs);
     }
   }
 

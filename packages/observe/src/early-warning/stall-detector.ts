@@ -1,4 +1,4 @@
-import { LATE_MS } from './link-meter.ts';
+import { LATE_MS, type OwnStalls } from './link-meter.ts';
 
 /** The period of the timer. A stall that could make a heartbeat late is longer than a fast period and its slack. */
 const PERIOD_MS = { slow: 1000, fast: LATE_MS.min / 2 } as const;
@@ -14,7 +14,8 @@ export class StallDetector {
   readonly #nowMs: () => number;
   #timer: NodeJS.Timeout | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
-  #stalledMs = Number.NEGATIVE_INFINITY;
+  #periodMs: number = PERIOD_MS.slow;
+  #stalls: OwnStalls = { lastEndMs: Number.NEGATIVE_INFINITY, totalMs: 0 };
   #fastUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(nowMs: () => number) {
@@ -30,10 +31,14 @@ export class StallDetector {
     this.#timer = undefined;
   }
 
-  /** Returns the end of the last stall. After a stall, sockets may be read before the timer fires. */
-  lastStallMs(nowMs: number): number {
-    if (nowMs - this.#dueMs > SLACK_MS) this.#stalledMs = nowMs;
-    return this.#stalledMs;
+  /** Returns the stalls up to now. After a stall, sockets may be read before the timer fires. */
+  stalls(nowMs: number): OwnStalls {
+    const lateMs = nowMs - this.#dueMs;
+    if (lateMs <= SLACK_MS) return this.#stalls;
+    this.#dueMs = nowMs;
+    // The stall may have begun a whole period before the timer was due.
+    this.#stalls = { lastEndMs: nowMs, totalMs: this.#stalls.totalMs + lateMs + this.#periodMs };
+    return this.#stalls;
   }
 
   watchClosely(nowMs: number): void {
@@ -44,10 +49,10 @@ export class StallDetector {
 
   #pulse(): void {
     const nowMs = this.#nowMs();
-    this.lastStallMs(nowMs);
-    const periodMs = nowMs < this.#fastUntilMs ? PERIOD_MS.fast : PERIOD_MS.slow;
-    this.#dueMs = nowMs + periodMs;
+    this.stalls(nowMs);
+    this.#periodMs = nowMs < this.#fastUntilMs ? PERIOD_MS.fast : PERIOD_MS.slow;
+    this.#dueMs = nowMs + this.#periodMs;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#pulse(), periodMs);
+    this.#timer = setTimeout(() => this.#pulse(), this.#periodMs);
   }
 }

@@ -161,6 +161,20 @@ it('a single cut shows in the figures but causes no warning', () => {
   expect(node.alerts).toEqual([]);
 });
 
+it('a brief stall of the receiver does not excuse a long cut', () => {
+  const node = new Receiver();
+  node.run(10_000);
+  node.pauseReceiver(1200);
+  node.run(10_000);
+  node.loss = 1;
+  node.run(2000);
+  node.pauseReceiver(50);
+  node.run(2000);
+  node.loss = 0;
+  node.run(2000);
+  expect(node.monitor.linkQuality()[1]?.lateHeartbeats).toBeGreaterThanOrEqual(20);
+});
+
 it('a lossy link of a voter in a large cluster gives one warning for each direction', () => {
   const peers = Array.from({ length: 30 }, (_, at) => `p${at}`);
   const node = new Receiver(peers);
