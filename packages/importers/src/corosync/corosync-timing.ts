@@ -1,10 +1,9 @@
-import { DEFAULT_TIMING, DETECTION_TIMEOUT_MS, timingFor } from '@holdfast/model';
+import { DEFAULT_TIMING, DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/model';
 import type { MachineSettings, Outcome } from '../import-result.ts';
 import { type CorosyncSection, entryOf } from './parse-corosync.ts';
 
 /** The defaults of Corosync 3.1, from corosync.conf(5). The coefficient is added for each node beyond the second. */
 const DEFAULTS = { tokenMs: 3000, coefficientMs: 650, consensusPerToken: 1.2 } as const;
-const MAX_TOLERANCE_MS = 600_000;
 
 interface ImportedTiming {
   readonly settings: Omit<MachineSettings, 'name'>;
@@ -28,7 +27,7 @@ export function corosyncTiming(root: CorosyncSection, members: number): Imported
   const furtherNodes = root.sections.some(({ name }) => name === 'nodelist') ? Math.max(0, members - 2) : 0;
   const tokenMs = (token || DEFAULTS.tokenMs) + furtherNodes * (coefficient ?? DEFAULTS.coefficientMs);
   const consensusMs = consensus || Math.floor(DEFAULTS.consensusPerToken * tokenMs);
-  const silenceToleranceMs = Math.min(tokenMs + consensusMs, MAX_TOLERANCE_MS);
+  const silenceToleranceMs = Math.min(tokenMs + consensusMs, SILENCE_TOLERANCE_MS.max);
   const isCapped = silenceToleranceMs < tokenMs + consensusMs;
   const detection =
     tokenMs < DEFAULT_TIMING.detectionTimeoutMs
