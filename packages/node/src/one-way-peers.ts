@@ -1,8 +1,8 @@
 import type { Membership } from '@holdfast/membership';
 
 /**
- * How long a peer stays marked after one-way contact was last seen, in milliseconds. A path that drops only large
- * packets works briefly after each reconnect.
+ * How long a peer stays marked at least, in milliseconds. A path that drops only large packets works briefly after each
+ * reconnect.
  */
 const RETENTION_MS = 60_000;
 
@@ -51,7 +51,9 @@ export class OneWayPeers {
   /** Describes the network fault and its likely cause. Returns undefined if none is known, or the peer is silent. */
   problem(name: string, nowMs: number): string | undefined {
     const loss = this.#losses.get(name);
-    if (!loss || nowMs - loss.oneWayMs >= RETENTION_MS) return undefined;
+    if (!loss || !Number.isFinite(loss.oneWayMs)) return undefined;
+    const isInContact = nowMs - this.#membership.contactMs(name) < loss.detectionMs;
+    if (isInContact && nowMs - loss.oneWayMs >= RETENTION_MS) return undefined;
     const { incarnation, lastHeardMs = Number.NEGATIVE_INFINITY } = this.#membership.peer(name) ?? {};
     if (incarnation !== loss.incarnation || nowMs - lastHeardMs >= loss.detectionMs / 2) return undefined;
     return (

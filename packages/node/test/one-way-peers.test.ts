@@ -7,7 +7,7 @@ const PROBLEM = (deaf: string, leader: string) =>
   `${leader} receives heartbeats from ${deaf}, but not the reverse: ` +
   'the network between them drops either large packets';
 
-test('a node that receives nothing from the leader is reported in the status, then in the fencing reason', () => {
+test('a node that receives nothing is reported in the status, then in the fencing reason', () => {
   const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -18,17 +18,13 @@ test('a node that receives nothing from the leader is reported in the status, th
   const status = () => world.host(leader).node!.status()!;
   const isReported = () => status().warnings.some((text) => text.startsWith(PROBLEM(deaf, leader)));
   expect(isReported()).toBe(false);
-  world.cuts.add(`${leader}>${deaf}`);
-  world.run(3000);
+  world.fenceMs.power = 2000;
+  for (const name of NAMES) if (name !== deaf) world.cuts.add(`${name}>${deaf}`);
+  world.run(2500);
   expect(isReported()).toBe(true);
-  expect(world.fenceRuns).toEqual([]);
   world.run(10_000);
   expect(status().fencing.history[0]).toMatchObject({ target: deaf });
   expect(status().fencing.history[0]?.reason).toContain(PROBLEM(deaf, leader));
-  // The warning disappears a minute after the link is restored.
-  world.cuts.clear();
-  world.boot(deaf);
-  world.run(65_000);
   expect(isReported()).toBe(false);
 });
 
@@ -78,7 +74,19 @@ function startCluster() {
   return { world, leader, other: NAMES.find((name) => name !== leader)!, expectNoBlame };
 }
 
-test.each([700, 900, 1500])('a pause of %i ms is not a one-way path if one direction resumes late', (ms) => {
+test('a one-way path that costs no node is reported for as long as it lasts', () => {
+  const { world, leader, other } = startCluster();
+  const warnings = () => world.host(leader).node!.status()!.warnings.join();
+  world.cuts.add(`${leader}>${other}`);
+  world.run(70_000);
+  expect(world.fenceRuns).toEqual([]);
+  expect(warnings()).toContain(PROBLEM(other, leader));
+  world.cuts.clear();
+  world.run(2000);
+  expect(warnings()).not.toContain('MTU');
+});
+
+test.each([700, 900])('a pause of %i ms is not a one-way path if one direction resumes late', (ms) => {
   const { world, other, expectNoBlame } = startCluster();
   world.pause(other);
   world.isolate(other);

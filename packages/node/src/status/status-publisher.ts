@@ -114,8 +114,11 @@ export class StatusPublisher {
       return { ...own, ageMs, appliedIndex, resources };
     }
     if (!received || received.term < own.term) return own;
+    // The leadership moves away from a one-way path, so the leader does not know of it.
+    const oneWay = warningsOf(own).filter(({ code }) => code === 'ONE_WAY_LINK');
     return {
       ...received,
+      ...(oneWay.length > 0 ? warningFields([...warningsOf(received), ...oneWay]) : {}),
       answeredBy: context.options.name,
       leader: own.leader,
       quorate: own.quorate,
