@@ -80,7 +80,7 @@ export class MembershipDriver {
   }
 
   #handleEvent(event: MembershipEvent): void {
-    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, membership, timing } = this.#context;
+    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, timing } = this.#context;
     dirtyFlags.dirty = true;
     const { type } = event;
     if (type === 'own-health-changed') {
@@ -91,7 +91,8 @@ export class MembershipDriver {
       return;
     }
     if (type === 'peer-health-changed') return;
-    if (CONTACT_LOST.has(type)) oneWayPeers.check(membership, event.peer, nowMs, timing.detectionMs);
+    if (type === 'peer-suspected' || CONTACT_LOST.has(type))
+      oneWayPeers.check(event.peer, nowMs, timing.detectionMs);
     const level = type !== 'link-down' && CONTACT_LOST.has(type) ? 'warn' : 'debug';
     outbox.log(level, type, `${event.peer}: ${type}`, { ...event });
     if (type === 'peer-suspected' || type === 'peer-silent' || type === 'peer-lost')

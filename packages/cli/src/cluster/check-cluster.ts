@@ -9,6 +9,7 @@ import {
   mayMissPoisonPill,
   SILENCE_TOLERANCE_MS,
 } from '@holdfast/model';
+import { checkLossyLinks } from './check-lossy-links.ts';
 import { checkSecrets } from './check-secrets.ts';
 
 /** The result of one check. */
@@ -37,6 +38,7 @@ export function checkCluster(input: CheckInput): Finding[] {
   return [
     checkMembers,
     checkLinks,
+    checkLossyLinks,
     checkSharedNetworks,
     checkVersions,
     checkClocks,
