@@ -9,7 +9,7 @@ export interface DevSupervisorOptions {
   readonly members: readonly DevMember[];
   /** Returns the command that starts a node's daemon in the foreground. */
   readonly launch: (member: DevMember) => { readonly command: string; readonly args: readonly string[] };
-  /** How long a node stays down after it was killed or fenced. @default 3000 */
+  /** How long a node stays down after it was killed or fenced. @default 8000, which outlasts the tolerance */
   readonly restartDelayMs?: number;
   readonly onExit?: (member: DevMember, exit: { code: number | null; signal: string | null }) => void;
   readonly onStart?: (member: DevMember, pid: number) => void;
@@ -93,7 +93,7 @@ export class DevSupervisor {
     if (!this.#running.delete(member.name)) return;
     this.#options.onExit?.(member, exit);
     if (this.#stopping || exit.code === 0) return;
-    this.#startIn(member, this.#options.restartDelayMs ?? 3000);
+    this.#startIn(member, this.#options.restartDelayMs ?? 8000);
   }
 
   #startIn(member: DevMember, delayMs: number): void {

@@ -73,6 +73,7 @@ async function killAndWatch(
   const observer = cluster.record.members.find((member) => member.name !== victim);
   if (!observer) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: `other than ${victim}` });
   log(`Killing the daemon on ${victim} with SIGKILL. Its resources keep running, as after a crash.`);
+  log('The others tolerate 5 s of silence, in case the daemon is restarted.');
   const faultMs = performance.now();
   const recorder = new TimelineRecorder({ victim, resource: SERVICE, faultMs, faultWallMs: Date.now() });
   killMember(cluster.record, victim);

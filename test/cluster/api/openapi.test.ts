@@ -99,6 +99,7 @@ describe('docs/openapi.json against real daemons', () => {
     await n1.siteTicket({ id: 'site-a', change: { granted: 'true' } });
     for (const value of ['mine', null]) await n1.claim({ name: 'lock', copy: '', value });
     await n1.memberVote('n2', true);
+    await n1.timing({ toleranceMs: 1000 });
     await n1.memberAddresses('n2', cluster.record.members[1]!.addresses);
     await post('dlmView', {});
     await n1.drain({ step: 'clear', id: 'clear' });

@@ -22,7 +22,7 @@ test('the tour: a killed node is detected and fenced, its service fails over, an
     expect(result.violations).toEqual([]);
     expect(result.survivor).not.toBe(result.victim);
     expect(result.timeline.fencingProven).toBeLessThanOrEqual(result.timeline.started ?? 0);
-    // A failover takes 3 s. If the leader waited for the killed node to report, it would take over 20 s.
+    // A failover takes 7 s. If the leader waited for the killed node to report, it would take over 20 s.
     expect(result.firstNewAnswerMs).toBeLessThan(20_000);
   } finally {
     console.log(lines.join('\n'));
