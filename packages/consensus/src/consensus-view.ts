@@ -166,6 +166,11 @@ export class ConsensusView {
     return Math.max(progress.storedMs, leaderSinceMs);
   }
 
+  /** Leader only: returns whether `member` says that its disk keeps up. If it stalls anyway, the path is at fault. */
+  isDiskReady(member: string): boolean {
+    return this.core.peers.get(member)?.isDiskReady === true;
+  }
+
   /** Returns the replication progress of every other member; empty unless this member is the leader. */
   progress(): MemberProgress[] {
     return [...this.core.peers.values()].map(({ name, matchIndex, mode, ackedSentAtMs }) => ({

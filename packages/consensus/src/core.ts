@@ -65,6 +65,8 @@ export interface Core {
   /** Whether a vote in this election was granted while the previous leader's leases could still be valid. */
   electedEarly: boolean;
   lastLeaderContactMs: number | undefined;
+  /** The latest heartbeat that this member has answered. */
+  answered: { readonly term: number; readonly round: number };
   /** The newest entry that a leader announced as committed before this member had it. */
   earlyCommit: { readonly index: number; readonly term: number } | undefined;
   /** Replies received in the current pre-vote or election, including this member's own vote. */

@@ -32,6 +32,7 @@ export function createCore(
     leader: undefined,
     commitIndex,
     matched: { term: 0, index: 0 },
+    answered: { term: 0, round: 0 },
     deliveredIndex: snapshotIndex,
     writingSinceMs: undefined,
     handoverIndex: undefined,

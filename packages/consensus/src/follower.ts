@@ -61,13 +61,17 @@ export function acknowledge(core: Core, leader: string, matchIndex: number): voi
 export function onHeartbeat(core: Core, from: string, message: Heartbeat): void {
   noteLeaderContact(core, from);
   learnCommit(core, message.commitIndex, message.commitTerm);
-  const { round, sentAtMs } = message;
+  const { term, round, sentAtMs } = message;
+  // A heartbeat may arrive on every link, and so may each reply. Answering all of them would square their number.
+  if (term === core.answered.term && round <= core.answered.round) return;
+  core.answered = { term, round };
   const reply: HeartbeatReply = {
     type: 'heartbeat-reply',
     term: core.term,
     round,
     sentAtMs,
     lastIndex: core.log.lastIndex,
+    isDiskSlow: core.nowMs - (core.writingSinceMs ?? core.nowMs) >= core.options.electionTimeoutMinMs,
   };
   // The reply promises nothing durable: it says that this member knows no later term, and starts a lease that a
   // restarted member honours too. A member that cannot store the term must therefore not cost the leader its majority.

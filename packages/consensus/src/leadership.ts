@@ -13,9 +13,9 @@ import {
 import { smallEntryBytes } from './entry.ts';
 import { quorumValue } from './joint-quorum.ts';
 import type { Heartbeat, HeartbeatReply } from './message.ts';
-import { newProgress, type Progress, startProbing } from './progress.ts';
+import { newProgress, type Progress } from './progress.ts';
 import { findVoter } from './quorum/voters.ts';
-import { confirmReads, sendToMember } from './replication.ts';
+import { confirmReads, retryAppends, sendToMember } from './replication.ts';
 import { resumeSnapshot } from './snapshot-sending.ts';
 
 /** Becomes the leader after winning an election. */
@@ -83,21 +83,22 @@ export function onHeartbeatReply(core: Core, from: string, message: HeartbeatRep
   }
   progress.lastReplyMs = core.nowMs;
   if (progress.matchIndex >= core.log.lastIndex) progress.storedMs = core.nowMs;
-  if (message.round > progress.ackedRound) {
-    progress.ackedRound = message.round;
-    progress.ackedSentAtMs = message.sentAtMs;
-    if (core.reads.length > 0) confirmReads(core);
-  }
+  // A duplicate or overtaken reply says nothing new about the entries in flight.
+  if (message.round <= progress.ackedRound) return;
+  progress.ackedRound = message.round;
+  progress.ackedSentAtMs = message.sentAtMs;
+  progress.isDiskReady = message.isDiskSlow === false;
+  if (core.reads.length > 0) confirmReads(core);
   if (progress.mode === 'snapshot') {
     resumeSnapshot(core, progress);
   } else if (progress.mode === 'replicate' && progress.inflight.length > 0) {
     // Entries were lost if the heartbeat was sent after them and the follower's log still ends before them. If they
-    // stay unacknowledged for several rounds, the acknowledgement was lost. Either way, probe again.
+    // stay unacknowledged for several rounds, the acknowledgement was lost. Either way, try again.
     progress.silentReplies++;
     const lost = message.round > progress.sentRound && message.lastIndex < progress.nextIndex - 1;
-    if (lost || progress.silentReplies > 2) startProbing(progress, progress.matchIndex + 1);
-  } else if (message.round > progress.sentRound) {
-    progress.waiting = false;
+    if (lost || progress.silentReplies > 2) retryAppends(core, progress);
+  } else if (progress.waiting && message.round > progress.sentRound) {
+    retryAppends(core, progress);
   }
   if (progress.matchIndex < core.log.lastIndex) sendToMember(core, progress);
 }

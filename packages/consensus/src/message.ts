@@ -86,6 +86,8 @@ export interface HeartbeatReply {
   readonly sentAtMs: number;
   /** The sender's last log index, on disk or not. It reveals entries lost in transit or in a crash. */
   readonly lastIndex: number;
+  /** Whether a write has been waiting for the sender's disk for an election timeout. Absent up to version 0.10.0. */
+  readonly isDiskSlow?: boolean;
 }
 
 /** Announces a new commit index. There is no reply. */

@@ -34,6 +34,7 @@ export interface Progress {
   sentRound: number;
   /** In `replicate` mode: the appends in flight, oldest first. */
   readonly inflight: { readonly lastIndex: number; readonly bytes: number }[];
+  /** Size of the entries in flight, in either mode. */
   inflightBytes: number;
   /** Number of heartbeat replies received with appends in flight since `matchIndex` last advanced. */
   silentReplies: number;
@@ -45,6 +46,8 @@ export interface Progress {
   lastReplyMs: number;
   /** The last time the member persisted new entries, received more of a snapshot or was up to date. */
   storedMs: number;
+  /** Whether the member's latest heartbeat reply said that its disk keeps up. */
+  isDiskReady: boolean;
 }
 
 /** Returns the initial progress record for a member whose log is unknown. */
@@ -66,6 +69,7 @@ export function newProgress(name: string, nextIndex: number): Progress {
     ackedSentAtMs: Number.NEGATIVE_INFINITY,
     lastReplyMs: Number.NEGATIVE_INFINITY,
     storedMs: Number.NEGATIVE_INFINITY,
+    isDiskReady: false,
   };
 }
 
@@ -88,6 +92,7 @@ export function advanceMatch(progress: Progress, matchIndex: number, round: numb
     inflight.shift();
   }
   progress.waiting = false;
+  if (inflight.length === 0) progress.inflightBytes = 0;
   if (matchIndex <= progress.matchIndex) return false;
   progress.matchIndex = matchIndex;
   progress.matchRound = round;

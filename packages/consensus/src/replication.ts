@@ -4,6 +4,9 @@ import type { AppendRefusal, AppendReply, CommitNotice } from './message.ts';
 import { advanceMatch, type Progress, startProbing } from './progress.ts';
 import { startSnapshot } from './snapshot-sending.ts';
 
+/** Entries up to this size are resent on mere suspicion, which saves a round trip. */
+const MAX_BLIND_RESEND_BYTES = 4096;
+
 /** Sends a member the entries that it is missing, as far as its in-flight window allows. */
 export function sendToMember(core: Core, progress: Progress): void {
   const { log, options } = core;
@@ -30,16 +33,33 @@ export function sendToMember(core: Core, progress: Progress): void {
       commitIndex: core.commitIndex,
     });
     progress.sentRound = core.round;
+    const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
     if (progress.mode === 'probe') {
       progress.waiting = true;
+      progress.inflightBytes = bytes;
       return;
     }
     // Pipelining: advance `nextIndex` without waiting for the acknowledgement (Raft thesis §10.2.2).
     progress.nextIndex += entries.length;
-    const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
     progress.inflight.push({ lastIndex: progress.nextIndex - 1, bytes });
     progress.inflightBytes += bytes;
   }
+}
+
+/**
+ * Handles appends that seem lost. They may only be slow, because heartbeats overtake them in datagrams, and large ones
+ * would then be resent faster than the link carries them. So an empty append follows them instead. It arrives after
+ * them if they arrive at all, and the reply to it shows what is missing.
+ */
+export function retryAppends(core: Core, progress: Progress): void {
+  const previousIndex = progress.nextIndex - 1;
+  const previousTerm = core.log.termAt(previousIndex);
+  if (progress.inflightBytes <= MAX_BLIND_RESEND_BYTES || previousTerm === undefined) {
+    startProbing(progress, progress.mode === 'probe' ? progress.nextIndex : progress.matchIndex + 1);
+    return;
+  }
+  const { term, commitIndex } = core;
+  emit(core, progress.name, { type: 'append', term, previousIndex, previousTerm, entries: [], commitIndex });
 }
 
 function canSend(core: Core, progress: Progress): boolean {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bootstrapState, emptyState, makeMembers, voter } from '../src/index.ts';
+import { bootstrapState, emptyState, type Message, makeMembers, voter } from '../src/index.ts';
 import { World } from './support/world.ts';
 
 function cluster(...names: string[]): World {
@@ -77,5 +77,35 @@ describe('the Raft core', () => {
     leader?.persisted(outputs?.persist?.token ?? 0, world.nowMs);
     world.advance(3000);
     for (const machine of world.machines.values()) expect(machine.applied).toHaveLength(100);
+  });
+
+  it('does not resend large entries that heartbeats overtake, and answers each heartbeat once', () => {
+    const world = cluster('a', 'b');
+    world.advance(3000);
+    const leader = world.running('leader');
+    const follower = world.running(leader.self === 'a' ? 'b' : 'a');
+    const stream: Message[] = [];
+    let [heartbeats, replies] = [0, 0];
+    leader.propose([{ payload: 'large', bytes: 100_000 }], world.nowMs);
+    for (const endMs = world.nowMs + 3000; world.nowMs < endMs; world.nowMs += 50) {
+      leader.tick(world.nowMs);
+      const { messages, persist } = leader.takeOutputs();
+      if (persist) leader.persisted(persist.token, world.nowMs);
+      for (const { message } of messages) {
+        if (message.type !== 'heartbeat') stream.push(message);
+        else for (const _copy of [1, 2]) follower.receive(leader.self, message, world.nowMs);
+        if (message.type === 'heartbeat') heartbeats++;
+      }
+      for (const { message } of follower.takeOutputs().messages) {
+        replies++;
+        for (const _copy of [1, 2]) leader.receive(follower.self, message, world.nowMs);
+      }
+    }
+    expect(stream.filter((each) => each.type === 'append' && each.entries.length > 0)).toHaveLength(1);
+    expect(stream.length).toBeLessThanOrEqual(heartbeats + 1);
+    expect(replies).toBe(heartbeats);
+    // The stream is replaced, and all that waited in it is lost.
+    world.advance(500);
+    for (const machine of world.machines.values()) expect(machine.applied).toEqual(['large']);
   });
 });
