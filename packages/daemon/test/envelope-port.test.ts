@@ -16,12 +16,22 @@ let leftBehind: string[];
 let port: EnvelopePort;
 let talk: Promise<void>;
 let roles: string[];
+let frames: Uint8Array[];
+let needsCopies: boolean;
+let copies: unknown[];
+
+const EMPTY = { parts: [] };
+const parse = (bytes: Uint8Array): unknown => JSON.parse(new TextDecoder().decode(bytes));
+const bytesOf = (value: unknown) => Buffer.from(JSON.stringify(value));
 
 beforeEach(() => {
   vi.useFakeTimers();
   talk = Promise.resolve();
   admitted = [];
   sent = [];
+  frames = [];
+  needsCopies = false;
+  copies = [];
   received = [];
   logs = [];
   dropped = new Set();
@@ -31,7 +41,12 @@ beforeEach(() => {
       admitted.push(peers.map((peer) => peer.name));
       roles = peers.map((peer) => peer.role);
     },
-    send: (to: string) => sent.push(to) > 0,
+    send: (to: string, bytes: Uint8Array) => {
+      frames.push(bytes);
+      return sent.push(to) > 0;
+    },
+    needsCopies: () => needsCopies,
+    sendCopy: (_to: string, bytes: Uint8Array, link?: number) => copies.push([link, parse(bytes)]),
   } as unknown as Transport;
   port = new EnvelopePort({
     transport,
@@ -75,13 +90,41 @@ test('malformed frames are dropped and logged at most once per second', () => {
 
 test('frames of a blocked peer are neither sent nor received', () => {
   dropped.add('n2');
-  port.asDriverPort().send('n2', {});
-  port.receive('n2', 0, new TextEncoder().encode('{}'));
-  expect([sent, received]).toEqual([[], []]);
+  needsCopies = true;
+  port.asDriverPort().send('n2', { parts: [{ kind: 'leaseAsk' }] });
+  for (const isDatagram of [false, true]) port.receive('n2', 0, bytesOf(EMPTY), isDatagram);
+  expect([sent, copies, received]).toEqual([[], [], []]);
   dropped.clear();
-  port.asDriverPort().send('n2', {});
-  port.receive('n2', 1, new TextEncoder().encode('{"a":1}'));
-  expect([sent, received]).toEqual([['n2'], [['n2', 1, { a: 1 }]]]);
+  port.asDriverPort().send('n2', EMPTY);
+  port.receive('n2', 1, bytesOf(EMPTY));
+  expect([sent, received]).toEqual([['n2'], [['n2', 1, EMPTY]]]);
+});
+
+test('liveness parts are copied only when the transport needs that, and split to fit into datagrams', () => {
+  const ask = { kind: 'leaseAsk', padding: 'x'.repeat(700) };
+  const envelope = { parts: [ask, { kind: 'report' }, ask] };
+  port.asDriverPort().send('n2', envelope, 1);
+  expect(copies).toEqual([]);
+  needsCopies = true;
+  port.asDriverPort().send('n2', envelope, 1);
+  const copy = [1, { parts: [ask] }];
+  expect(copies).toEqual([copy, copy]);
+});
+
+test('recent requests are sent again after a reconnection, and are delivered only once', () => {
+  const request = { kind: 'request', id: 7 };
+  port.asDriverPort().send('n2', { parts: [{ kind: 'report' }, request] });
+  port.reconnected('n3');
+  port.reconnected('n2');
+  vi.advanceTimersByTime(10_000);
+  port.reconnected('n2');
+  expect(frames.slice(1).map(parse)).toEqual([{ parts: [request] }]);
+  for (const from of ['n2', 'n2', 'n3']) port.receive(from, 0, frames[1]!);
+  expect(received).toEqual([
+    ['n2', 0, { parts: [request] }],
+    ['n2', 0, EMPTY],
+    ['n3', 0, { parts: [request] }],
+  ]);
 });
 
 test('rule 10: a peer with an older epoch is notified that it is barred', () => {

@@ -118,6 +118,8 @@ test("a node reports a peer's identity as a member, with the time since last con
     { ...link, link: 1, silentMs: 40 },
   ];
   expect(identityStatusOf(peer, links)).toEqual({ kind: 'member', silentMs: 40 });
+  const stuck = { ...link, link: 0, silentMs: 9000, datagramSilentMs: 30 };
+  expect(identityStatusOf(peer, [stuck])).toEqual({ kind: 'member', silentMs: 30 });
   expect(identityStatusOf(peer, [])).toEqual({ kind: 'member', silentMs: null });
   expect(identityStatusOf({ ...peer, role: 'asker' }, links)).toEqual({ kind: 'replaced' });
   const removal = { by: 'ann', atMs: 5 };

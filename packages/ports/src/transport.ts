@@ -1,3 +1,6 @@
+/** Maximum size of a copy in bytes, so that it fits into a datagram that passes any path. */
+export const MAX_COPY_BYTES = 1150;
+
 /** The identity and addresses of a peer. */
 export interface TransportPeer {
   readonly name: string;
@@ -25,12 +28,23 @@ export interface LinkState {
   readonly queuedBytes: number;
   /** Time since data was last received; Infinity if not connected. Milliseconds. */
   readonly silentMs: number;
+  /** Time since the last datagram was received; absent if none was. Milliseconds. */
+  readonly datagramSilentMs?: number;
+  /** Set if the peer sends datagrams, but none has ever arrived. */
+  readonly areDatagramsBlocked?: true;
 }
 
 /** Callbacks for transport events. They must not throw. */
 export interface TransportHandlers {
   /** Handles a one-way message. It must reject malformed bytes without throwing. */
   readonly onMessage: (from: string, link: number, bytes: Uint8Array) => void;
+  /** Handles a copy that came in a datagram, like `onMessage`. A copy on another link's stream is a message. */
+  readonly onDatagram?: (from: string, link: number, bytes: Uint8Array) => void;
+  /**
+   * Called when a link has a new connection to the same process, so that recent frames may be lost. Not called for
+   * peers up to version 0.10.0.
+   */
+  readonly onReconnect?: (peer: string) => void;
   /** Handles a request and resolves to the response. A rejection closes the stream. */
   readonly onRequest: (
     from: string,
@@ -51,6 +65,13 @@ export interface Transport {
   setPeers(peers: readonly TransportPeer[]): void;
   /** Sends one frame on `link`, by default the best one. Returns false if it is dropped: no link, or a full queue. */
   send(to: string, bytes: Uint8Array, link?: number): boolean;
+  /** Returns whether frames to or from the peer may be held up, so that those that cannot wait need a copy. */
+  needsCopies(to: string): boolean;
+  /**
+   * Sends at most `MAX_COPY_BYTES` past the stream that `send` uses: in a datagram on `link`, or by default on every
+   * link and also on the other streams. The copy may arrive several times, and in any order.
+   */
+  sendCopy(to: string, bytes: Uint8Array, link?: number): void;
   request(options: {
     to: string;
     protocol: string;

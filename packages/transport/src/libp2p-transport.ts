@@ -8,6 +8,7 @@ import {
 } from '@holdfast/ports';
 import type { ConnectionGater, PeerId } from '@libp2p/interface';
 import { abortConnection } from './abort-connection.ts';
+import { DatagramListeners } from './datagram-sockets.ts';
 import { HandshakeLimits } from './handshake-limits.ts';
 import { type Libp2pNode, makeLibp2pNode } from './libp2p-node.ts';
 import { LinkListeners } from './link-listeners.ts';
@@ -31,7 +32,7 @@ import {
 
 const CHECK_INTERVAL_MS = 1000;
 
-/** A `Transport` over libp2p, using TCP, Noise, yamux and gossipsub. */
+/** A `Transport` over libp2p, using TCP, Noise, yamux and gossipsub, with datagrams beside it. */
 export class Libp2pTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #timing: TransportTiming;
@@ -41,6 +42,7 @@ export class Libp2pTransport implements Transport {
   readonly #gossip: MemberGossip;
   readonly #throttle: LogThrottle;
   readonly #requests: RequestClient;
+  readonly #datagramListeners = new DatagramListeners();
   #handlers: TransportHandlers | undefined;
   #node: Libp2pNode | undefined;
   #listeners: LinkListeners | undefined;
@@ -76,6 +78,16 @@ export class Libp2pTransport implements Transport {
       onFrame: (link, payload) => {
         if (link.peer.role === 'member') this.#handlers?.onMessage(link.peer.name, link.link, payload);
       },
+      datagramListeners: this.#datagramListeners,
+      sourceOf: (link) => sourceAddress(options.listen[link]),
+      onDatagram: ({ peer, link }, payload) => {
+        if (peer.role === 'member') this.#handlers?.onDatagram?.(peer.name, link, payload);
+      },
+      onDatagramsBlocked: ({ peer: { name: node }, link }) => {
+        const text = `no datagrams arrive from ${node} on link ${link}: open the link's UDP port`;
+        this.#log('warn', 'datagrams-blocked', text, { node, link });
+      },
+      onReconnect: ({ peer }) => this.#handlers?.onReconnect?.(peer.name),
       onChange: (link, reason) => this.#onChange(link, reason),
     });
     this.#requests = new RequestClient({
@@ -98,8 +110,15 @@ export class Libp2pTransport implements Transport {
       upgradeTimeoutMs: this.#timing.helloTimeoutMs,
     });
     this.#node = node;
-    this.#listeners = new LinkListeners(node.dialer, (address, { message }) => {
-      this.#log('error', 'listen-failed', `cannot listen on ${address}: ${message}`, { address });
+    this.#listeners = new LinkListeners(node.dialer, {
+      onListening: async (link, host, port) => {
+        const problem = await this.#datagramListeners.listen(link, host, port);
+        const text = `cannot receive datagrams on link ${link}: ${problem?.message}`;
+        if (problem) this.#log('warn', 'datagrams-unavailable', text, { link });
+      },
+      onFailed: (address, { message }) => {
+        this.#log('error', 'listen-failed', `cannot listen on ${address}: ${message}`, { address });
+      },
     });
     await node.libp2p.start();
     await node.libp2p.handle(LINK_PROTOCOL, (stream, connection) => this.#table.accept(stream, connection), {
@@ -131,6 +150,14 @@ export class Libp2pTransport implements Transport {
     return chosen.send(bytes);
   }
 
+  needsCopies(to: string): boolean {
+    return this.#table.needsCopies(to);
+  }
+
+  sendCopy(to: string, bytes: Uint8Array, link?: number): void {
+    this.#table.sendCopy(to, bytes, link);
+  }
+
   async request(options: TransportRequest): Promise<Uint8Array> {
     return await this.#requests.send(options);
   }
@@ -152,6 +179,7 @@ export class Libp2pTransport implements Transport {
     this.#requests.stop();
     clearInterval(this.#checks);
     this.#listeners?.stop();
+    this.#datagramListeners.stop();
     this.#table.closeAll();
     await this.#node?.libp2p.stop();
   }

@@ -1,7 +1,8 @@
 import { encodeFrame, FrameDecoder, frameMalformed } from '@holdfast/protocol';
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface';
 import { abortConnection } from './abort-connection.ts';
-import { pingOf } from './muxer.ts';
+import { type DatagramOffer, readOffer } from './datagram-cipher.ts';
+import { pingOf, receiptClockOf } from './muxer.ts';
 import { MAX_LINKS, type TransportLimits } from './transport-options.ts';
 
 /** Callbacks from a `LinkConnection` to its owner. */
@@ -16,8 +17,11 @@ export interface LinkConnectionEvents {
 /** An authenticated connection that serves one link over a long-lived stream. Each side first sends a hello. */
 export class LinkConnection {
   readonly connection: Connection;
+  /** What the peer's hello said about its datagrams. */
+  peerOffer: DatagramOffer | undefined;
   readonly #stream: Stream;
   readonly #ping: () => Promise<unknown>;
+  readonly #anyReceivedMs: () => number;
   readonly #decoder: FrameDecoder;
   readonly #limits: TransportLimits;
   readonly #events: LinkConnectionEvents;
@@ -41,6 +45,7 @@ export class LinkConnection {
     this.connection = connection;
     this.#stream = stream;
     this.#ping = pingOf(stream);
+    this.#anyReceivedMs = receiptClockOf(stream);
     this.#limits = limits;
     this.#events = events;
     this.#decoder = new FrameDecoder(limits.maxFrameBytes);
@@ -55,8 +60,8 @@ export class LinkConnection {
     connection.addEventListener('close', (event) => this.#onClosed(event.error));
   }
 
-  sendHello(link: number): void {
-    this.#write(Buffer.from(JSON.stringify({ version: 1, link })));
+  sendHello(link: number, datagrams: DatagramOffer): void {
+    this.#write(Buffer.from(JSON.stringify({ version: 1, link, datagrams })));
   }
 
   /**
@@ -78,6 +83,11 @@ export class LinkConnection {
 
   silentMs(nowMs: number): number {
     return nowMs - this.#lastReceivedMs;
+  }
+
+  /** Like `silentMs`, but for the whole connection. On a slow path, a request or gossip can crowd out the frames. */
+  quietMs(nowMs: number): number {
+    return nowMs - this.#anyReceivedMs();
   }
 
   /** Returns whether queued data has made no progress for `stuckMs`. */
@@ -169,13 +179,14 @@ export class LinkConnection {
   }
 
   #onHello(payload: Uint8Array): void {
-    const link = parseHello(payload);
-    if (link === undefined) {
+    const hello = parseHello(payload);
+    if (hello === undefined) {
       this.close(frameMalformed('the first frame of a link is not a valid handshake'));
       return;
     }
     this.#helloSeen = true;
-    this.#events.onHello(this, link);
+    this.peerOffer = hello.offer;
+    this.#events.onHello(this, hello.link);
   }
 
   #onClosed(error: Error | undefined): void {
@@ -189,14 +200,14 @@ export class LinkConnection {
 
 const MAX_HELLO_BYTES = 256;
 
-/** Returns the link number in a hello frame, or undefined if the frame is not a valid hello. */
-function parseHello(payload: Uint8Array): number | undefined {
+/** Returns the contents of a hello frame, or undefined if the frame is not a valid hello. */
+function parseHello(payload: Uint8Array): { link: number; offer: DatagramOffer | undefined } | undefined {
   if (payload.length > MAX_HELLO_BYTES) return undefined;
   try {
-    const hello: { version?: unknown; link?: unknown } | null = JSON.parse(new TextDecoder().decode(payload));
+    const hello: Record<string, unknown> | null = JSON.parse(new TextDecoder().decode(payload));
     const link = Number(hello?.link);
     const isLink = Number.isInteger(hello?.link) && link >= 0 && link < MAX_LINKS;
-    return hello?.version === 1 && isLink ? link : undefined;
+    return hello?.version === 1 && isLink ? { link, offer: readOffer(hello.datagrams) } : undefined;
   } catch {
     return undefined;
   }

@@ -1,18 +1,24 @@
 import type { Dialer } from './libp2p-node.ts';
-import { toMultiaddr } from './peer-address.ts';
+import { parseHostPort, toMultiaddr } from './peer-address.ts';
 
 const RETRY_MS = 2000;
+
+/** Callbacks from `LinkListeners`. */
+export interface ListenerEvents {
+  readonly onListening: (link: number, host: string, port: number) => Promise<void>;
+  readonly onFailed: (address: string, problem: Error) => void;
+}
 
 /** This node's listening sockets, one per link. */
 export class LinkListeners {
   readonly #dialer: Dialer;
-  readonly #onFailed: (address: string, problem: Error) => void;
+  readonly #events: ListenerEvents;
   readonly #retries = new Set<NodeJS.Timeout>();
   #stopped = false;
 
-  constructor(dialer: Dialer, onFailed: (address: string, problem: Error) => void) {
+  constructor(dialer: Dialer, events: ListenerEvents) {
     this.#dialer = dialer;
-    this.#onFailed = onFailed;
+    this.#events = events;
   }
 
   /**
@@ -22,15 +28,15 @@ export class LinkListeners {
    * @throws the system error if all addresses fail, or if one is in use by another process (EADDRINUSE)
    */
   async start(addresses: readonly string[]): Promise<void> {
-    const failed: string[] = [];
-    for (const address of addresses) {
-      const problem = await this.#listen(address);
+    const failed: number[] = [];
+    for (const [link, address] of addresses.entries()) {
+      const problem = await this.#listen(link, address);
       if (!problem) continue;
-      failed.push(address);
-      this.#onFailed(address, problem);
+      failed.push(link);
+      this.#events.onFailed(address, problem);
       if (failed.length === addresses.length || problem.code === 'EADDRINUSE') throw problem;
     }
-    for (const address of failed) this.#listenLater(address);
+    for (const link of failed) this.#listenLater(link, addresses[link]!);
   }
 
   /** Returns the bound addresses as `host:port`. */
@@ -47,23 +53,26 @@ export class LinkListeners {
     for (const timer of this.#retries) clearTimeout(timer);
   }
 
-  #listenLater(address: string): void {
+  #listenLater(link: number, address: string): void {
     const timer = setTimeout(() => {
       this.#retries.delete(timer);
-      void this.#listen(address).then((problem) => {
-        if (problem && !this.#stopped) this.#listenLater(address);
+      void this.#listen(link, address).then((problem) => {
+        if (problem && !this.#stopped) this.#listenLater(link, address);
       });
     }, RETRY_MS);
     this.#retries.add(timer);
   }
 
-  async #listen(address: string): Promise<NodeJS.ErrnoException | undefined> {
+  async #listen(link: number, address: string): Promise<NodeJS.ErrnoException | undefined> {
     try {
       await this.#dialer.listen([toMultiaddr(address)]);
-      return undefined;
     } catch (error) {
       return systemError(error as Error);
     }
+    if (this.#stopped) return undefined;
+    const { host, port } = parseHostPort(address);
+    await this.#events.onListening(link, host, port || parseHostPort(this.addresses().at(-1)!).port);
+    return undefined;
   }
 }
 

@@ -63,20 +63,20 @@ export class LinkTable {
       abortConnection(connection, new Error('the peer is not allowed to open a link'));
       return;
     }
-    if (this.#owner.dials(peer)) {
-      this.handleKnock(peer.name);
-      abortConnection(connection, new Error('links to this peer must be outbound'));
-      return;
-    }
+    const isKnock = this.#owner.dials(peer);
+    if (isKnock) this.handleKnock(peer.name);
     new LinkConnection(connection, stream, this.#owner.limits, {
       onHello: (ready, index) => {
+        if (isKnock) {
+          this.of(peer.name)[index]?.disown();
+          ready.close(new Error('links to this peer must be outbound'));
+          return;
+        }
         link = this.of(peer.name)[index];
         if (link && link.peer.peerId === peer.peerId) link.accept(ready);
         else ready.close(new Error(`the peer has no link ${index}`));
       },
-      onFrame: (_ready, payload) => {
-        if (link) this.#owner.onFrame(link, payload);
-      },
+      onFrame: (_ready, payload) => link?.receive(payload),
       onClosed: (closed, reason) => link?.handleClosed(closed, reason),
     });
   }
@@ -101,10 +101,32 @@ export class LinkTable {
     return chosen;
   }
 
+  /** Returns whether either side doubts a stream between them. */
+  needsCopies(name: string): boolean {
+    const nowMs = performance.now();
+    // The peer repeats its request with each copy, so at least once per heartbeat.
+    const askedSinceMs = nowMs - 4 * this.#owner.timing.silentMs;
+    return this.of(name).some((link) => link.datagrams.askedMs > askedSinceMs || link.isTroubled(nowMs));
+  }
+
+  /** Implements `Transport.sendCopy`. */
+  sendCopy(name: string, bytes: Uint8Array, only: number | undefined): void {
+    const links = this.of(name).filter(
+      ({ datagrams, peer }) => datagrams.isOffered && peer.role === 'member',
+    );
+    const nowMs = performance.now();
+    const isAsking = links.some((link) => link.isTroubled(nowMs));
+    const best = only === undefined ? this.best(name) : undefined;
+    for (const link of links) {
+      if (only === undefined || only === link.link) link.datagrams.send(bytes, isAsking);
+      if (only === undefined && link !== best) link.send(bytes);
+    }
+  }
+
   /** Handles a knock: a peer that this side dials has started or lost a link. Redials the peer's quiet links. */
   handleKnock(name: string): void {
     const nowMs = performance.now();
-    const doubtfulMs = this.#owner.timing.stallMs / 2;
+    const doubtfulMs = this.#owner.timing.silentMs;
     for (const link of this.of(name)) {
       if (!link.current || link.current.silentMs(nowMs) > doubtfulMs) link.answerKnock();
     }
@@ -160,12 +182,15 @@ function lastReceivedMs(links: readonly PeerLink[], nowMs: number): number {
 }
 
 export function linkState(link: PeerLink): LinkState {
+  const { receivedMs, isBlocked } = link.datagrams;
   return {
     peer: link.peer.name,
     link: link.link,
     connected: link.current !== undefined,
     queuedBytes: link.current?.queuedBytes ?? 0,
     silentMs: link.current?.silentMs(performance.now()) ?? Number.POSITIVE_INFINITY,
+    ...(receivedMs === undefined ? {} : { datagramSilentMs: performance.now() - receivedMs }),
+    ...(isBlocked ? { areDatagramsBlocked: true } : {}),
   };
 }
 

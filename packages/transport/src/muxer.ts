@@ -10,8 +10,13 @@ const factory = yamux({
   streamOptions: { initialStreamWindowSize: WINDOW_BYTES, maxStreamWindowSize: WINDOW_BYTES },
 })();
 
+type Muxer = ReturnType<typeof factory.createStreamMuxer>;
+
+/** When each muxer last received anything. */
+const receivedMs = new WeakMap<Muxer, number>();
+
 /** The muxers in use. libp2p's connections do not expose theirs, so they are recorded when they are created. */
-const muxers = new Set<WeakRef<ReturnType<typeof factory.createStreamMuxer>>>();
+const muxers = new Set<WeakRef<Muxer>>();
 
 /** Returns yamux, as libp2p's option `streamMuxers` expects it. */
 export function muxerFactory(): StreamMuxerFactory {
@@ -21,6 +26,7 @@ export function muxerFactory(): StreamMuxerFactory {
       for (const reference of muxers) if (reference.deref() === undefined) muxers.delete(reference);
       const muxer = factory.createStreamMuxer(connection);
       muxers.add(new WeakRef(muxer));
+      connection.addEventListener('message', () => receivedMs.set(muxer, performance.now()));
       return muxer;
     },
   };
@@ -35,9 +41,23 @@ export function muxerFactory(): StreamMuxerFactory {
  * @throws Error if the stream has closed
  */
 export function pingOf(stream: Stream): () => Promise<unknown> {
+  const muxer = muxerOf(stream);
+  return () => muxer.ping();
+}
+
+/**
+ * Returns a function that tells when the connection of a stream last received anything, on any of its streams.
+ * @throws Error if the stream has closed
+ */
+export function receiptClockOf(stream: Stream): () => number {
+  const muxer = muxerOf(stream);
+  return () => receivedMs.get(muxer) ?? Number.NEGATIVE_INFINITY;
+}
+
+function muxerOf(stream: Stream): Muxer {
   const muxer = [...muxers]
     .map((each) => each.deref())
     .find((each) => each?.streams.some((own) => own === stream));
   if (!muxer) throw new Error('the stream of the link has closed');
-  return () => muxer.ping();
+  return muxer;
 }

@@ -1,7 +1,9 @@
-import type { TransportPeer } from '@holdfast/ports';
+import { MAX_COPY_BYTES, type TransportPeer } from '@holdfast/ports';
 import type { Connection } from '@libp2p/interface';
 import { abortConnection } from './abort-connection.ts';
 import { BackOff } from './back-off.ts';
+import { DatagramChannel } from './datagram-channel.ts';
+import type { DatagramListeners } from './datagram-sockets.ts';
 import { LinkConnection, type LinkConnectionEvents } from './link-connection.ts';
 import { LINK_PROTOCOL } from './protocol-ids.ts';
 import type { TransportLimits, TransportTiming } from './transport-options.ts';
@@ -9,8 +11,6 @@ import type { TransportLimits, TransportTiming } from './transport-options.ts';
 /** Initial and maximum time for which a failed link is avoided; it doubles on repeats. Milliseconds. */
 const PENALTY_MIN_MS = 10_000;
 const PENALTY_MAX_MS = 600_000;
-/** Number of consecutive failed TCP probes that indicate a broken path rather than a busy host. */
-const OUTAGE_PROBE_FAILURES = 2;
 
 export interface DialAttempt {
   readonly signal: AbortSignal;
@@ -29,16 +29,24 @@ export interface PeerLinkOwner {
   readonly dial: (peer: TransportPeer, link: number, attempt: DialAttempt) => Promise<Connection>;
   /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `probeTimeoutMs`. */
   readonly isReached: (peer: TransportPeer, link: number) => Promise<boolean>;
+  readonly datagramListeners: DatagramListeners;
+  /** Returns the local address from which a link's packets are sent, if it has a fixed one. */
+  readonly sourceOf: (link: number) => string | undefined;
   readonly onFrame: (link: PeerLink, payload: Uint8Array) => void;
+  readonly onDatagram: (link: PeerLink, payload: Uint8Array) => void;
+  readonly onDatagramsBlocked: (link: PeerLink) => void;
+  /** Called when the link has a new connection to the same process. */
+  readonly onReconnect: (link: PeerLink) => void;
   readonly onChange: (link: PeerLink, reason: Error | undefined) => void;
 }
 
 /**
  * One link to one peer: its current connection and the logic to reconnect. A new connection replaces the old one only
- * once it is ready, so redialling a link that merely seems stalled loses nothing.
+ * once it is ready and the old one is still silent, so a peer that was merely busy keeps its connection.
  */
 export class PeerLink {
   readonly link: number;
+  readonly datagrams: DatagramChannel;
   #peer: TransportPeer;
   readonly #owner: PeerLinkOwner;
   readonly #backOff: BackOff;
@@ -55,11 +63,26 @@ export class PeerLink {
   #penaltyMs = 0;
   /** Until when a passive peer is dialled, because it has knocked. */
   #knockedUntilMs = Number.NEGATIVE_INFINITY;
+  /** The connection on which the peer says that it receives nothing. */
+  #disowned: LinkConnection | undefined;
+  #connectedMs = Number.NEGATIVE_INFINITY;
+  #nextProbeMs = Number.NEGATIVE_INFINITY;
+  /** Fires when the stream has delivered no frame for `silentMs`. */
+  #lateTimer: NodeJS.Timeout | undefined;
+  #lastFrameMs = Number.NEGATIVE_INFINITY;
+  #troubledUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(peer: TransportPeer, link: number, owner: PeerLinkOwner) {
     this.#peer = peer;
     this.link = link;
     this.#owner = owner;
+    this.datagrams = new DatagramChannel({
+      link,
+      listeners: owner.datagramListeners,
+      source: owner.sourceOf(link),
+      onPayload: (payload) => owner.onDatagram(this, payload),
+      onBlocked: () => owner.onDatagramsBlocked(this),
+    });
     const { redialMinMs, redialMaxMs, knockMinMs, knockMaxMs } = owner.timing;
     this.#backOff = owner.dials(peer)
       ? new BackOff(redialMinMs, redialMaxMs)
@@ -78,6 +101,7 @@ export class PeerLink {
     const hasMoved = this.#peer.addresses[this.link] !== peer.addresses[this.link];
     const isWantedNow = this.#peer.contact === 'passive' && peer.contact !== 'passive';
     this.#peer = peer;
+    this.datagrams.sendTo(peer.addresses[this.link]);
     if ((hasMoved || isWantedNow) && !this.#current) this.dialNow();
   }
 
@@ -98,17 +122,42 @@ export class PeerLink {
     this.dialNow();
   }
 
+  /** Replaces a connection that works in one direction only, as a knock for this very link has shown. */
+  disown(): void {
+    // The knock may have been on its way while the connection was made.
+    if (performance.now() - this.#connectedMs < this.#owner.timing.silentMs) return;
+    this.#disowned = this.#current;
+    this.answerKnock();
+  }
+
   /** Adopts an inbound connection whose hello named this link. */
   accept(connection: LinkConnection): void {
-    connection.sendHello(this.link);
+    connection.sendHello(this.link, this.datagrams.offer);
     this.#use(connection);
+  }
+
+  /** Passes on a frame from one of this link's connections. */
+  receive(payload: Uint8Array): void {
+    this.#expectFrame();
+    this.#owner.onFrame(this, payload);
+  }
+
+  /** Returns whether this side has a reason to doubt the stream, now or recently. */
+  isTroubled(nowMs: number): boolean {
+    if (this.peer.contact !== undefined || !this.datagrams.isOffered) return false;
+    const { silentMs, stuckMs } = this.#owner.timing;
+    if (!this.#current || nowMs < this.#troubledUntilMs || nowMs - this.#lastFrameMs > silentMs) return true;
+    return this.#current.isStuck(nowMs, 0) || this.#current.isPingOverdue(nowMs, stuckMs);
   }
 
   /** Sends or queues a frame. Returns false if it was dropped. */
   send(payload: Uint8Array): boolean {
     const connection = this.#current;
     if (!connection) return false;
-    if (this.#isSilent()) void this.#probePath(() => this.#current === connection && this.#isSilent());
+    if (this.#isSilent() && !this.#dialling)
+      void this.#probePath(() => this.#current === connection && this.#isSilent());
+    // A large frame holds up those behind it on a slow path, and forever on one whose MTU is too small.
+    if (payload.length > MAX_COPY_BYTES) this.#noteTrouble(2 * this.#owner.timing.silentMs);
     return connection.send(payload);
   }
 
@@ -118,6 +167,8 @@ export class PeerLink {
       if ((this.#current?.silentMs(nowMs) ?? 0) > this.#owner.timing.idleMs) this.#current?.close();
       return;
     }
+    if (this.#current && !this.#isDoubtful(this.#current) && this.peer.role === 'member')
+      this.datagrams.check();
     const stalled = this.#current?.isStalled(nowMs, this.#owner.timing.stallMs) ?? false;
     if (stalled && !this.#dialling && !this.#timer) void this.#dial();
   }
@@ -130,9 +181,7 @@ export class PeerLink {
   /** Closes a connection that delivers nothing and avoids the link for a while. Requires another working link. */
   closeAndPenalize(nowMs: number): void {
     const isReceiving = (this.#current?.silentMs(nowMs) ?? 0) < this.#owner.timing.stallMs;
-    const isAgain = nowMs < this.#penalizedUntilMs + this.#penaltyMs;
-    this.#penaltyMs = isAgain ? Math.min(this.#penaltyMs * 2, PENALTY_MAX_MS) : PENALTY_MIN_MS;
-    this.#penalizedUntilMs = nowMs + this.#penaltyMs;
+    this.#penalize(nowMs);
     const text = isReceiving
       ? 'data arrives from the peer but does not reach it: the MTU may be too large'
       : 'no data received from the peer';
@@ -142,6 +191,8 @@ export class PeerLink {
   close(reason?: Error): void {
     this.#closed = true;
     clearTimeout(this.#timer);
+    clearTimeout(this.#lateTimer);
+    this.datagrams.close();
     this.#dialling?.abort();
     this.#current?.close(reason);
   }
@@ -154,6 +205,33 @@ export class PeerLink {
     this.#retry();
   }
 
+  #penalize(nowMs: number): void {
+    const isAgain = nowMs < this.#penalizedUntilMs + this.#penaltyMs;
+    this.#penaltyMs = isAgain ? Math.min(this.#penaltyMs * 2, PENALTY_MAX_MS) : PENALTY_MIN_MS;
+    this.#penalizedUntilMs = nowMs + this.#penaltyMs;
+  }
+
+  #noteTrouble(forMs: number): void {
+    this.#troubledUntilMs = Math.max(this.#troubledUntilMs, performance.now() + forMs);
+  }
+
+  #expectFrame(): void {
+    this.#lastFrameMs = performance.now();
+    this.#lateTimer ??= setTimeout(() => {
+      const lastMs = this.#lastFrameMs;
+      // After CPU starvation, timers fire before pending I/O events, so let waiting frames be handled first.
+      setImmediate(() => this.#lastFrameMs === lastMs && this.#onLate());
+    }, this.#owner.timing.silentMs);
+    this.#lateTimer.refresh();
+  }
+
+  /** Asks for copies at once. The peer cannot see that its frames are stuck, and a lease lasts only four heartbeats. */
+  #onLate(): void {
+    if (this.peer.contact !== undefined) return;
+    this.#noteTrouble(this.#owner.timing.troubleMs);
+    this.datagrams.ask();
+  }
+
   #use(connection: LinkConnection): void {
     const old = this.#current;
     if (this.#closed) {
@@ -164,8 +242,16 @@ export class PeerLink {
     this.#timer = undefined;
     this.#backOff.reset();
     this.#current = connection;
+    this.#connectedMs = performance.now();
+    this.#expectFrame();
+    if (!this.#owner.dials(this.peer)) this.#dialling?.abort();
+    const isSameProcess = this.datagrams.adopt(connection.peerOffer);
+    this.datagrams.sendTo(this.peer.addresses[this.link]);
+    // A new connection passes small frames even on a path that has just swallowed a large one.
+    if (old && isSameProcess) this.#penalize(this.#connectedMs);
     old?.close(new Error('replaced by a newer connection of the same link'));
     if (!old) this.#owner.onChange(this, undefined);
+    if (isSameProcess) this.#owner.onReconnect(this);
   }
 
   async #dial(): Promise<void> {
@@ -201,25 +287,29 @@ export class PeerLink {
     }
   }
 
+  #isDoubtful(connection: LinkConnection): boolean {
+    return connection.quietMs(performance.now()) > this.#owner.timing.silentMs;
+  }
+
   #isSilent(): boolean {
-    return this.#current?.isStalled(performance.now(), this.#owner.timing.silentMs) ?? false;
+    if (!this.#current?.isStalled(performance.now(), this.#owner.timing.silentMs)) return false;
+    return this.#isDoubtful(this.#current);
   }
 
   /**
-   * Probes a silent path and redials as soon as it recovers, instead of waiting for TCP retransmission, whose delay
-   * grows with the length of the outage. A host that accepts every probe is merely busy and is not redialled.
+   * Probes a silent path and redials as soon as the peer's host accepts. TCP's retransmission delay grows with the
+   * length of an outage, and a firewall that has forgotten the connection never passes it again.
    */
   async #probePath(isDown: () => boolean): Promise<void> {
-    if (this.#isProbingPath || this.peer.contact !== undefined || !this.#owner.dials(this.peer)) return;
+    if (this.#isProbingPath || this.peer.contact !== undefined || performance.now() < this.#nextProbeMs)
+      return;
+    if (this.peer.addresses[this.link] === undefined) return;
     this.#isProbingPath = true;
-    let misses = 0;
     let isOpen = false;
-    while (isDown() && !this.#closed && !isOpen) {
-      isOpen = await this.#owner.isReached(this.peer, this.link);
-      if (!isOpen) misses++;
-    }
+    while (isDown() && !this.#closed && !isOpen) isOpen = await this.#owner.isReached(this.peer, this.link);
     this.#isProbingPath = false;
-    if (!isOpen || misses < OUTAGE_PROBE_FAILURES || !isDown() || this.#closed) return;
+    if (!isOpen || !isDown() || this.#closed) return;
+    this.#nextProbeMs = performance.now() + this.#owner.timing.redialGapMs;
     if (!this.#dialling) this.dialNow();
     else if (!this.#isDialAccepted) {
       // The current dial started during the outage and is also waiting for TCP, so abort it and dial again.
@@ -232,19 +322,24 @@ export class PeerLink {
   async #handshake(connection: Connection, signal: AbortSignal): Promise<void> {
     try {
       const stream = await connection.newStream(LINK_PROTOCOL, { signal });
+      if (this.#current && this.#current !== this.#disowned && !this.#isDoubtful(this.#current))
+        throw new Error('the current connection has recovered');
       await new Promise<void>((resolve, reject) => {
         const events: LinkConnectionEvents = {
           onHello: (ready) => {
             this.#use(ready);
             resolve();
           },
-          onFrame: (_ready, payload) => this.#owner.onFrame(this, payload),
+          onFrame: (_ready, payload) => this.receive(payload),
           onClosed: (closed, reason) => {
             this.handleClosed(closed, reason);
             reject(reason ?? new Error('closed before the link handshake'));
           },
         };
-        new LinkConnection(connection, stream, this.#owner.limits, events).sendHello(this.link);
+        new LinkConnection(connection, stream, this.#owner.limits, events).sendHello(
+          this.link,
+          this.datagrams.offer,
+        );
         signal.addEventListener('abort', () => reject(new Error('link handshake timed out')), { once: true });
       });
     } catch (error) {

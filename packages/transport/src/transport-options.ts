@@ -40,12 +40,15 @@ export interface TransportTiming {
    */
   readonly stallMs: number;
   /**
-   * If nothing is received for this long after sending, the path may be down. The peer's host is then probed with TCP
-   * connects, and the link is redialled when a probe succeeds after failures. Otherwise links that fail one after
-   * another could leave a gap as long as TCP's retransmission backoff. Must exceed the heartbeat interval. A shorter
-   * value costs a SYN whenever a peer is busy.
+   * A stream that delivers no frame for this long is late, and copies are sent. If nothing is received for this long
+   * after sending, the peer's host is also probed with TCP connects, and the link is redialled when one succeeds. Must
+   * exceed the heartbeat interval. A longer value lets leases expire; a shorter one costs a dial when a peer is busy.
    */
   readonly silentMs: number;
+  /** Minimum time between two redials after a probe. It bounds the handshakes with a paused or overloaded peer. */
+  readonly redialGapMs: number;
+  /** How long copies are sent after a stream was late. A lossy link is soon late again. */
+  readonly troubleMs: number;
   /** Timeout of each TCP probe of a silent path; more than one round trip. */
   readonly probeTimeoutMs: number;
   /** A link is avoided if its send queue is stuck, or a ping is unanswered, for this long. */
@@ -86,6 +89,8 @@ export const TRANSPORT_TIMING: TransportTiming = {
   knockMaxMs: 2000,
   stallMs: 2500,
   silentMs: 400,
+  redialGapMs: 1000,
+  troubleMs: 30_000,
   probeTimeoutMs: 300,
   stuckMs: 300,
   lagMs: 150,

@@ -22,7 +22,10 @@ export function identityStatusOf(
   links: readonly LinkState[],
 ): IdentityStanding {
   if (peer?.role === 'asker') return { kind: 'replaced', ...(peer.removal ? { removal: peer.removal } : {}) };
-  const silences = links.flatMap((link) => (link.peer === peer?.name ? [link.silentMs] : []));
+  // A process whose streams are stuck is still running, and must not be replaced by its clone.
+  const silences = links.flatMap(({ peer: name, silentMs, datagramSilentMs = silentMs }) =>
+    name === peer?.name ? [silentMs, datagramSilentMs] : [],
+  );
   return { kind: 'member', silentMs: silences.length === 0 ? null : Math.min(...silences) };
 }
 

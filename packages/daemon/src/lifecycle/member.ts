@@ -130,9 +130,11 @@ export class Member implements MeasuredMember {
       logger,
       epochs: new EpochGuard(first.clusterUuid),
       onLeftBehind: options.onLeftBehind,
-      onMessage: (from, link, message) => {
+      onMessage: (from, link, message, isDatagram) => {
         const nowMs = now();
-        faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
+        // Early warnings measure the streams, whose delays a datagram would hide.
+        if (!isDatagram)
+          faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
         this.#driver.feed({ kind: 'message', nowMs, wallMs: SYSTEM_CLOCK.wallMs(), from, link, message });
       },
       onGossip: (from, topic, payload) => {
@@ -386,6 +388,8 @@ export class Member implements MeasuredMember {
     );
     await this.#transport.start({
       onMessage: (from, link, bytes) => this.#peers.receive(from, link, bytes),
+      onDatagram: (from, link, bytes) => this.#peers.receive(from, link, bytes, true),
+      onReconnect: (peer) => this.#peers.reconnected(peer),
       onGossip: (from, topic, bytes) => this.#peers.receiveGossip(from, topic, bytes),
       onRequest: (from, protocol, bytes) => this.#peerRequests.handleRequest(from, protocol, bytes),
       onLinkChange: () => this.#options.onActivity(),

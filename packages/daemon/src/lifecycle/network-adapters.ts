@@ -90,7 +90,10 @@ function linkTiming({ heartbeatIntervalMs, detectionTimeoutMs }: MemberTiming): 
   return {
     lagMs: Math.min(TRANSPORT_TIMING.lagMs, 0.75 * heartbeatIntervalMs),
     stuckMs: Math.min(TRANSPORT_TIMING.stuckMs, 0.3 * detectionTimeoutMs),
-    silentMs: Math.min(TRANSPORT_TIMING.silentMs, 0.4 * detectionTimeoutMs),
+    silentMs: Math.max(
+      1.5 * heartbeatIntervalMs,
+      Math.min(TRANSPORT_TIMING.silentMs, 0.3 * detectionTimeoutMs),
+    ),
   };
 }
 

@@ -1,7 +1,9 @@
 import { HoldfastError } from '@holdfast/model';
-import type { Logger, Transport, TransportPeer } from '@holdfast/ports';
+import { type Logger, MAX_COPY_BYTES, type Transport, type TransportPeer } from '@holdfast/ports';
+import { type Envelope, livenessPartsOf } from '@holdfast/protocol';
 import type { EpochGuard } from './epoch-guard.ts';
 import type { DriverPorts } from './member-driver.ts';
+import { RequestRepeater } from './request-repeater.ts';
 
 /** Encodes and decodes the node's messages. Decoding rejects anything that a peer must not send. */
 export interface EnvelopeCodec {
@@ -26,7 +28,7 @@ export interface EnvelopePortOptions {
   readonly epochs: EpochGuard;
   /** Called once if a node of a newer epoch reports that a forced recovery has excluded this node. */
   readonly onLeftBehind: (cluster: string) => void;
-  readonly onMessage: (from: string, link: number, message: unknown) => void;
+  readonly onMessage: (from: string, link: number, message: unknown, isDatagram: boolean) => void;
   readonly onGossip: (from: string, topic: string, payload: unknown) => void;
   /** Resolves once the other nodes have been queried and this process may use its identity. */
   readonly verifyIdentity: (members: readonly TransportPeer[]) => Promise<void>;
@@ -42,6 +44,7 @@ const JOINER_GRACE_MS = 10_000;
 export class EnvelopePort {
   readonly #options: EnvelopePortOptions;
   readonly #lastRefusalMs = new Map<string, number>();
+  readonly #requests = new RequestRepeater();
   #peers: readonly TransportPeer[] = [];
   #graceTimer: NodeJS.Timeout | undefined;
   #leftBehind = false;
@@ -55,7 +58,7 @@ export class EnvelopePort {
   /** Returns the `peers` port for the `MemberDriver`. */
   asDriverPort(): DriverPorts['peers'] {
     return {
-      send: (to, message, link) => this.#send(to, message, link),
+      send: (to, message, link) => this.#send(to, message as Envelope, link),
       publish: (topic, payload) => {
         this.#options.transport.publish(topic, this.#options.codec.encodeGossip(payload));
       },
@@ -72,17 +75,25 @@ export class EnvelopePort {
     clearTimeout(this.#graceTimer);
   }
 
-  receive(from: string, link: number, bytes: Uint8Array): void {
+  receive(from: string, link: number, bytes: Uint8Array, isDatagram = false): void {
     if (this.#options.filter.drops(from)) return;
     const { codec, epochs, onLeftBehind, onMessage } = this.#options;
     const message = this.#decode(from, () => codec.decode(bytes));
     if (message === undefined || this.#leftBehind) return;
     const newer = epochs.leftBehindBy(message);
-    if (newer === undefined) onMessage(from, link, message);
+    if (newer === undefined)
+      onMessage(from, link, this.#requests.withoutRepeats(from, message as Envelope), isDatagram);
     else {
       this.#leftBehind = true;
       onLeftBehind(newer);
     }
+  }
+
+  /** Sends again what a replaced connection may have lost, and the node core would not repeat. */
+  reconnected(peer: string): void {
+    const { filter, transport, codec } = this.#options;
+    if (filter.drops(peer)) return;
+    for (const envelope of this.#requests.recentlySent(peer)) transport.send(peer, codec.encode(envelope));
   }
 
   receiveGossip(from: string, topic: string, bytes: Uint8Array): void {
@@ -124,10 +135,22 @@ export class EnvelopePort {
     else transport.setPeers(this.#peers.map((peer) => ({ ...peer, role: 'asker' })));
   }
 
-  #send(to: string, message: unknown, link: number | undefined): void {
-    if (this.#options.filter.drops(to)) return;
+  #send(to: string, envelope: Envelope, link: number | undefined): void {
+    const { filter, transport, codec } = this.#options;
+    if (filter.drops(to)) return;
+    const bytes = codec.encode(envelope);
     // A full or broken link drops the frame; the node core retransmits whatever matters.
-    this.#options.transport.send(to, this.#options.codec.encode(message), link);
+    transport.send(to, bytes, link);
+    this.#requests.noteSent(to, envelope, bytes.length);
+    const copy = transport.needsCopies(to) ? livenessPartsOf(envelope) : undefined;
+    if (copy) this.#sendCopy(to, copy, link);
+  }
+
+  #sendCopy(to: string, copy: Envelope, link: number | undefined): void {
+    const bytes = this.#options.codec.encode(copy);
+    if (bytes.length <= MAX_COPY_BYTES) this.#options.transport.sendCopy(to, bytes, link);
+    else if (copy.parts.length > 1)
+      for (const part of copy.parts) this.#sendCopy(to, { ...copy, parts: [part] }, link);
   }
 
   /** Decodes a peer's bytes. Malformed input is logged and dropped rather than crashing the daemon. */

@@ -1,0 +1,139 @@
+// @module-tag system
+
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { encodeFrame } from '@holdfast/protocol';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { parseHostPort } from '../src/peer-address.ts';
+import { probeTcp } from '../src/tcp-probe.ts';
+import { CuttableProxy } from './cuttable-proxy.ts';
+import { startRawPeer } from './raw-peer.ts';
+import {
+  connectMembers,
+  dialOrder,
+  isConnected,
+  pause,
+  startMember,
+  stopMembers,
+  until,
+} from './test-members.ts';
+
+vi.mock('../src/tcp-probe.ts', { spy: true });
+
+afterEach(stopMembers);
+
+const listen = ['127.0.0.1:0'];
+const BEAT = Buffer.from('beat');
+
+/** Starts two members that exchange heartbeats. `a` dials through a TCP proxy, so only its datagrams are lost. */
+async function startPair(redialGapMs = 200) {
+  const [first, second] = await dialOrder();
+  // The stall time is out of reach, so only a probe can cause a redial.
+  const timing = { stallMs: 600_000, silentMs: 200, troubleMs: 500, redialGapMs };
+  const datagrams: string[] = [];
+  const reconnects: string[] = [];
+  const handlers = {
+    onDatagram: (from: string, _link: number, bytes: Uint8Array) =>
+      datagrams.push(`${from} ${Buffer.from(bytes)}`),
+    onReconnect: (peer: string) => reconnects.push(peer),
+  };
+  const a = await startMember('a', { identity: first, timing, listen, handlers });
+  const b = await startMember('b', { identity: second, timing, listen });
+  const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
+  a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
+  b.transport.setPeers([a.peer]);
+  await until(() => isConnected(a) && isConnected(b));
+  const beats = setInterval(() => {
+    a.transport.send('b', BEAT, 0);
+    b.transport.send('a', BEAT, 0);
+  }, 20);
+  onTestFinished(async () => {
+    clearInterval(beats);
+    await proxy.stop();
+  });
+  return { a, b, proxy, datagrams, reconnects };
+}
+
+test('a connection that a firewall has forgotten is replaced, and copies end some time later', async () => {
+  const { a, b, proxy, reconnects } = await startPair();
+  await until(() => !a.transport.needsCopies('b'));
+  proxy.stall();
+  proxy.passNewConnections();
+  await until(() => a.transport.needsCopies('b'));
+  const before = b.received.length;
+  await until(() => b.received.length > before + 5);
+  expect(reconnects).toContain('b');
+  await until(() => !a.transport.needsCopies('b') && !b.transport.needsCopies('a'));
+});
+
+test('a connection that is stuck only towards the side that does not dial is replaced too', async () => {
+  const { a, b, proxy } = await startPair();
+  proxy.loseAbove(4000);
+  a.transport.send('b', Buffer.alloc(5000));
+  await until(() => b.transport.links()[0]!.silentMs > 100);
+  const before = b.received.length;
+  await until(() => b.received.length > before + 5);
+});
+
+test('a host that accepts connections but never answers is not flooded with them', async () => {
+  const { proxy } = await startPair(1000);
+  proxy.stall();
+  vi.mocked(probeTcp).mockClear();
+  await pause(1500);
+  const probes = vi.mocked(probeTcp).mock.calls.filter(([{ address }]) => address === proxy.address);
+  expect(probes.length).toBeLessThanOrEqual(2);
+});
+
+test('copies arrive once each without any connection, until their sender is removed', async () => {
+  const { a, b, proxy, datagrams } = await startPair();
+  proxy.cut();
+  await until(() => !isConnected(a) && !isConnected(b));
+  expect(b.transport.needsCopies('a')).toBe(true);
+  for (const text of ['one', 'two']) b.transport.sendCopy('a', Buffer.from(text));
+  await until(() => datagrams.includes('b two'));
+  a.transport.setPeers([]);
+  a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
+  b.transport.sendCopy('a', Buffer.from('three'));
+  await pause(100);
+  expect(datagrams).toEqual(['b one', 'b two']);
+});
+
+test('a copy takes every link and the other stream, unless it names a link', async () => {
+  const arrived: string[] = [];
+  const onDatagram = (_from: string, link: number, bytes: Uint8Array) =>
+    arrived.push(`${Buffer.from(bytes)} ${link}`);
+  const a = await startMember('a');
+  const b = await startMember('b', { handlers: { onDatagram } });
+  await connectMembers(a, b);
+  await pause(50);
+  a.transport.sendCopy('b', Buffer.from('named'), 1);
+  a.transport.sendCopy('b', Buffer.from('any'));
+  await until(() => arrived.length === 3 && b.received.length === 1);
+  expect(arrived.sort()).toEqual(['any 0', 'any 1', 'named 1']);
+  expect(Buffer.from(b.received[0]!.bytes).toString()).toBe('any');
+});
+
+test('a peer whose hello offers no datagrams gets no copies', async () => {
+  const [first, second] = await dialOrder();
+  const a = await startMember('a', { identity: second, listen, timing: { silentMs: 10 } });
+  a.transport.setPeers([{ name: 'old', peerId: first.peerId, addresses: [], role: 'member' }]);
+  const old = await startRawPeer(first, { address: a.peer.addresses[0]!, peerId: a.peer.peerId });
+  onTestFinished(old.stop);
+  const { stream } = await old.openLink();
+  stream.send(encodeFrame(Buffer.from('{"version":1,"link":0}'), 100));
+  await until(() => isConnected(a));
+  await pause(50);
+  expect(a.transport.needsCopies('old')).toBe(false);
+});
+
+test('a member whose UDP port is occupied logs that once, and works without it', async () => {
+  const earlier = await startMember('a', { listen });
+  await earlier.transport.stop();
+  const { host, port } = parseHostPort(earlier.peer.addresses[0]!);
+  const squatter = createSocket('udp4').bind(port, host);
+  onTestFinished(() => void squatter.close());
+  await once(squatter, 'listening');
+  const a = await startMember('a', { listen: earlier.peer.addresses });
+  await connectMembers(a, await startMember('b', { listen }));
+  expect(a.log.filter(({ event }) => event === 'datagrams-unavailable')).toHaveLength(1);
+});
