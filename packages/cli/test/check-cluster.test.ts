@@ -104,7 +104,12 @@ describe('cluster check', () => {
     );
     const [link] = findings.filter(({ subject }) => subject === 'links');
     expect(link).toMatchObject({ level: 'problem', text: 'b is unreachable on link 1' });
-    expect(link?.action).toContain('on b: ufw allow 7420/tcp');
+    expect(link?.action).toContain('on b: ufw allow 7420');
+  });
+
+  test('names a node that receives no datagrams', () => {
+    const findings = found([machine('a'), machine('b', { noDatagramsFrom: ['a'] })], [LINK, LINK]);
+    expect(textsOf(findings, 'links').at(-1)).toMatch(/^advice: b receives no datagrams from a:/);
   });
 
   test('does not call the links good while a node is down', () => {

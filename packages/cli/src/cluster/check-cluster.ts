@@ -35,6 +35,7 @@ export function checkCluster(input: CheckInput): Finding[] {
   return [
     checkMembers,
     checkLinks,
+    checkDatagrams,
     checkSharedNetworks,
     checkVersions,
     checkClocks,
@@ -115,6 +116,19 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
   return [{ level: 'advice', subject, text, action: `add a second link: ${ADD_LINK}` }];
 }
 
+function checkDatagrams({ machines: { machines } }: CheckInput): Finding[] {
+  return machines
+    .filter(({ noDatagramsFrom = [] }) => noDatagramsFrom.length > 0)
+    .map((machine) => ({
+      level: 'advice',
+      subject: 'links',
+      text:
+        `${machine.node} receives no datagrams from ${listOf(machine.noDatagramsFrom ?? [])}: ` +
+        'a stuck TCP connection can get a healthy node fenced',
+      action: `open UDP port 7420 on every link${firewallAdvice([machine])}`,
+    }));
+}
+
 /** Points out a network that two nodes share without a link on it. As a link, it prevents a tie after a cut cable. */
 function checkSharedNetworks({ status, machines }: CheckInput): Finding[] {
   const voters = status.nodes.filter(({ voter }) => voter).map(({ name }) => name);
@@ -143,7 +157,7 @@ function checkSharedNetworks({ status, machines }: CheckInput): Finding[] {
 function firewallAdvice(machines: readonly MachineReport[]): string {
   const commands = {
     firewalld: 'firewall-cmd --permanent --add-service=holdfast && firewall-cmd --reload',
-    ufw: 'ufw allow 7420/tcp',
+    ufw: 'ufw allow 7420',
   };
   const found = machines.flatMap(({ node, firewall }) =>
     firewall ? [`on ${node}: ${commands[firewall]}`] : [],

@@ -52,6 +52,11 @@ export function linkedPeers(links: readonly LinkState[]): string[] {
   return [...new Set(links.flatMap(({ peer, connected }) => (connected ? peer : [])))];
 }
 
+/** Returns the peers that have a connected link on which their datagrams do not arrive. */
+export function peersWithoutDatagrams(links: readonly LinkState[]): string[] {
+  return linkedPeers(links.filter(({ areDatagramsBlocked }) => areDatagramsBlocked));
+}
+
 /** Returns the nodes that are asked about this node's identity: those that monitor it, and those being searched. */
 export function identityWitnesses(members: readonly TransportPeer[]): TransportPeer[] {
   return members.filter(({ contact }) => contact !== 'passive');

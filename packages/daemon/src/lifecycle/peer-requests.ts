@@ -33,6 +33,7 @@ import { machineFacts } from '../machines/machine-facts.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { MemberAdapters } from './member-adapters.ts';
+import { peersWithoutDatagrams } from './member-reach.ts';
 import type { RequestRelay } from './request-relay.ts';
 
 export interface PeerRequestsOptions {
@@ -86,6 +87,7 @@ export class PeerRequests {
     this.#machines = new MachineDirectory({
       facts: async (agents) => ({
         ...machineFacts(configuration),
+        noDatagramsFrom: peersWithoutDatagrams(options.transport.links()),
         missing: await adapters.missingAgents(configuration, agents),
       }),
       secrets: async () => {

@@ -111,6 +111,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...(isHostAndPort(dashboard) ? { dashboard } : {}),
     ...timingIn(timing),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
+    ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
     ...(secrets && { secrets }),
     ...(typeof more.data === 'string' && { data: more.data }),
   };
