@@ -48,7 +48,10 @@ export class MembershipDriver {
       outbox.send(to, { kind: 'membership', body: message, wallMs: clock.hostTimeAt(nowMs) }, number);
       if (pledge === null) pledge = this.#parts.rollback.pledgeUpdate();
       if (pledge) outbox.send(to, pledge, number);
-      if (to === leader) outbox.send(to, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs }, number);
+      if (to === leader) {
+        const complaint = this.#context.stalledReports.complaint(this.#context);
+        outbox.send(to, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs, ...complaint }, number);
+      }
       const grant = leadership?.admissions.losses.mayExtendLease(to)
         ? this.#parts.leases.grant(to, term, contactMs)
         : undefined;

@@ -89,6 +89,7 @@ export class MessageRouter {
         return;
       case 'leaseAsk':
         this.#to.leases.recordRequest(from, part, this.#context.replica.consensus.term, nowMs);
+        if (this.#context.stalledReports.note(this.#context, from, part)) dirtyFlags.dirty = true;
         return;
       case 'lease':
         if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();

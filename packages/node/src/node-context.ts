@@ -16,6 +16,7 @@ import type { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
 import type { MaintenanceScope } from './replicated/maintenance-scope.ts';
 import type { Replica } from './replicated/replica.ts';
+import type { StalledReports } from './stalled-reports.ts';
 import type { Timing } from './timing.ts';
 
 /** State shared by the components of a running node. The clock values are those of the current input. */
@@ -40,6 +41,7 @@ export interface NodeContext {
   readonly dirtyFlags: DirtyFlags;
   readonly boundaries: ErrorBoundaries;
   readonly oneWayPeers: OneWayPeers;
+  readonly stalledReports: StalledReports;
   readonly witnessObjects: WitnessObjects;
   readonly wonObjects: WonWitnessObjects;
   /** This node's state while it has no quorum. */

@@ -55,6 +55,7 @@ import { MaintenanceScope } from './replicated/maintenance-scope.ts';
 import { Replica } from './replicated/replica.ts';
 import type { ReadSnapshot } from './replicated/snapshot-data.ts';
 import { ShutdownController } from './shutdown-controller.ts';
+import { StalledReports } from './stalled-reports.ts';
 import { NewestReport } from './status/newest-report.ts';
 import { STATUS_TOPIC, StatusPublisher } from './status/status-publisher.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
@@ -153,6 +154,7 @@ export class RunningNode {
     const witnessObjects = new WitnessObjects(outbox, replica);
     const wonObjects = new WonWitnessObjects(stored.records, (batch) => persist(batch, () => undefined));
     const shared = { fenceAgents, fenceRuns, dirtyFlags, oneWayPeers, witnessObjects, wonObjects, tie };
+    const stalledReports = new StalledReports();
     const lifecycle = new Lifecycle();
     const maintenanceScope = new MaintenanceScope(replica.state, {
       wallMs: () => context.wallMs,
@@ -166,7 +168,7 @@ export class RunningNode {
       () => context.nowMs,
     );
     const parts = { clock, lifecycle, maintenanceScope, autonomy, fenceSetup, boundaries };
-    const context: NodeContext = { ...base, ...shared, ...parts };
+    const context: NodeContext = { ...base, ...shared, stalledReports, ...parts };
     this.#context = context;
     const memory = new PersistedNodeState({
       records: stored.records,

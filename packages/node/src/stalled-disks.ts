@@ -17,7 +17,24 @@ export function unwrittenSinceMs({ replica, membership, options }: View, name: s
   return name === options.name || membership.stateOf(name) === 'alive' ? sinceMs : undefined;
 }
 
-/** Returns whether a reachable node's disk hangs or refuses writes. Such a node applies no more of the log (rule 3). */
+/**
+ * Returns whether a reachable node stores no entries, because its disk hangs or refuses writes, or because they do not
+ * get through. Such a node applies no more of the log (rule 3).
+ */
 export function isDiskStalled(context: View, name: string): boolean {
   return context.nowMs >= stalledAtMs(context, unwrittenSinceMs(context, name));
+}
+
+/** Returns since when a node has answered heartbeats although entries or its reports do not get through. */
+export function linkStalledSinceMs(
+  context: View & Pick<StatusView, 'stalledReports'>,
+  name: string,
+): number | undefined {
+  const { replica, membership, stalledReports } = context;
+  if (isDiskStalled(context, name) && replica.consensus.isDiskReady(name))
+    return unwrittenSinceMs(context, name);
+  // The leader ignores the reports of a node that is not admitted.
+  const isHeard =
+    replica.state.members.get(name)?.status === 'admitted' && membership.stateOf(name) === 'alive';
+  return isHeard ? stalledReports.sinceMs(context, name) : undefined;
 }

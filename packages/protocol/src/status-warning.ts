@@ -22,6 +22,7 @@ export const WARNING_LEVELS = {
   CLUSTER_MAINTENANCE: 'warning',
   CLUSTER_STOPPING: 'warning',
   DISK_STALLED: 'warning',
+  LINK_STALLED: 'warning',
   DISK_FULL: 'warning',
   PART_FAILED: 'warning',
   DAEMON_EXITED: 'warning',

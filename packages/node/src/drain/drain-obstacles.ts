@@ -27,6 +27,7 @@ const CLUSTER_WIDE: readonly StatusWarning['code'][] = [
   'POLICY_ENGINE_FAILED',
   'COMMITS_STALLED',
   'DISK_STALLED',
+  'LINK_STALLED',
 ];
 
 /**

@@ -242,6 +242,7 @@ export class LocalMember implements MemberFacts {
     this.#context.fenceAgents.loadFor(replica.state.configuration.configuration);
     this.#context.fenceRuns.prune(replica.state);
     this.#persistState();
+    this.#context.stalledReports.ownSinceMs = undefined;
     if (leader === undefined) return;
     if (!this.admitted) {
       this.#sendHello(leader);
@@ -260,6 +261,7 @@ export class LocalMember implements MemberFacts {
     };
     const report = this.#reporter.take(nowMs, basis);
     if (report) outbox.send(leader, report);
+    this.#context.stalledReports.ownSinceMs = this.#reporter.outstandingSinceMs;
     if (lifecycle.isShuttingDown && nowMs >= this.#leaveAtMs) {
       this.#leaveAtMs = nowMs + this.#context.timing.repeatMs;
       outbox.send(leader, { kind: 'leave', incarnation, demote: lifecycle.state === 'leaving' });

@@ -24,6 +24,7 @@ export class Reporter {
   #full = true;
   #attributesSent = -1;
   #outstanding: MemberReport | undefined;
+  #madeAtMs = 0;
   #repeatAtMs = Number.POSITIVE_INFINITY;
 
   constructor(operations: OperationExecutor, repeatMs: number) {
@@ -70,11 +71,17 @@ export class Reporter {
       this.#attributesSent !== this.#operations.attributes.version
     ) {
       this.#outstanding = this.#make(basis);
+      this.#madeAtMs = nowMs;
     } else {
       return undefined;
     }
     this.#repeatAtMs = nowMs + this.#repeatMs;
     return this.#outstanding;
+  }
+
+  /** Since when a report has been unacknowledged; undefined if none is. */
+  get outstandingSinceMs(): number | undefined {
+    return this.#outstanding && this.#madeAtMs;
   }
 
   nextDeadlineMs(): number {

@@ -14,7 +14,7 @@ import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { isMerelyExpired } from '../replicated/member-record.ts';
-import { isDiskStalled, stalledAtMs, unwrittenSinceMs } from '../stalled-disks.ts';
+import { isDiskStalled, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from '../stalled-disks.ts';
 import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
 import { clockWarnings } from './clock-warnings.ts';
@@ -29,7 +29,14 @@ import { missingPromotions } from './missing-promotions.ts';
 import { plannedWorkWarnings } from './planned-work-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
-import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
+import {
+  fencingWarnings,
+  isStoppingAll,
+  isVotePresent,
+  stalledLinkWarning,
+  tieFencings,
+  voteWarnings,
+} from './vote-warnings.ts';
 import { witnessObjectWarnings } from './witness-object-warnings.ts';
 
 const WARNING_DETAILS_LEVEL = 7;
@@ -293,7 +300,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     warn(
       'COMMITS_STALLED',
       `Nothing has been committed to the replicated log since ${timeOf(commitStalledSinceMs)}: ` +
-        'too few voters can write to disk to form a majority. No failover is possible, ' +
+        'too few voters can write to disk to form a majority, or entries do not reach them. No failover is possible, ' +
         'and the status of nodes and resources may be stale.',
     );
   for (const { name, status } of state.members.values()) {
@@ -304,7 +311,9 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
           'Check the host and its network.',
         { nodes: [name] },
       );
-    if (!isDiskStalled(context, name)) continue;
+    const blockedMs = linkStalledSinceMs(context, name);
+    if (blockedMs !== undefined) found.push(stalledLinkWarning(context, name, timeOf(blockedMs)));
+    if (!isDiskStalled(context, name) || replica.consensus.isDiskReady(name)) continue;
     warn(
       'DISK_STALLED',
       `The disk of ${name} has not completed a write since ${timeOf(unwrittenSinceMs(context, name))}: ` +

@@ -19,6 +19,7 @@ export interface StatusView
       | 'leaderlessSinceMs'
       | 'commitStalledSinceMs'
       | 'writeStalledSinceMs'
+      | 'isDiskReady'
     >;
   };
   readonly membership: Part<'membership', 'peer' | 'stateOf'>;
@@ -27,6 +28,7 @@ export interface StatusView
   readonly maintenanceScope: Part<'maintenanceScope', 'coversNode'>;
   readonly autonomy: Part<'autonomy', 'isFencingSuspended'>;
   readonly oneWayPeers: Part<'oneWayPeers', 'problem'>;
+  readonly stalledReports: Part<'stalledReports', 'sinceMs'>;
   readonly witnessObjects: Part<'witnessObjects', 'problemOf'>;
   readonly wonObjects: Part<'wonObjects', 'vanishedAgainst'>;
   readonly boundaries: Part<'boundaries', 'attempt' | 'warnings'>;

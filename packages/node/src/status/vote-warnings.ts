@@ -130,6 +130,17 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
   ];
 }
 
+/** Returns the warning about a node with which the leader exchanges only small messages. */
+export function stalledLinkWarning({ options }: StatusView, name: string, since: string): StatusWarning {
+  return statusWarning(
+    'LINK_STALLED',
+    `${name} answers heartbeats, but larger messages between it and ${options.name} have not got through since ` +
+      `${since}: resources on that node keep running, but no others are started there. ` +
+      'Check that the MTU is the same along the whole path.',
+    { nodes: [name] },
+  );
+}
+
 /** Returns warnings about what the fencing configuration could not recover after a node loss. */
 export function fencingWarnings(context: StatusView, isConfigured: boolean): StatusWarning[] {
   const { replica } = context;

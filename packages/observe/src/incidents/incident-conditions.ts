@@ -67,6 +67,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DRBD_STANDALONE: 'outage',
   COMMITS_STALLED: 'outage',
   DISK_STALLED: 'outage',
+  LINK_STALLED: 'outage',
   DISK_FULL: 'outage',
   PART_FAILED: 'outage',
   DAEMON_EXITED: 'never',

@@ -23,6 +23,8 @@ export interface LeaseAsk {
   readonly incarnation: number;
   /** Send time on the requester's clock. The leader only echoes it. */
   readonly sentAtMs: number;
+  /** How long the requester's report has been unacknowledged, once that counts as a stall. Absent up to 0.10.0. */
+  readonly reportStalledMs?: number;
 }
 
 /**

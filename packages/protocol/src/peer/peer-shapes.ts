@@ -80,7 +80,7 @@ const pledge = lenient({ term: count, votedFor: nullable(name), index: count, en
 const message = byField('kind', {
   consensus: lenient({ body: lenient({}) }),
   membership: lenient({ body: lenient({}), wallMs: optional(number) }),
-  leaseAsk: lenient({ incarnation: count, sentAtMs: number }),
+  leaseAsk: lenient({ incarnation: count, sentAtMs: number, reportStalledMs: optional(number) }),
   lease: lenient({ term: count, incarnation: count, sentAtMs: number, quorumOffsetMs: number }),
   hello: lenient({
     incarnation: count,

@@ -8,11 +8,11 @@ import {
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import { isDiskStalled, stalledAtMs, unwrittenSinceMs } from '../../stalled-disks.ts';
+import { isDiskStalled, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from '../../stalled-disks.ts';
 
 /**
- * Tracks the nodes whose disks have stalled. Such a node cannot record a new grant, so it would refuse every start or
- * promotion except of what it already owns. The policy engine must place those elsewhere.
+ * Tracks the nodes whose disks or links have stalled. Such a node cannot record a new grant or report a result, so it
+ * would fail every start or promotion except of what it already owns. The policy engine must place those elsewhere.
  */
 export class StalledMembers {
   readonly #context: NodeContext;
@@ -30,7 +30,7 @@ export class StalledMembers {
     this.#dueMs = NEVER;
     for (const { name, status, witness } of context.replica.state.members.values()) {
       if (status !== 'admitted' || witness) continue;
-      if (isDiskStalled(context, name)) names.push(name);
+      if (isDiskStalled(context, name) || linkStalledSinceMs(context, name) !== undefined) names.push(name);
       else this.#dueMs = Math.min(this.#dueMs, stalledAtMs(context, unwrittenSinceMs(context, name)));
     }
     // No event announces that a node has caught up.
