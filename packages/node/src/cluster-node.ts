@@ -129,6 +129,11 @@ export class ClusterNode {
     return this.#running?.nodes() ?? [];
   }
 
+  /** Returns the timing that the failure detector uses now; undefined during startup. */
+  detectorTiming(): { heartbeatIntervalMs: number; detectionTimeoutMs: number } | undefined {
+    return this.#running?.detectorTiming();
+  }
+
   /** Returns whether the heartbeats of a peer have stopped arriving on a link. */
   isLinkSilent(peer: string, link: number): boolean {
     return this.#running?.isLinkSilent(peer, link) ?? false;

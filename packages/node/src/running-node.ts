@@ -399,6 +399,11 @@ export class RunningNode {
     }));
   }
 
+  detectorTiming(): { heartbeatIntervalMs: number; detectionTimeoutMs: number } {
+    const { heartbeatMs, detectionMs } = this.#context.timing;
+    return { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs };
+  }
+
   isLinkSilent(peer: string, link: number): boolean {
     const links = this.#context.membership.peer(peer)?.links ?? [];
     return links.some((each) => Number(each.link) === link && !each.up);

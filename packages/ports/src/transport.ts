@@ -63,6 +63,8 @@ export interface Transport {
   readonly peerId: string;
   /** Replaces the allow-list: disconnects unlisted peers, and dials new ones and keeps them connected. */
   setPeers(peers: readonly TransportPeer[]): void;
+  /** Fits the times after which a link counts as late or stuck to those of the failure detector. */
+  setTiming(timing: { readonly heartbeatIntervalMs: number; readonly detectionTimeoutMs: number }): void;
   /** Sends one frame on `link`, by default the best one. Returns false if it is dropped: no link, or a full queue. */
   send(to: string, bytes: Uint8Array, link?: number): boolean;
   /** Returns whether frames to or from the peer may be held up, so that those that cannot wait need a copy. */

@@ -5,7 +5,5 @@ export { Libp2pTransport } from './libp2p-transport.ts';
 export { requestOutOfBand } from './out-of-band-request.ts';
 export {
   TRANSPORT_LIMITS,
-  TRANSPORT_TIMING,
   type TransportOptions,
-  type TransportTiming,
 } from './transport-options.ts';

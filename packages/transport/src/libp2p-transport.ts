@@ -6,6 +6,7 @@ import {
   type TransportHandlers,
   type TransportPeer,
 } from '@holdfast/ports';
+import type { MemberTiming } from '@holdfast/protocol';
 import type { ConnectionGater, PeerId } from '@libp2p/interface';
 import { abortConnection } from './abort-connection.ts';
 import { DatagramListeners } from './datagram-sockets.ts';
@@ -23,6 +24,7 @@ import { RequestClient, type TransportRequest } from './request-client.ts';
 import { serveRequest } from './request-streams.ts';
 import { probeTcp } from './tcp-probe.ts';
 import {
+  linkTiming,
   TRANSPORT_LIMITS,
   TRANSPORT_TIMING,
   type TransportLimits,
@@ -142,6 +144,12 @@ export class Libp2pTransport implements Transport {
       if (!this.#directory.byId(connection.remotePeer.toString()))
         abortConnection(connection, new Error('no longer a cluster node'));
     }
+  }
+
+  setTiming(timing: MemberTiming): void {
+    const { silentMs } = this.#timing;
+    Object.assign(this.#timing, linkTiming(timing));
+    if (this.#timing.silentMs !== silentMs) for (const link of this.#table.all()) link.retime();
   }
 
   send(to: string, bytes: Uint8Array, link?: number): boolean {

@@ -136,6 +136,13 @@ export class PeerLink {
     this.#use(connection);
   }
 
+  /** Applies a change of the owner's timing. */
+  retime(): void {
+    clearTimeout(this.#lateTimer);
+    this.#lateTimer = undefined;
+    if (this.#current) this.#expectFrame();
+  }
+
   /** Passes on a frame from one of this link's connections. */
   receive(payload: Uint8Array): void {
     this.#expectFrame();
@@ -206,6 +213,7 @@ export class PeerLink {
   }
 
   #penalize(nowMs: number): void {
+    if (this.isPenalized(nowMs)) return;
     const isAgain = nowMs < this.#penalizedUntilMs + this.#penaltyMs;
     this.#penaltyMs = isAgain ? Math.min(this.#penaltyMs * 2, PENALTY_MAX_MS) : PENALTY_MIN_MS;
     this.#penalizedUntilMs = nowMs + this.#penaltyMs;
@@ -248,7 +256,7 @@ export class PeerLink {
     const isSameProcess = this.datagrams.adopt(connection.peerOffer);
     this.datagrams.sendTo(this.peer.addresses[this.link]);
     // A new connection passes small frames even on a path that has just swallowed a large one.
-    if (old && isSameProcess) this.#penalize(this.#connectedMs);
+    if (isSameProcess) this.#penalize(this.#connectedMs);
     old?.close(new Error('replaced by a newer connection of the same link'));
     if (!old) this.#owner.onChange(this, undefined);
     if (isSameProcess) this.#owner.onReconnect(this);

@@ -1,5 +1,5 @@
 import type { Logger } from '@holdfast/ports';
-import { MAX_FRAME_BYTES } from '@holdfast/protocol';
+import { MAX_FRAME_BYTES, type MemberTiming } from '@holdfast/protocol';
 import type { Identity } from './identity.ts';
 
 /** Transport settings. All times are in milliseconds. */
@@ -98,6 +98,19 @@ export const TRANSPORT_TIMING: TransportTiming = {
   idleMs: 5000,
   handlerTimeoutMs: 60_000,
 };
+
+/** Traffic must leave a failed link after one missed heartbeat, or the leases that it renews would expire. */
+export function linkTiming({
+  heartbeatIntervalMs,
+  detectionTimeoutMs,
+}: MemberTiming): Partial<TransportTiming> {
+  const { lagMs, stuckMs, silentMs } = TRANSPORT_TIMING;
+  return {
+    lagMs: Math.min(lagMs, 0.75 * heartbeatIntervalMs),
+    stuckMs: Math.min(stuckMs, 0.3 * detectionTimeoutMs),
+    silentMs: Math.max(1.5 * heartbeatIntervalMs, Math.min(silentMs, 0.3 * detectionTimeoutMs)),
+  };
+}
 
 /** Defaults of TransportLimits. */
 export const TRANSPORT_LIMITS: TransportLimits = {

@@ -75,6 +75,15 @@ test('a connection that is stuck only towards the side that does not dial is rep
   await until(() => b.received.length > before + 5);
 });
 
+test('after a change to slower heartbeats, the gaps between them need no copies', async () => {
+  const [a, b] = [await startMember('a', { listen }), await startMember('b', { listen })];
+  await connectMembers(a, b);
+  for (const { transport } of [a, b])
+    transport.setTiming({ heartbeatIntervalMs: 2000, detectionTimeoutMs: 10_000 });
+  await pause(600);
+  expect(a.transport.needsCopies('b')).toBe(false);
+});
+
 test('a host that accepts connections but never answers is not flooded with them', async () => {
   const { proxy } = await startPair(1000);
   proxy.stall();

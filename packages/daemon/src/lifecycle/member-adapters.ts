@@ -10,7 +10,7 @@ import type {
   TransportPeer,
   Watchdog,
 } from '@holdfast/ports';
-import type { AgentDescription, IdentityStanding, MemberTiming } from '@holdfast/protocol';
+import type { AgentDescription, IdentityStanding } from '@holdfast/protocol';
 import type { StoreOptions } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
@@ -30,8 +30,6 @@ export interface TransportRequest {
   /** The listen addresses; empty for a joiner, which accepts no connections. */
   readonly listen: readonly string[];
   readonly logger: Logger;
-  /** The cluster's timing; absent for a node that is still joining. */
-  readonly timing?: MemberTiming;
 }
 
 /** Factories for all I/O dependencies of a node, so that tests can control a daemon's disk and network. */

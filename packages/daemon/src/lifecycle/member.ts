@@ -183,6 +183,7 @@ export class Member implements MeasuredMember {
       onActivity: () => {
         this.observers.onActivity();
         this.#completeUpgrade();
+        transport.setTiming(this.#core.detectorTiming?.() ?? configuration);
         options.onActivity();
       },
       onConfigured: (change) => options.history.configured(change),
@@ -244,9 +245,9 @@ export class Member implements MeasuredMember {
     const transport = await options.adapters.createTransport({
       identity: options.identity,
       listen: options.configuration.links.map((link) => link.listen),
-      timing: options.configuration,
       logger: options.logger,
     });
+    transport.setTiming(options.configuration);
     const member = new Member(options, transport);
     await member.#start();
     return member;

@@ -1,11 +1,6 @@
 import { rmSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
-import {
-  type IdentityStanding,
-  JOIN_PROTOCOL,
-  type MemberTiming,
-  STANDING_PROTOCOL,
-} from '@holdfast/protocol';
+import { type IdentityStanding, JOIN_PROTOCOL, STANDING_PROTOCOL } from '@holdfast/protocol';
 import {
   createIdentity,
   generateIdentity,
@@ -15,8 +10,6 @@ import {
   Libp2pTransport,
   loadIdentity,
   requestOutOfBand,
-  TRANSPORT_TIMING,
-  type TransportTiming,
 } from '@holdfast/transport';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
@@ -63,14 +56,13 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
         throw new HoldfastError('TOKEN_INVALID', { problem: 'it contains no valid key' });
       }
     },
-    createTransport: async ({ identity, listen, logger, timing }) =>
+    createTransport: async ({ identity, listen, logger }) =>
       new Libp2pTransport({
         identity: (identity as Libp2pIdentity).identity,
         listen,
         topics: listen.length > 0 ? gossipTopics : [],
         joinerProtocols: [JOIN_PROTOCOL, STANDING_PROTOCOL],
         logger,
-        timing: timing ? linkTiming(timing) : {},
       }),
     queryIdentity: async (identity, peers, timeoutMs = IDENTITY_QUERY_TIMEOUT_MS) => {
       const responses = await requestOutOfBand({
@@ -82,18 +74,6 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
       });
       return responses.flatMap(readIdentityStatus);
     },
-  };
-}
-
-/** Traffic must leave a failed link after one missed heartbeat, or the leases that it renews would expire. */
-function linkTiming({ heartbeatIntervalMs, detectionTimeoutMs }: MemberTiming): Partial<TransportTiming> {
-  return {
-    lagMs: Math.min(TRANSPORT_TIMING.lagMs, 0.75 * heartbeatIntervalMs),
-    stuckMs: Math.min(TRANSPORT_TIMING.stuckMs, 0.3 * detectionTimeoutMs),
-    silentMs: Math.max(
-      1.5 * heartbeatIntervalMs,
-      Math.min(TRANSPORT_TIMING.silentMs, 0.3 * detectionTimeoutMs),
-    ),
   };
 }
 

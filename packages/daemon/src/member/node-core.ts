@@ -1,6 +1,6 @@
 import type { RevisionedConfiguration } from '@holdfast/model';
 import type { NodeInput, NodeInspection, NodeOutput } from '@holdfast/node';
-import type { AuditRecord, PageAuthority, PageToken } from '@holdfast/protocol';
+import type { AuditRecord, MemberTiming, PageAuthority, PageToken } from '@holdfast/protocol';
 
 /** The interface of `ClusterNode` that the daemon drives. */
 export interface NodeCore {
@@ -18,6 +18,8 @@ export interface NodeCore {
   nodes?(): readonly { readonly name: string; readonly online: boolean }[];
   /** Returns whether the heartbeats of a peer have stopped arriving on a link. */
   isLinkSilent?(peer: string, link: number): boolean;
+  /** Returns the timing that the failure detector uses now; undefined before the node has started. */
+  detectorTiming?(): MemberTiming | undefined;
   /** Returns a node's transient attributes, as last received by this node. */
   attributesOf?(node: string): Readonly<Record<string, string>>;
 }
