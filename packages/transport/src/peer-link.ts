@@ -154,7 +154,7 @@ export class PeerLink {
     if (this.peer.contact !== undefined || !this.datagrams.isOffered) return false;
     const { silentMs, stuckMs } = this.#owner.timing;
     if (!this.#current || nowMs < this.#troubledUntilMs || nowMs - this.#lastFrameMs > silentMs) return true;
-    return this.#current.isStuck(nowMs, 0) || this.#current.isPingOverdue(nowMs, stuckMs);
+    return this.#current.queuedBytes > MAX_COPY_BYTES || this.#current.isPingOverdue(nowMs, stuckMs);
   }
 
   /** Sends or queues a frame. Returns false if it was dropped. */

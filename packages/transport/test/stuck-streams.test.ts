@@ -75,6 +75,16 @@ test('a connection that is stuck only towards the side that does not dial is rep
   await until(() => b.received.length > before + 5);
 });
 
+test('a frame on a healthy link needs copies only if it is large', async () => {
+  const timing = { silentMs: 60_000 };
+  const a = await startMember('a', { listen, timing });
+  await connectMembers(a, await startMember('b', { listen, timing }));
+  a.transport.send('b', BEAT);
+  expect(a.transport.needsCopies('b')).toBe(false);
+  a.transport.send('b', Buffer.alloc(2000));
+  expect(a.transport.needsCopies('b')).toBe(true);
+});
+
 test('after a change to slower heartbeats, the gaps between them need no copies', async () => {
   const [a, b] = [await startMember('a', { listen }), await startMember('b', { listen })];
   await connectMembers(a, b);
