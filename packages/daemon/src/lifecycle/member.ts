@@ -131,9 +131,11 @@ export class Member implements MeasuredMember {
       logger,
       epochs: new EpochGuard(first.clusterUuid),
       onLeftBehind: options.onLeftBehind,
-      onMessage: (from, link, message) => {
+      onMessage: (from, link, message, isDatagram) => {
         const nowMs = now();
-        faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
+        // Early warnings measure the streams, whose delays a datagram would hide.
+        if (!isDatagram)
+          faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
         this.#driver.feed({ kind: 'message', nowMs, wallMs: SYSTEM_CLOCK.wallMs(), from, link, message });
       },
       onGossip: (from, topic, payload) => {
@@ -182,6 +184,7 @@ export class Member implements MeasuredMember {
       onActivity: () => {
         this.observers.onActivity();
         this.#completeUpgrade();
+        transport.setTiming(this.#core.detectorTiming?.() ?? configuration);
         options.onActivity();
       },
       onConfigured: (change) => options.history.configured(change),
@@ -243,9 +246,9 @@ export class Member implements MeasuredMember {
     const transport = await options.adapters.createTransport({
       identity: options.identity,
       listen: options.configuration.links.map((link) => link.listen),
-      timing: options.configuration,
       logger: options.logger,
     });
+    transport.setTiming(options.configuration);
     const member = new Member(options, transport);
     await member.#start();
     return member;
@@ -387,6 +390,8 @@ export class Member implements MeasuredMember {
     );
     await this.#transport.start({
       onMessage: (from, link, bytes) => this.#peers.receive(from, link, bytes),
+      onDatagram: (from, link, bytes) => this.#peers.receive(from, link, bytes, true),
+      onReconnect: (peer) => this.#peers.reconnected(peer),
       onGossip: (from, topic, bytes) => this.#peers.receiveGossip(from, topic, bytes),
       onRequest: (from, protocol, bytes) => this.#peerRequests.handleRequest(from, protocol, bytes),
       onLinkChange: () => this.#options.onActivity(),
