@@ -30,6 +30,7 @@ import type { LocalConfiguration } from '../configuration/local-configuration.ts
 export interface MeasuredMember {
   readonly seen: Cluster;
   readonly audits: readonly AuditRecord[];
+  readonly timing: { readonly detectionTimeoutMs: number };
   links(): readonly LinkState[];
   /** The node's early-warning metrics. */
   readonly early: { families(): readonly MetricFamily[] };
@@ -111,7 +112,7 @@ export class DaemonMetrics {
       status,
       links: member.links(),
       addresses: this.#configuration.links.map(({ advertise }) => advertise),
-      detectionTimeoutMs: this.#configuration.detectionTimeoutMs,
+      detectionTimeoutMs: member.timing.detectionTimeoutMs,
       changedAtMs: audits.findLast(({ action }) => CHANGES.has(action))?.atMs,
     };
   }

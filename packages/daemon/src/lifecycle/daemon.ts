@@ -51,6 +51,8 @@ export interface DaemonOptions {
   readonly socketGroup?: number | null;
   /** Reports to the service manager what startup is waiting for. */
   readonly notifyStatus?: (status: string) => void;
+  /** Called repeatedly with the detection timeout in force, which the cluster may change. */
+  readonly onDetectionTimeout?: (timeoutMs: number) => void;
   /** Called after a clean shutdown, with the code with which the process should exit. */
   readonly onStopped: (exitCode: number) => void;
   /** Called when the process must exit immediately. */
@@ -158,7 +160,11 @@ export class Daemon {
         metrics: this.#metrics,
         events: this.events,
         faults: this.faults,
-        onActivity: () => this.#watch.activity(),
+        onActivity: () => {
+          const { member } = this.#membership;
+          if (member) this.#options.onDetectionTimeout?.(member.timing.detectionTimeoutMs);
+          this.#watch.activity();
+        },
       },
       logger,
       ...(joinTimeoutMs === undefined ? {} : { joinTimeoutMs }),

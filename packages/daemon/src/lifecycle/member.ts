@@ -14,6 +14,7 @@ import {
   type ImageRequest,
   type MachinesReport,
   type MemberReach,
+  type MemberTiming,
   type PageAuthority,
   type PageToken,
   type StatusReport,
@@ -101,7 +102,7 @@ export class Member implements MeasuredMember {
     const applied = () => this.configuration?.configuration;
     const runners = adapters.createRunners({ configuration, paths, logger, applied });
     this.early = new EarlyWarningMonitor({
-      detectionTimeoutMs: configuration.detectionTimeoutMs,
+      detectionTimeoutMs: () => this.timing.detectionTimeoutMs,
       stateDir: paths.root,
       links: () => this.links(),
       nowMs: now,
@@ -184,7 +185,7 @@ export class Member implements MeasuredMember {
       onActivity: () => {
         this.observers.onActivity();
         this.#completeUpgrade();
-        transport.setTiming(this.#core.detectorTiming?.() ?? configuration);
+        transport.setTiming(this.timing);
         options.onActivity();
       },
       onConfigured: (change) => options.history.configured(change),
@@ -278,6 +279,11 @@ export class Member implements MeasuredMember {
 
   get pageAuthority(): PageAuthority | undefined {
     return this.#core.pageAuthority?.();
+  }
+
+  /** The timing in force, which the cluster may have changed since the settings were read. */
+  get timing(): MemberTiming {
+    return this.#core.detectorTiming?.() ?? this.#options.configuration;
   }
 
   /** Returns the state of each link. A socket stays open long after its peer has lost power, so heartbeats decide. */

@@ -50,6 +50,7 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
       notifyStatus: (text) => manager.notify(text),
     });
     const flushed = logger;
+    let hasAskedForRealTime = configuration.detectionTimeoutMs < REAL_TIME_BELOW_MS;
     const daemon = new Daemon({
       configuration,
       adapters,
@@ -61,6 +62,11 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
         if (!isExiting) process.exit(exitCode);
       },
       onFatal: fatal,
+      onDetectionTimeout: (timeoutMs) => {
+        if (hasAskedForRealTime || timeoutMs >= REAL_TIME_BELOW_MS) return;
+        hasAskedForRealTime = true;
+        requestRealTime(flushed, true);
+      },
     });
     stopOnSignals(daemon, flushed);
     await daemon.start();
@@ -90,8 +96,8 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-function requestRealTime(logger: DaemonLogger): void {
-  const problem = useRealTimeScheduling();
+function requestRealTime(logger: DaemonLogger, isMainThreadOnly = false): void {
+  const problem = useRealTimeScheduling(isMainThreadOnly);
   if (problem === undefined) return;
   const message = `cannot use real-time scheduling (${problem}): on an overloaded host this node may be declared lost`;
   logger.log({ level: 'warn', event: 'real-time-refused', message, fields: { problem } });

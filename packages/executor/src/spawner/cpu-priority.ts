@@ -47,16 +47,17 @@ const REAL_TIME_PRIORITY = 1;
 /**
  * Gives the threads that exist now real-time scheduling, as Corosync does. A nice value only raises their share of the
  * CPU, which leaves pauses of a second on an overloaded host.
+ * @param isMainThreadOnly spares the other threads, which in a daemon that is running include the policy engine
  * @returns the reason if the system does not permit it
  */
-export function useRealTimeScheduling(): string | undefined {
+export function useRealTimeScheduling(isMainThreadOnly = false): string | undefined {
   try {
     const koffi = createRequire(import.meta.url)('koffi') as {
       load(path: null): { func(declaration: string): (...values: readonly unknown[]) => number };
       errno(): number;
     };
     const setScheduler = koffi.load(null).func('int sched_setscheduler(int, int, const int *)');
-    for (const thread of threadsOf(process.pid)) {
+    for (const thread of isMainThreadOnly ? [process.pid] : threadsOf(process.pid)) {
       if (setScheduler(thread, REAL_TIME_POLICY, [REAL_TIME_PRIORITY]) !== 0)
         return getSystemErrorMessage(-koffi.errno());
     }

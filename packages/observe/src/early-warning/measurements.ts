@@ -16,7 +16,7 @@ export interface Finding {
 }
 
 export interface MeasurementOptions {
-  readonly detectionTimeoutMs: number;
+  readonly detectionTimeoutMs: () => number;
   readonly stateDir: string;
 }
 
@@ -69,7 +69,7 @@ export class Measurements {
   }
 
   write(tookMs: number): void {
-    this.#sample('write', '', tookMs / this.#options.detectionTimeoutMs);
+    this.#sample('write', '', tookMs / this.#options.detectionTimeoutMs());
   }
 
   /** Records by how much a timer of the daemon fired late. */
@@ -78,7 +78,7 @@ export class Measurements {
   }
 
   roundTrip(link: string, tookMs: number): void {
-    this.#sample('way', link, tookMs / this.#options.detectionTimeoutMs);
+    this.#sample('way', link, tookMs / this.#options.detectionTimeoutMs());
   }
 
   /** Aggregates the samples of the past minute and returns the current findings. */
@@ -93,7 +93,7 @@ export class Measurements {
       // Each series takes up to half a millisecond, so yield to avoid delaying heartbeats.
       if (at % BATCH_SIZE === BATCH_SIZE - 1) await setImmediate();
     }
-    this.#addPoint('late', '', this.#maxDelayMs / detectionTimeoutMs, atMs);
+    this.#addPoint('late', '', this.#maxDelayMs / detectionTimeoutMs(), atMs);
     this.#maxDelayMs = 0;
     this.#addPoint('memory', '', 1 - freemem() / totalmem(), atMs);
     const [disk, diskError] = await Promise.all([
@@ -129,7 +129,7 @@ export class Measurements {
     }
     const tookMs = performance.now() - startMs;
     this.write(tookMs);
-    if (tookMs / this.#options.detectionTimeoutMs < THRESHOLDS.write.floor)
+    if (tookMs / this.#options.detectionTimeoutMs() < THRESHOLDS.write.floor)
       this.#minutesToProbe = HEALTHY_PROBE_MINUTES;
     return undefined;
   }

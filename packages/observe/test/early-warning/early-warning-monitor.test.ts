@@ -61,7 +61,7 @@ function startMonitor(
   const made = new EarlyWarningMonitor({
     links: () => [],
     nowMs: () => performance.now(),
-    detectionTimeoutMs: 1000,
+    detectionTimeoutMs: () => 1000,
     stateDir: directory,
     seen: () => seen,
     publish: (topic, payload) => {

@@ -40,7 +40,7 @@ class Receiver {
     const state = { connected: true, queuedBytes: 0, silentMs: 0, roundTripMs: 0.4, reconnections: 2 };
     const nodes = () => ['n1', ...peers].map((name) => ({ name }));
     this.monitor = new EarlyWarningMonitor({
-      detectionTimeoutMs: 1000,
+      detectionTimeoutMs: () => 1000,
       stateDir: tmpdir(),
       links: () => peers.flatMap((peer) => [0, 1].map((link) => ({ ...state, peer, link }))),
       nowMs: () => this.#nowMs,
