@@ -48,7 +48,8 @@ function servicesOf({ resources }: StatusReport): ResourceReport[] {
 function isHealthy(resource: ResourceReport): boolean {
   const { nodes, role, failed, blocked, suspended, lacksPromoted, missing = [] } = resource;
   const isComplete = !lacksPromoted && missing.length === 0;
-  return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && !suspended && isComplete;
+  const isRunning = nodes.length > 0 && role !== 'Starting' && role !== 'Unknown';
+  return isRunning && !failed && !blocked && !suspended && isComplete;
 }
 
 /** Summarizes the cluster's health and which node failures it tolerates, in a few sentences. */
@@ -104,7 +105,7 @@ function servicesSentence(status: StatusReport): string {
   if (wanted === 0) return 'No resources are expected to run.';
   if (missing > 0) {
     const stopped = servicesOf(status).filter(
-      (each) => each.nodes.length === 0 && !isStoppedOnPurpose(each),
+      (each) => each.nodes.length === 0 && each.role !== 'Unknown' && !isStoppedOnPurpose(each),
     ).length;
     const [one, many] =
       stopped === missing ? ['is not running', 'are not running'] : ['has a problem', 'have problems'];

@@ -204,6 +204,8 @@ function describeProblem(resource: ResourceReport): Pick<Problem, 'text' | 'many
   if (removed) return undefined;
   if (blocked) return { text: `is blocked${places}`, manyText: `are blocked${places}` };
   if (failed) return { text: `has failed${places}`, manyText: `have failed${places}` };
+  if (role === 'Unknown' && !disabled)
+    return { text: 'is in an unknown state', manyText: 'are in an unknown state' };
   if (lacksPromoted && !disabled)
     return { text: 'has no promoted instance', manyText: 'have no promoted instance' };
   if (isStoppedOnPurpose(resource) || (nodes.length > 0 && role !== 'Starting')) return undefined;

@@ -69,6 +69,17 @@ describe('a node that stays silent', () => {
     expect(recoveryMs(cluster)).toBeLessThan(1000);
   });
 
+  test.each(['n1', 'n3'])('leaves its resources unknown, not stopped or running (%s)', (node) => {
+    const cluster = tolerant(`${FENCING}\n${service('app')}\nlocation app-home app 100: ${node}`);
+    cluster.pause(node);
+    cluster.run(3000);
+    const { resources } = cluster.host('n2').node!.status()!;
+    expect(resources.find(({ id }) => id === 'app')).toMatchObject({
+      role: 'Unknown',
+      reason: `no response from ${node}, where it may still be running`,
+    });
+  });
+
   test('is not queried from a node on which the device is banned', () => {
     const cluster = tolerant(`${FENCING}\nlocation not-here power -inf: n1`);
     const asking = new Set<string>();

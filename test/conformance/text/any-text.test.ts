@@ -127,6 +127,7 @@ async function expectStatusReadable(cluster: TextCluster): Promise<void> {
     audits: [],
     links: () => [],
     early: { families: () => [] },
+    timing: SETTINGS,
     observers: { completeStatus: () => status },
   };
   const metrics = await new DaemonMetrics({ configuration: SETTINGS, version: '1' }).text(member);

@@ -197,9 +197,11 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
 /** A node's last report proves nothing once the node is unreachable, even if the log cannot record its loss. */
 function unlessUnreachable(resource: ResourceReport, unreachable: readonly string[]): ResourceReport {
   const promoted = resource.copies?.flatMap(({ node, role }) => (role === 'Promoted' ? node : [])) ?? [];
-  const needed = promoted.length > 0 ? promoted : resource.nodes;
+  // A new leader has no report from a silent node at all.
+  const isUnreported = resource.nodes.length === 0 || resource.lacksPromoted === true;
+  const needed = promoted.length > 0 ? promoted : isUnreported ? (resource.mayRunOn ?? []) : resource.nodes;
   if (needed.length === 0 || !needed.every((name) => unreachable.includes(name))) return resource;
-  const reason = `the loss of ${needed.join(', ')} cannot be committed`;
+  const reason = `no response from ${needed.join(', ')}, where it may still be running`;
   return { ...resource, role: 'Unknown', reason };
 }
 

@@ -82,6 +82,7 @@ export function memberOf(facts: ClusterFixture): MeasuredMember {
   return {
     seen: clusterOf(facts),
     audits: [audit],
+    timing: { detectionTimeoutMs: 1000 },
     links: () => [link],
     early: { families: () => [] },
     observers: { completeStatus: (status) => status },
