@@ -13,16 +13,6 @@ import { openCluster, type Run, SUBSECOND_MS } from './scenario.ts';
 export const REJOINED_MS = 11_000;
 const PARTITION_MS = 2000;
 
-/** Puts the virtual IP on the leader, or on the follower that has been up longest, and returns that node. */
-async function placeOn(cluster: ProductCluster, role: 'leader' | 'follower'): Promise<Machine> {
-  for (let attempt = 0; attempt < 4; attempt++) {
-    const leader = await cluster.settled();
-    const node = [...cluster.running].find((each) => (each === leader) === (role === 'leader')) ?? leader;
-    if (((await cluster.placeAddress(node)) === node) === (role === 'leader')) return node;
-  }
-  throw new Error('the leader keeps changing');
-}
-
 /** Divides a failover at the log records of the survivors. */
 function phases(cluster: HoldfastCluster, victim: Machine, failover: Failover): Record<string, number> {
   const { crashedMs, addedMs, repliedMs } = failover;
@@ -77,12 +67,12 @@ export async function crashes({ product, reps, record }: Run): Promise<void> {
     joinedMs.set(victim, Date.now());
   };
   for (let rep = 0; rep < reps; rep++) {
-    const victim = await placeOn(cluster, 'follower');
+    const victim = await cluster.placeOn('follower');
     await pause(Math.max(0, (joinedMs.get(victim) ?? 0) + REJOINED_MS - Date.now()));
     await lose('follower', victim);
     await cluster.placeAddress(victim);
     await lose('again', victim);
-    await lose('leader', await placeOn(cluster, 'leader'));
+    await lose('leader', await cluster.placeOn('leader'));
   }
 }
 
@@ -95,8 +85,7 @@ export async function subsecond({ product, reps, record }: Run<'holdfast' | 'kee
     detectionMs: SUBSECOND_MS,
     holdfast,
   });
-  const victim = (role: 'leader' | 'follower') =>
-    placeOn(cluster, product === 'keepalived' ? 'leader' : role);
+  const victim = (role: 'leader' | 'follower') => cluster.placeOn(product === 'keepalived' ? 'leader' : role);
   for (let rep = 0; rep < reps; rep++) {
     for (const role of ['follower', 'leader'] as const)
       record(await crashAndRejoin(cluster, await victim(role)), role);

@@ -1,5 +1,4 @@
 // Failovers with Debian's fence_ipmilan, each on a new cluster whose configuration is being written.
-import type { Machine } from '../../harness/namespaces/machine.ts';
 import { crash } from '../../harness/products/crash.ts';
 import type { Setup } from '../../harness/products/product-cluster.ts';
 import { bmcSkipReason } from '../../harness/rack/bmc.ts';
@@ -19,17 +18,6 @@ const SETUP: Partial<Setup> = {
     properties: { 'dc-deadtime': '2s', 'startup-fencing': 'false' },
     totem: { token_coefficient: 0 },
   },
-};
-
-/** Sets a resource default that nothing reads. */
-const WRITERS: Readonly<Record<Run['product'], (node: Machine, value: string) => Promise<unknown>>> = {
-  holdfast: ({ client }, value) => {
-    const defaults = { id: 'bench', rules: [], pairs: [{ id: 'bench-v', name: 'bench-value', value }] };
-    const operations = [{ kind: 'put', entity: { kind: 'resource-defaults', value: defaults } }];
-    return client.change({ change: { operations } }, { timeoutMs: 20_000 });
-  },
-  pacemaker: (node, value) =>
-    node.exec('crm_attribute', '-t', 'rsc_defaults', '-n', 'bench-value', '-v', value),
 };
 
 /** Runs `event` during a stream of writes. A write may fail in a failover, and is skipped while another is pending. */
@@ -65,7 +53,7 @@ export async function ipmi({ product, reps, record }: Run): Promise<void> {
         const victim = cluster.machine('m1');
         await cluster.placeAddress(victim);
         const { crashedMs, repliedMs } = await whileWriting(
-          (value) => WRITERS[product](cluster.machine('m2'), value),
+          (value) => cluster.write(cluster.machine('m2'), value),
           () => crash(cluster, victim, fault),
         );
         if (cluster.power.executed.some(({ machine, atMs }) => machine !== victim.name || atMs < crashedMs))

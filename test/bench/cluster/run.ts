@@ -10,14 +10,16 @@ import { crashes, move, subsecond } from './failover.ts';
 import { ipmi } from './ipmi.ts';
 import { large } from './large.ts';
 import { busyHost, largeChange } from './overload.ts';
-import { closeClusters, type Run } from './scenario.ts';
+import { closeClusters, interruption, type Run } from './scenario.ts';
 import { type Results, tables } from './tables.ts';
+import { tolerance } from './tolerance.ts';
 import { twoNodes } from './two-nodes.ts';
 
-interface Scenario {
-  readonly peer?: Product;
-  measure(run: Run<Product>): Promise<void>;
-}
+/** `measure` runs on one product after the other, and `together` on both at once. */
+type Scenario = { readonly peer?: Product } & (
+  | { measure(run: Run<Product>): Promise<void> }
+  | { together(runs: readonly Run<Product>[]): Promise<void> }
+);
 
 const DEFAULT_SCENARIOS: Readonly<Record<string, Scenario>> = {
   crash: { peer: 'pacemaker', measure: crashes },
@@ -35,6 +37,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   ...DEFAULT_SCENARIOS,
   ipmi: { peer: 'pacemaker', measure: ipmi },
   large: { peer: 'pacemaker', measure: large },
+  tolerance: { peer: 'pacemaker', together: tolerance },
   'two-nodes': { peer: 'pacemaker', measure: twoNodes },
 };
 
@@ -67,42 +70,52 @@ const sizes = {
 };
 if (![undefined, 'holdfast', 'peer'].includes(flags.only)) refuse('--only must be holdfast or peer');
 const plan = (positionals.length > 0 ? positionals : Object.keys(DEFAULT_SCENARIOS)).flatMap((name) => {
-  const { peer, measure } =
-    SCENARIOS[name] ?? refuse(`"${name}" is none of ${Object.keys(SCENARIOS).join(', ')}`);
+  const scenario = SCENARIOS[name] ?? refuse(`"${name}" is none of ${Object.keys(SCENARIOS).join(', ')}`);
   const products: Product[] = flags.only === 'peer' ? [] : ['holdfast'];
-  if (peer && flags.only !== 'holdfast') products.push(peer);
-  return products.map((product) => ({ name, product, measure }));
+  if (scenario.peer && flags.only !== 'holdfast') products.push(scenario.peer);
+  const groups = 'together' in scenario ? [products] : products.map((product) => [product]);
+  return groups.map((products) => ({ name, products, scenario }));
 });
-for (const product of new Set(plan.map((each) => each.product))) {
+for (const product of new Set(plan.flatMap((each) => each.products))) {
   const reason = productSkipReason(product);
   if (reason) refuse(`cannot run ${product}: ${reason}`);
 }
 
 enterPrivateNetwork();
-let isInterrupted = false;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   process.once(signal, () => {
-    isInterrupted = true;
+    interruption.abort();
+    save();
     void closeClusters().finally(() => process.exit(1));
   });
 mkdirSync(flags.out, { recursive: true });
 const results: Results = { holdfast: {}, pacemaker: {}, keepalived: {} };
-for (const { name, product, measure } of plan) {
-  if (isInterrupted) break;
+for (const { name, products, scenario } of plan) {
+  if (interruption.signal.aborted) break;
   const beganMs = Date.now();
-  const record: Run['record'] = (figures, prefix) => {
+  const runs = products.map((product) => ({ product, ...sizes, record: recorder(name, product) }));
+  const title = `${name} on ${products.join(' and ')}`;
+  const measure = 'measure' in scenario ? scenario.measure(runs[0] as Run<Product>) : scenario.together(runs);
+  await measure.catch((error) => {
+    console.error(`${title} failed:`, error);
+    process.exitCode = 1;
+  });
+  await closeClusters();
+  console.log(`${title} took ${Math.round((Date.now() - beganMs) / 1000)} s`);
+  save();
+}
+console.log(tables(results));
+
+function recorder(name: string, product: Product): Run['record'] {
+  return (figures, prefix) => {
     for (const [figure, value] of Object.entries(figures)) {
       const key = [name, prefix, figure].filter(Boolean).join('.');
       results[product][key] = [...(results[product][key] ?? []), value];
     }
   };
-  await measure({ product, ...sizes, record }).catch((error) => {
-    console.error(`${name} on ${product} failed:`, error);
-    process.exitCode = 1;
-  });
-  await closeClusters();
-  console.log(`${name} on ${product} took ${Math.round((Date.now() - beganMs) / 1000)} s`);
+}
+
+function save(): void {
   writeFileSync(join(flags.out, 'results.json'), JSON.stringify(results, null, 1));
   writeFileSync(join(flags.out, 'TABLE.md'), tables(results));
 }
-console.log(tables(results));

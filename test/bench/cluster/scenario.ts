@@ -27,28 +27,41 @@ export interface Run<P extends Product = 'holdfast' | 'pacemaker'> {
   record(figures: Readonly<Record<string, number>>, prefix?: string): void;
 }
 
+/** Aborted when the benchmark has received a signal. */
+export const interruption = new AbortController();
 const openClusters = new Set<ProductCluster>();
+
+export async function closeCluster(cluster: ProductCluster): Promise<void> {
+  if (!openClusters.delete(cluster)) return;
+  await cluster.close();
+  for (const node of cluster.machines) await removeGroup(node);
+}
 
 /** Closes the open clusters. Their daemons are detached, and would outlive an interrupted benchmark. */
 export async function closeClusters(): Promise<void> {
-  for (const cluster of openClusters) {
-    openClusters.delete(cluster);
-    await cluster.close();
-    for (const node of cluster.machines) await removeGroup(node);
-  }
+  for (const cluster of openClusters) await closeCluster(cluster);
+}
+
+/** Returns a new cluster that is idle, and leaves the others open. */
+export async function addCluster<P extends Product>(
+  product: P,
+  setup: Setup,
+): Promise<InstanceType<(typeof PRODUCTS)[P]>> {
+  interruption.signal.throwIfAborted();
+  const cluster = new PRODUCTS[product](setup);
+  cluster.wrapper = accounted;
+  openClusters.add(cluster);
+  await cluster.open().catch(async (error) => {
+    await closeCluster(cluster);
+    throw error;
+  });
+  return cluster as InstanceType<(typeof PRODUCTS)[P]>;
 }
 
 /** Closes the previous cluster, and returns a new one that is idle. */
-export async function openCluster<P extends Product>(
-  product: P,
-  setup: Partial<Setup>,
-): Promise<InstanceType<(typeof PRODUCTS)[P]>> {
+export async function openCluster<P extends Product>(product: P, setup: Partial<Setup>) {
   await closeClusters();
-  const cluster = new PRODUCTS[product]({ ...USUAL_SETUP, ...setup });
-  cluster.wrapper = accounted;
-  openClusters.add(cluster);
-  await cluster.open();
-  return cluster as InstanceType<(typeof PRODUCTS)[P]>;
+  return addCluster(product, { ...USUAL_SETUP, ...setup });
 }
 
 export function meanOf(nodes: readonly Machine[], measure: (node: Machine) => number): number {

@@ -1,4 +1,5 @@
 // Formats the results as Markdown.
+import { BAD_LINK, FAULTS, LOSS, SETUPS } from '../../harness/products/faults.ts';
 import type { Product } from '../../harness/products/products.ts';
 
 /** The values of each figure, by product. */
@@ -61,10 +62,72 @@ function markdown(header: readonly string[], rows: readonly string[][]): string 
     : [header, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
-export function tables({ holdfast, pacemaker, keepalived }: Results): string {
+/** One column for each cluster. A cell counts trials. */
+function faultTable(results: Results): string {
+  const columns = (['holdfast', 'pacemaker'] as const).flatMap((product) =>
+    Object.keys(SETUPS[product]).map((setup) => ({ product, setup })),
+  );
+  const rows = [...Object.keys(FAULTS), LOSS, BAD_LINK].map((fault) => {
+    const cells = columns.map(({ product, setup }) => {
+      const values = (figure: string) => results[product][`tolerance.${setup}.${fault}.${figure}`] ?? [];
+      const sum = (figure: string) => values(figure).reduce((total, value) => total + value, 0);
+      const trials = values('reset').length;
+      const parts = [
+        trials > 0 && `${sum('reset')} / ${sum('interrupted')} of ${trials}`,
+        sum('stuck') > 0 && `${sum('stuck')} stuck`,
+        sum('not run') > 0 && `${sum('not run')} not run`,
+        fault === BAD_LINK && values('leases').length > 0 && `${sum('leases')} expired leases`,
+      ];
+      return parts.filter(Boolean).join(', ');
+    });
+    return [fault, ...cells];
+  });
+  const names = columns.map(
+    ({ product, setup }) => `${product === 'holdfast' ? 'Holdfast' : 'Pacemaker'}, ${setup}`,
+  );
+  return markdown(
+    ['trials with a reset / with an interruption', ...names],
+    rows.filter((cells) => cells.slice(1).some(Boolean)),
+  );
+}
+
+/** Each of Holdfast's clusters beside Pacemaker's of the same size, which has a row for either of two nodes. */
+function outageTable({ holdfast, pacemaker }: Results): string {
+  const rows = Object.entries({ powerOff: 'Power loss', hang: 'Hang' }).flatMap(([fault, label]) =>
+    Object.entries(SETUPS.holdfast).flatMap(([setup, { nodes }]) =>
+      (nodes === 2 ? [', unprotected node', ', protected node'] : ['']).map((victim) => {
+        const [ours, theirs] = [`tolerance.${setup}.${fault}`, `tolerance.${nodes} nodes${victim}.${fault}`];
+        const ratio = median(holdfast[ours]) / median(pacemaker[theirs]);
+        const cell = (side: Results[Product], name: string) =>
+          [
+            side[name] && `${medianAndWorst(side, name)} ms of ${side[name].length}`,
+            side[`${name}.failed`] && `${side[`${name}.failed`]?.length} failed`,
+          ]
+            .filter(Boolean)
+            .join(', ');
+        const cells = [cell(holdfast, ours), cell(pacemaker, theirs), ratio ? ratio.toFixed(2) : ''];
+        const waits = [holdfast[`${ours}.cpu wait`], pacemaker[`${theirs}.cpu wait`]].map((each) =>
+          median(each),
+        );
+        const wait = waits.some(Boolean)
+          ? `${waits.map((each) => Math.round(each) || '-').join(' / ')} ms`
+          : '';
+        return [`${label}, ${setup}${victim}`, ...cells, wait];
+      }),
+    ),
+  );
+  return markdown(
+    ['outage', 'Holdfast', 'Pacemaker', 'ratio', 'CPU wait'],
+    rows.filter((cells) => cells.slice(1).some(Boolean)),
+  );
+}
+
+export function tables(results: Results): string {
+  const { holdfast, pacemaker, keepalived } = results;
   const sides = [holdfast, pacemaker, keepalived];
   const names = new Set([ROWS, ...sides].flatMap(Object.keys));
   const comparison = [...names]
+    .filter((name) => !name.startsWith('tolerance.'))
     .filter(
       (name) => sides.some((side) => name in side) && !PHASES.some((phase) => name.endsWith(`.${phase}`)),
     )
@@ -77,5 +140,6 @@ export function tables({ holdfast, pacemaker, keepalived }: Results): string {
     .filter(([name]) => `${name}.detection` in holdfast)
     .map(([name, label]) => [label, ...PHASES.map((phase) => medianAndWorst(holdfast, `${name}.${phase}`))]);
   const header = ['measure', 'Holdfast', 'Pacemaker', 'keepalived', 'ratio'];
-  return `${markdown(header, comparison)}\n${markdown(['lost node', ...PHASES], phases)}`;
+  const general = [markdown(header, comparison), markdown(['lost node', ...PHASES], phases)];
+  return [faultTable(results), outageTable(results), ...general].filter(Boolean).join('\n');
 }

@@ -1,10 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { writeInitialDefaults } from '../../../packages/admin/src/index.ts';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
 import type { Machine } from '../namespaces/machine.ts';
 import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
 import { bmcParameters, FENCE_IPMILAN } from '../rack/bmc.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
+import { WatchdogDevice } from '../rack/watchdog-device.ts';
 import { until } from '../timing.ts';
 import { dummyIds, ResourceCluster, type Setup } from './product-cluster.ts';
 
@@ -19,6 +21,9 @@ op start timeout=20s interval=0 op stop timeout=20s interval=0`,
 /** A line of a daemon's log. `time` is in epoch milliseconds. */
 type LogRecord = { readonly time: number; readonly event?: string } & Readonly<Record<string, unknown>>;
 
+/** The hosts share one kernel, and a daemon tells a reboot from its own restart by this ID. */
+const NEW_BOOT_ID = `cd /proc/sys/kernel/random && cat uuid > /run/boot-id && mount --bind /run/boot-id boot_id`;
+
 function dummies(ids: readonly string[], interval = '10s'): string[] {
   return ids.map((id) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=${interval} timeout=20s`);
 }
@@ -31,13 +36,18 @@ function assignments(values: object): string {
 
 /** Holdfast with five heartbeats per detection timeout. */
 export class HoldfastCluster extends ResourceCluster {
+  readonly #watchdogs = new Map<Machine, WatchdogDevice>();
   #preferred: Machine | undefined;
 
   constructor(setup: Setup) {
     const agent = setup.fencing === 'ipmi' ? FENCE_IPMILAN : setup.holdfast?.fenceAgent;
+    const { detectionMs } = setup;
     super(setup, {
       fenceAgents: agent ? dirname(agent) : FENCE_AGENTS,
-      settings: { detectionTimeoutMs: setup.detectionMs, heartbeatIntervalMs: setup.detectionMs / 5 },
+      settings: {
+        ...(detectionMs && { detectionTimeoutMs: detectionMs, heartbeatIntervalMs: detectionMs / 5 }),
+        ...(setup.holdfast?.watchdogs && { watchdog: WatchdogDevice.path }),
+      },
     });
   }
 
@@ -64,6 +74,16 @@ export class HoldfastCluster extends ResourceCluster {
     await until(`the daemon of ${node.name} to exit`, 60_000, () => !node.daemonRuns());
   }
 
+  override killDaemon(node: Machine): Promise<void> {
+    return node.signalDaemon('KILL');
+  }
+
+  override write({ client }: Machine, value: string): Promise<unknown> {
+    const defaults = { id: 'bench', rules: [], pairs: [{ id: 'bench-v', name: 'bench-value', value }] };
+    const operations = [{ kind: 'put', entity: { kind: 'resource-defaults', value: defaults } }];
+    return client.change({ change: { operations } }, { timeoutMs: 20_000 });
+  }
+
   override addDummies(ids: readonly string[], monitorInterval?: string): Promise<void> {
     return this.#load(dummies(ids, monitorInterval));
   }
@@ -75,6 +95,25 @@ export class HoldfastCluster extends ResourceCluster {
 
   override statusCommand(node: Machine): string {
     return `HOLDFAST_SOCKET=${node.socket} ${HOLDFAST} status`;
+  }
+
+  override async close(): Promise<void> {
+    await super.close();
+    for (const device of this.#watchdogs.values()) device.stop();
+  }
+
+  protected override async prepare(node: Machine): Promise<void> {
+    await node.script(NEW_BOOT_ID);
+    if (!this.setup.holdfast?.watchdogs) return;
+    const device = new WatchdogDevice(node, () => this.reset(node));
+    this.#watchdogs.set(node, device);
+    await device.install();
+    await device.makeAdjustable();
+  }
+
+  protected override async switchOff(node: Machine): Promise<void> {
+    this.#watchdogs.get(node)?.stop();
+    await super.switchOff(node);
   }
 
   protected override async form(): Promise<void> {
@@ -90,7 +129,11 @@ export class HoldfastCluster extends ResourceCluster {
       }
     }
     await this.settled();
+    if (!this.setup.detectionMs) await writeInitialDefaults(client);
     await this.#load(this.#configuration());
+    await until('armed watchdogs', 60_000, () =>
+      [...this.#watchdogs.values()].every(({ isArmed }) => isArmed),
+    );
   }
 
   protected override async idleLeader(): Promise<Machine | undefined> {
@@ -111,7 +154,8 @@ export class HoldfastCluster extends ResourceCluster {
   #configuration(): string[] {
     const { fencing, unthrottled, vip, holdfast } = this.setup;
     const properties = {
-      'fencing-enabled': Boolean(fencing),
+      'fencing-enabled': Boolean(fencing || holdfast?.watchdogs),
+      ...(holdfast?.watchdogs && { 'fencing-watchdog-timeout': `${WatchdogDevice.timeoutMs / 1000}s` }),
       ...(unthrottled && { 'node-action-limit': 100 }),
       ...holdfast?.properties,
     };
@@ -128,7 +172,7 @@ export class HoldfastCluster extends ResourceCluster {
       });
     const device = `primitive fence stonith:${basename(holdfast?.fenceAgent ?? 'fence_rack')} \
 params socket="${this.powerSocket}" pcmk_host_list="${this.machines.map(({ name }) => name).join(' ')}" \
-pcmk_host_check=static-list op monitor interval=60s timeout=20s`;
+pcmk_host_check=static-list ${holdfast?.deviceAddress ? `ip=${holdfast.deviceAddress} ` : ''}op monitor interval=60s timeout=20s`;
     return [device];
   }
 

@@ -18,7 +18,7 @@ export class KeepalivedCluster extends ProductCluster {
    * section 6.1). The highest priorities therefore give keepalived its shortest failover for a detection timeout.
    */
   protected override async install(): Promise<void> {
-    const { detectionMs, keepalived: { priorityStep = 1 } = {} } = this.setup;
+    const { detectionMs = 3000, keepalived: { priorityStep = 1 } = {} } = this.setup;
     for (const [at, node] of this.machines.entries()) {
       const configuration = `global_defs {
   vrrp_version 3

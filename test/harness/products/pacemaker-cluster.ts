@@ -45,6 +45,14 @@ export class PacemakerCluster extends ResourceCluster {
     await node.script(STOP);
   }
 
+  override async killDaemon(node: Machine): Promise<void> {
+    await node.script('kill -KILL $(pidof corosync)');
+  }
+
+  override write(node: Machine, value: string): Promise<unknown> {
+    return node.exec('crm_attribute', '-t', 'rsc_defaults', '-n', 'bench-value', '-v', value);
+  }
+
   override addDummies(ids: readonly string[], monitorInterval?: string): Promise<void> {
     return this.#replace('resources', this.#resources() + dummies(ids, monitorInterval));
   }
@@ -58,14 +66,14 @@ export class PacemakerCluster extends ResourceCluster {
   }
 
   protected override async install(): Promise<void> {
-    const { nodes, detectionMs, fencing, unthrottled, pacemaker } = this.setup;
+    const { nodes, detectionMs, links = ['link0'], fencing, unthrottled, pacemaker } = this.setup;
     const cleartext = { crypto_cipher: 'none', crypto_hash: 'none' };
     const corosync = corosyncConf(nodes, {
-      links: ['link0'],
+      links,
       totem: {
         cluster_name: 'bench',
         transport: 'knet',
-        token: detectionMs,
+        ...(detectionMs && { token: detectionMs }),
         ...cleartext,
         ...pacemaker?.totem,
       },

@@ -29,7 +29,7 @@ export const START_COROSYNC = 'setsid --fork corosync -f > "$0/corosync.log" 2>&
 /** A shell script like `START_COROSYNC`. It waits until Corosync responds, as systemd would. */
 export const START_PACEMAKER = `
 until corosync-cfgtool -s > /dev/null 2>&1; do sleep 0.05; done
-setsid --fork pacemakerd -f > "$0/pacemakerd.log" 2>&1 < /dev/null`;
+pidof pacemakerd > /dev/null || setsid --fork pacemakerd -f > "$0/pacemakerd.log" 2>&1 < /dev/null`;
 
 function stateOf(machine: Machine): string {
   return join(machine.options.directory, 'state');

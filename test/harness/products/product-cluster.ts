@@ -2,12 +2,16 @@ import { HostWatcher } from '../clients/host-watcher.ts';
 import { createMachines } from '../namespaces/create-machines.ts';
 import type { Machine, MachineOptions } from '../namespaces/machine.ts';
 import { Rack } from '../rack/rack.ts';
+import type { Network } from '../rack/switch.ts';
 import { until } from '../timing.ts';
 
 /** What a cluster runs. Each product translates it, and ignores what it does not have. */
 export interface Setup {
   readonly nodes: number;
-  readonly detectionMs: number;
+  /** Without it, a product has its shipped timing, and Holdfast the resource defaults of `cluster init`. */
+  readonly detectionMs?: number;
+  /** @default link0 */
+  readonly links?: readonly Network[];
   /** Holdfast's agent for the virtual IP. Pacemaker always uses `IPaddr2`. */
   readonly vip: 'IPaddr2' | 'vip' | 'none';
   /** The number of `ocf:pacemaker:Dummy` resources. */
@@ -20,6 +24,9 @@ export interface Setup {
     readonly properties?: Readonly<Record<string, string>>;
     /** The path of a fence agent to use instead of `fence_rack`. */
     readonly fenceAgent?: string;
+    /** The `ip` of the fence device. With it, one of two nodes can recognize a hang of the other by ARP. */
+    readonly deviceAddress?: string;
+    readonly watchdogs?: boolean;
     /** @default all nodes */
     readonly voters?: number;
   };
@@ -32,7 +39,7 @@ export interface Setup {
   readonly keepalived?: { readonly priorityStep: number };
 }
 
-/** A cluster of Holdfast, Pacemaker or keepalived on namespace hosts with one cluster link. */
+/** A cluster of Holdfast, Pacemaker or keepalived on namespace hosts. */
 export abstract class ProductCluster extends Rack<Machine> {
   readonly setup: Setup;
   readonly watcher = new HostWatcher();
@@ -48,7 +55,7 @@ export abstract class ProductCluster extends Rack<Machine> {
   constructor(setup: Setup, options: Partial<MachineOptions> = {}) {
     super();
     this.setup = setup;
-    this.machines.push(...createMachines(this.directory, setup.nodes, options, ['link0']));
+    this.machines.push(...createMachines(this.directory, setup.nodes, options, setup.links ?? ['link0']));
     // A scenario decides when a fenced host returns.
     for (const { name } of this.machines) this.power.keepsOff.add(name);
   }
@@ -83,6 +90,16 @@ export abstract class ProductCluster extends Rack<Machine> {
     const { holders } = this.watcher;
     await until(`the virtual IP on ${node.name}`, 90_000, () => holders.size === 1 && holders.has(node));
     return this.settled();
+  }
+
+  /** Puts the virtual IP on the leader, or on the follower that has been up longest, and returns that node. */
+  async placeOn(role: 'leader' | 'follower'): Promise<Machine> {
+    for (let attempt = 0; attempt < 4; attempt++) {
+      const leader = await this.settled();
+      const node = [...this.running].find((each) => (each === leader) === (role === 'leader')) ?? leader;
+      if (((await this.placeAddress(node)) === node) === (role === 'leader')) return node;
+    }
+    throw new Error('the leader keeps changing');
   }
 
   override async close(): Promise<void> {
@@ -154,6 +171,10 @@ export abstract class ResourceCluster extends ProductCluster {
   /** Adds Dummy resources in one change, with the product's command. */
   abstract addDummies(ids: readonly string[], monitorInterval?: string): Promise<void>;
   abstract removeDummies(ids: readonly string[]): Promise<void>;
+  /** Sets a resource default that nothing reads, through this node. */
+  abstract write(node: Machine, value: string): Promise<unknown>;
+  /** Kills the daemon that sends the heartbeats. */
+  abstract killDaemon(node: Machine): Promise<void>;
   /** Stops the daemons of a node cleanly. */
   abstract stop(node: Machine): Promise<void>;
   /** The shell command that prints the status on a node. */

@@ -58,10 +58,15 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     this.#reportPower(machine, false);
   }
 
-  /** Freezes all processes of a host and silences it on all networks, until it is powered off. */
+  /** Freezes all processes of a host and silences it on all networks, until it is resumed or powered off. */
   async hang(machine: Host): Promise<void> {
     freeze(machine.pid);
     await this.cut(machine, NETWORKS);
+  }
+
+  async resume(machine: Host): Promise<void> {
+    await this.heal(machine, NETWORKS);
+    freeze(machine.pid, 'SIGCONT');
   }
 
   async boot(machine: Host): Promise<void> {
@@ -133,6 +138,12 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   protected async switchOff(machine: Host): Promise<void> {
     await this.network.disconnect(machine);
     await machine.powerOff();
+  }
+
+  /** Resets a host as its watchdog does. */
+  protected async reset({ name }: Host): Promise<void> {
+    this.power.executed.push({ action: 'watchdog', machine: name, atMs: Date.now() });
+    await this.#cyclePower('reboot', name);
   }
 
   protected async removeFiles(): Promise<void> {

@@ -17,6 +17,12 @@ const CREATE_SYSFS_ENTRIES = `
 mount -t tmpfs tmpfs /sys/class/watchdog && mkdir /sys/class/watchdog/watchdog0 && cd /sys/class/watchdog/watchdog0 &&
 echo 'Pipe Watchdog' > identity && echo ${TIMEOUT_MS / 1000} > timeout && echo 0 > nowayout`;
 
+/** Replaces `wdctl --settimeout SECONDS DEVICE`, which opens the device and disarms it when it has finished. */
+const REPLACE_WDCTL = `
+echo '#!/bin/sh
+echo $2 > /sys/class/watchdog/watchdog0/timeout && printf %s $2${MAGIC_CLOSE} > $3' > /run/wdctl &&
+chmod +x /run/wdctl && mount --bind /run/wdctl "$(command -v wdctl)"`;
+
 /** A simulated watchdog: a FIFO that is read from outside the host, whose power is cut if writes stop. */
 export class WatchdogDevice {
   /** The value for the daemons' `watchdog` setting. */
@@ -28,6 +34,7 @@ export class WatchdogDevice {
   isArmed = false;
   readonly #pipe: Socket;
   readonly #timer: NodeJS.Timeout;
+  #timeoutMs = TIMEOUT_MS;
   #fedMs = 0;
   #expiredPolls = 0;
 
@@ -41,12 +48,15 @@ export class WatchdogDevice {
     this.#pipe.on('error', () => this.stop());
     this.#pipe.on('data', (bytes: Buffer) => {
       this.#fedMs = performance.now();
-      const closes = bytes.toString('latin1').endsWith(MAGIC_CLOSE);
+      const text = bytes.toString('latin1');
+      const seconds = /\d+/.exec(text)?.[0];
+      if (seconds) this.#timeoutMs = Number(seconds) * 1000;
+      const closes = text.endsWith(MAGIC_CLOSE);
       if (closes && this.isArmed) onDisarm();
       this.isArmed = !closes;
     });
     this.#timer = setInterval(() => {
-      const isDue = this.isArmed && performance.now() - this.#fedMs > TIMEOUT_MS;
+      const isDue = this.isArmed && performance.now() - this.#fedMs > this.#timeoutMs;
       this.#expiredPolls = isDue ? this.#expiredPolls + 1 : 0;
       if (this.#expiredPolls < EXPIRED_POLLS) return;
       this.isArmed = false;
@@ -58,6 +68,11 @@ export class WatchdogDevice {
   /** Makes the device visible in sysfs. Must be called once after each boot of the host. */
   async install(): Promise<void> {
     await this.machine.script(CREATE_SYSFS_ENTRIES);
+  }
+
+  /** Lets the daemon set the timeout, as most drivers do. Call it after `install`. */
+  async makeAdjustable(): Promise<void> {
+    await this.machine.script(REPLACE_WDCTL);
   }
 
   stop(): void {
