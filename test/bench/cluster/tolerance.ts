@@ -82,7 +82,7 @@ async function runTrials(subject: Subject, faults: readonly [string, Fault][], e
         const cost = await trial(cluster, fault, target);
         const leases = cluster instanceof HoldfastCluster && { leases: expiredLeases(cluster, beganMs) };
         lane.log(`${name}, ${target}: ${JSON.stringify({ ...cost, ...leases })}`);
-        if (cost.isStuck) await lane.close();
+        if (cost.isStuck || fault.isRemembered) await lane.close();
         const { resets, isInterrupted, isStuck } = cost;
         return { reset: Math.sign(resets.length), interrupted: +isInterrupted, stuck: +isStuck, ...leases };
       };

@@ -22,60 +22,67 @@ if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 
 const dummy = (name: string): string => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=5s\n`;
 
-describe.skipIf(reason)('a cluster that mixes the released version and this one', () => {
-  const room = new NamespaceCluster();
-  let released = '';
+/** Without timing in its settings, a new daemon must not use its own default beside released ones. */
+const TIMINGS = [
+  { name: 'generous', timing: GENEROUS_TIMING, tags: [] },
+  { name: 'default', timing: { detectionTimeoutMs: undefined }, tags: ['soak'] },
+];
 
-  beforeAll(async () => {
-    released = buildReleased(LAST);
-    await room.open(3, {}, released);
-    await room.configure(baseConfiguration(room) + dummy('d0') + dummy('d1'));
-    await room.settled();
-  });
+for (const { name, timing, tags } of TIMINGS)
+  describe.skipIf(reason)(`the released version mixed with this one, ${name} timing`, { tags }, () => {
+    const room = new NamespaceCluster();
+    let released = '';
 
-  afterAll(() => room.close());
-
-  afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs());
-    // Every upgrade used a clean shutdown, so no node had to be fenced.
-    expect(room.power.executed).toEqual([]);
-  });
-
-  /** Stops a daemon cleanly and starts the version that was built in `root`. */
-  async function install(machine: Machine, root = ROOT): Promise<void> {
-    await machine.signalDaemon('TERM');
-    await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
-    machine.startDaemon(root);
-    await machine.awaitDaemon();
-    const { version } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
-    expect(await machine.client.daemon()).toMatchObject({ version });
-    await room.settled();
-  }
-
-  /** Adds a resource and waits until this node reports it as started. */
-  async function change(machine: Machine, name: string): Promise<void> {
-    await room.configure(dummy(name));
-    await until(`${name} at ${machine.name}`, 60_000, async () => {
-      const { resources } = await machine.client.status({ timeoutMs: 1000 });
-      return resources.some(({ id, role }) => id === name && role === 'Started');
+    beforeAll(async () => {
+      released = buildReleased(LAST);
+      await room.open(3, timing, released);
+      await room.configure(baseConfiguration(room) + dummy('d0') + dummy('d1'));
+      await room.settled();
     });
-  }
 
-  test('accepts changes throughout a rolling upgrade that includes one rollback', async () => {
-    const [first, second, third] = room.machines as [Machine, Machine, Machine];
-    await install(third);
-    await change(third, 'with-one');
-    await install(third, released);
-    await change(third, 'back-again');
-    for (const machine of [third, second, first]) {
-      await install(machine);
-      await change(machine, `upgraded-${machine.name}`);
+    afterAll(() => room.close());
+
+    afterEach((context) => {
+      if (context.task.result?.state === 'fail') console.error(room.logs());
+      // Every upgrade used a clean shutdown, so no node had to be fenced.
+      expect(room.power.executed).toEqual([]);
+    });
+
+    /** Stops a daemon cleanly and starts the version that was built in `root`. */
+    async function install(machine: Machine, root = ROOT): Promise<void> {
+      await machine.signalDaemon('TERM');
+      await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
+      machine.startDaemon(root);
+      await machine.awaitDaemon();
+      const { version } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
+      expect(await machine.client.daemon()).toMatchObject({ version });
+      await room.settled();
     }
-    const { resources, warnings } = await room.status();
-    expect(resources.length).toBe(9);
-    expect(warnings.filter((text) => text.includes('feature level'))).toEqual([]);
+
+    /** Adds a resource and waits until this node reports it as started. */
+    async function change(machine: Machine, name: string): Promise<void> {
+      await room.configure(dummy(name));
+      await until(`${name} at ${machine.name}`, 60_000, async () => {
+        const { resources } = await machine.client.status({ timeoutMs: 1000 });
+        return resources.some(({ id, role }) => id === name && role === 'Started');
+      });
+    }
+
+    test('accepts changes throughout a rolling upgrade that includes one rollback', async () => {
+      const [first, second, third] = room.machines as [Machine, Machine, Machine];
+      await install(third);
+      await change(third, 'with-one');
+      await install(third, released);
+      await change(third, 'back-again');
+      for (const machine of [third, second, first]) {
+        await install(machine);
+        await change(machine, `upgraded-${machine.name}`);
+      }
+      const { resources, warnings } = await room.status();
+      expect(resources.length).toBe(9);
+      expect(warnings.filter((text) => text.includes('feature level'))).toEqual([]);
+    });
   });
-});
 
 for (const commit of [LAST, FIRST])
   describe.skipIf(reason)(`two nodes with release ${commit}`, { tags: commit === LAST ? [] : 'soak' }, () => {

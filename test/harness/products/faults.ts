@@ -36,6 +36,8 @@ export interface Fault {
   readonly minNodes?: number;
   /** The target cannot reply to clients while the fault lasts. */
   readonly freezes?: boolean;
+  /** A product may adapt to the fault, so that only a new cluster meets it again. */
+  readonly isRemembered?: boolean;
   /** Returns the function that ends the fault. `peer` is the leader, or a follower if the leader is the target. */
   begin(cluster: ResourceCluster, node: Machine, peer: Machine): Promise<() => Promise<unknown>>;
 }
@@ -125,6 +127,7 @@ export const FAULTS = {
     },
   },
   'MTU black hole, 20 s': {
+    isRemembered: true,
     durationMs: 20_000,
     async begin(cluster, node, peer) {
       const end = await drop(
