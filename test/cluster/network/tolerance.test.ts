@@ -45,6 +45,7 @@ test.skipIf(reason)(
     const victim = await cluster.placeOn('follower');
     await victim.holdfast('cluster timing --tolerance 60s');
     const { crashedMs, repliedMs } = await crash(cluster, victim);
+    expect(cluster.records('peer-off', 0)[0]).toMatchObject({ peer: victim.name });
     expect(repliedMs - crashedMs).toBeLessThan(50_000);
   },
 );
