@@ -44,7 +44,7 @@ class Lane {
   async open(): Promise<ResourceCluster> {
     if (this.#cluster) return this.#cluster;
     nextStartMs = Math.max(Date.now(), nextStartMs + STAGGER_MS.start);
-    await pause(nextStartMs - Date.now());
+    await pause(Math.max(0, nextStartMs - Date.now()));
     this.#cluster = await addCluster(this.subject.run.product, this.subject.setup);
     return this.#cluster;
   }

@@ -211,7 +211,8 @@ export async function trial(
   const resets = () =>
     cluster.power.executed.filter(({ atMs }) => atMs >= beganMs).map(({ machine }) => machine);
   const watchUntil = async (endMs: number) => {
-    while (Date.now() < endMs && resets().length === 0) await pause(Math.min(200, endMs - Date.now()));
+    for (let leftMs = endMs - Date.now(); leftMs > 0 && resets().length === 0; leftMs = endMs - Date.now())
+      await pause(Math.min(200, leftMs));
   };
   const end = await fault.begin(cluster, node, peer);
   await watchUntil(beganMs + fault.durationMs);
