@@ -106,18 +106,12 @@ function outageTable({ holdfast, pacemaker }: Results): string {
             .filter(Boolean)
             .join(', ');
         const cells = [cell(holdfast, ours), cell(pacemaker, theirs), ratio ? ratio.toFixed(2) : ''];
-        const waits = [holdfast[`${ours}.cpu wait`], pacemaker[`${theirs}.cpu wait`]].map((each) =>
-          median(each),
-        );
-        const wait = waits.some(Boolean)
-          ? `${waits.map((each) => Math.round(each) || '-').join(' / ')} ms`
-          : '';
-        return [`${label}, ${setup}${victim}`, ...cells, wait];
+        return [`${label}, ${setup}${victim}`, ...cells];
       }),
     ),
   );
   return markdown(
-    ['outage', 'Holdfast', 'Pacemaker', 'ratio', 'CPU wait'],
+    ['outage', 'Holdfast', 'Pacemaker', 'ratio'],
     rows.filter((cells) => cells.slice(1).some(Boolean)),
   );
 }

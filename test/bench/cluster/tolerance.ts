@@ -1,4 +1,5 @@
 // Faults that should cost nothing, and then the outage after a real failure, with both products at their defaults.
+import type { Machine } from '../../harness/namespaces/machine.ts';
 import { crash } from '../../harness/products/crash.ts';
 import {
   BAD_LINK,
@@ -17,10 +18,10 @@ import type { ResourceCluster, Setup } from '../../harness/products/product-clus
 import { pause } from '../../harness/timing.ts';
 import { addCluster, closeCluster, type Run } from './scenario.ts';
 
-/** The time between the starts of two clusters, and between two crashes, so that their work does not coincide. */
-const STAGGER_MS = { start: 3000, crash: 2000 };
-/** No trial begins later than this after the start, and no round of crashes. Each includes ten minutes of loss. */
-const LIMIT_MS = { trials: 11.5 * 60_000, crashes: 16.5 * 60_000 };
+/** The time between the starts of two clusters, so that they do not take the CPUs from the others. */
+const STAGGER_MS = 3000;
+/** No trial and no crash begins later than this after the start, unless the loss lasts more than ten minutes. */
+const LIMIT_MS = { trials: 11 * 60_000, crashes: 17.25 * 60_000 };
 
 /** One setup of one product. `victim` is the node that crashes, if it matters which. */
 interface Subject {
@@ -43,7 +44,7 @@ class Lane {
 
   async open(): Promise<ResourceCluster> {
     if (this.#cluster) return this.#cluster;
-    nextStartMs = Math.max(Date.now(), nextStartMs + STAGGER_MS.start);
+    nextStartMs = Math.max(Date.now(), nextStartMs + STAGGER_MS);
     await pause(Math.max(0, nextStartMs - Date.now()));
     this.#cluster = await addCluster(this.subject.run.product, this.subject.setup);
     return this.#cluster;
@@ -92,30 +93,38 @@ async function runTrials(subject: Subject, faults: readonly [string, Fault][], e
   await lane.close();
 }
 
-/** Crashes the active node of every cluster. No host boots, and nothing is polled, until all have recovered. */
-async function crashAll(lanes: readonly Lane[], fault: 'powerOff' | 'hang', role: 'leader' | 'follower') {
-  const prepare = (lane: Lane) =>
-    lane.attempt('the recovery', async (cluster) => {
+/** Crashes the active node of one cluster after the other. No host boots until all have recovered. */
+async function crashAll(lanes: readonly Lane[], round: number, endMs: number): Promise<void> {
+  const [fault, role] = [round % 2 ? 'hang' : 'powerOff', round % 4 < 2 ? 'leader' : 'follower'] as const;
+  const prepare = async (lane: Lane) => {
+    const victim = await lane.attempt('the recovery', async (cluster) => {
       await recover(cluster, 30_000);
       if (!lane.subject.victim) return cluster.placeOn(role);
-      const victim = cluster.machine(lane.subject.victim);
-      await cluster.placeAddress(victim);
-      return victim;
+      await cluster.placeAddress(cluster.machine(lane.subject.victim));
+      return cluster.machine(lane.subject.victim);
     });
-  const victims = await Promise.all(lanes.map(prepare));
-  const measure = async (lane: Lane, at: number) => {
-    const [{ run, name }, victim] = [lane.subject, victims[at]];
-    await pause((at + 1) * STAGGER_MS.crash);
-    const figures =
-      victim &&
-      (await lane.attempt(fault, async (cluster) => {
-        const { crashedMs, repliedMs, cpuWaitMs } = await crash(cluster, victim, fault);
-        lane.log(`${fault} of ${victim.name}: ${repliedMs - crashedMs} ms`);
-        return { [fault]: repliedMs - crashedMs, [`${fault}.cpu wait`]: cpuWaitMs };
-      }));
-    run.record(figures ?? { [`${fault}.failed`]: 1 }, name);
+    return { lane, victim };
   };
-  await Promise.all(lanes.map(measure));
+  const inTurn = async (prepared: readonly { lane: Lane; victim: Machine | undefined }[]) => {
+    for (const { lane, victim } of prepared) {
+      if (Date.now() > endMs) return;
+      const failover = victim && (await lane.attempt(fault, (cluster) => crash(cluster, victim, fault)));
+      const outageMs = failover && failover.repliedMs - failover.crashedMs;
+      lane.log(`${fault} of ${victim?.name}: ${outageMs} ms`);
+      lane.subject.run.record(
+        outageMs ? { [fault]: outageMs } : { [`${fault}.failed`]: 1 },
+        lane.subject.name,
+      );
+    }
+  };
+  const prepared = await Promise.all(lanes.map(prepare));
+  // A node that has just rejoined is online shortly before it is allowed to continue alone.
+  await pause(2000);
+  // A cluster without a fence device spends nearly all of its long outage on a timer, so the others need not wait.
+  const groups = [true, false].map((has) =>
+    prepared.filter(({ lane }) => lane.subject.setup.fencing === has),
+  );
+  await Promise.all(groups.map(inTurn));
 }
 
 /** Pacemaker delays the fencing of m1, so either of two nodes needs a figure of its own. */
@@ -143,7 +152,7 @@ export async function tolerance(runs: readonly Run[]): Promise<void> {
     const twoLinks = { ...subject, setup: { ...subject.setup, links: ['link0', 'link1'] as const } };
     return [
       trials(subject, faults.filter(isBrief)).then(() =>
-        trials(twoLinks, [[BAD_LINK, loss(minutes * 18_000)]]),
+        trials(twoLinks, [[BAD_LINK, loss(minutes * 12_000)]]),
       ),
       trials(
         subject,
@@ -154,6 +163,6 @@ export async function tolerance(runs: readonly Run[]): Promise<void> {
   await Promise.all(others);
   const lanes = subjects.flatMap(byVictim).map((subject) => new Lane(subject));
   await Promise.all([...lossy, ...lanes.map((lane) => lane.attempt('the start', recover))]);
-  for (let round = 0; round < 2 * reps && Date.now() < beganMs + LIMIT_MS.crashes; round++)
-    await crashAll(lanes, round % 2 ? 'hang' : 'powerOff', round % 4 < 2 ? 'leader' : 'follower');
+  const endMs = beganMs + LIMIT_MS.crashes;
+  for (let round = 0; round < 2 * reps && Date.now() < endMs; round++) await crashAll(lanes, round, endMs);
 }

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { whilePinging } from '../clients/pinger.ts';
 import type { Machine } from '../namespaces/machine.ts';
 import type { ProductCluster } from './product-cluster.ts';
@@ -11,19 +10,10 @@ export interface Failover {
   readonly addedMs: number;
   /** The client has received a reply again. */
   readonly repliedMs: number;
-  /** For how long any process of the real host waited for a CPU meanwhile. NaN if the kernel does not report it. */
-  readonly cpuWaitMs: number;
 }
 
 /** The watcher may learn of a new address later than the client does. */
 const WATCHER_DELAY_MS = 50;
-
-const CPU_PRESSURE = '/proc/pressure/cpu';
-
-function totalCpuWaitMs(): number {
-  const pressure = existsSync(CPU_PRESSURE) ? readFileSync(CPU_PRESSURE, 'utf8') : '';
-  return Number(/^some .*total=(\d+)/.exec(pressure)?.[1]) / 1000;
-}
 
 /** Cuts the power of the node that has the virtual IP, or hangs it, and waits until another node replies for it. */
 export function crash(
@@ -32,11 +22,10 @@ export function crash(
   fault: 'powerOff' | 'hang' = 'powerOff',
 ): Promise<Failover> {
   return whilePinging(cluster.network, async (pinger) => {
-    const waitedMs = totalCpuWaitMs();
     const crashedMs = Date.now();
     await cluster[fault](victim);
     const { node: successor, atMs: addedMs } = await cluster.watcher.takeover(victim, crashedMs);
     const repliedMs = await pinger.firstReply(Math.max(crashedMs + 1, addedMs - WATCHER_DELAY_MS));
-    return { successor, crashedMs, addedMs, repliedMs, cpuWaitMs: totalCpuWaitMs() - waitedMs };
+    return { successor, crashedMs, addedMs, repliedMs };
   });
 }
