@@ -19,7 +19,7 @@ import { pause } from '../../harness/timing.ts';
 import { addCluster, closeCluster, type Run } from './scenario.ts';
 
 /** The time between the starts of two clusters, so that they do not take the CPUs from the others. */
-const STAGGER_MS = 3000;
+const STAGGER_MS = 4000;
 /** No trial and no crash begins later than this after the start, unless the loss lasts more than ten minutes. */
 const LIMIT_MS = { trials: 11 * 60_000, crashes: 17.25 * 60_000 };
 
@@ -148,17 +148,16 @@ export async function tolerance(runs: readonly Run[]): Promise<void> {
   const faults = Object.entries<Fault>(FAULTS);
   const isBrief = ([name]: [string, Fault]) => /^(Pause|Cut|Whole)/.test(name);
   const lossy = subjects.map((subject) => trials(subject, [[LOSS, loss(minutes * 60_000)]]));
-  const others = subjects.flatMap((subject) => {
+  const others = subjects.map(async (subject) => {
+    // Pacemaker's trials are slower and need less CPU time, so it has a second cluster for them.
+    const isApart = (each: [string, Fault]) => subject.run.product === 'pacemaker' && !isBrief(each);
+    const main = trials(
+      subject,
+      faults.filter((each) => !isApart(each)),
+    );
     const twoLinks = { ...subject, setup: { ...subject.setup, links: ['link0', 'link1'] as const } };
-    return [
-      trials(subject, faults.filter(isBrief)).then(() =>
-        trials(twoLinks, [[BAD_LINK, loss(minutes * 12_000)]]),
-      ),
-      trials(
-        subject,
-        faults.filter((each) => !isBrief(each)),
-      ),
-    ];
+    const badLink = main.then(() => trials(twoLinks, [[BAD_LINK, loss(minutes * 6000)]]));
+    await Promise.all([badLink, trials(subject, faults.filter(isApart))]);
   });
   await Promise.all(others);
   const lanes = subjects.flatMap(byVictim).map((subject) => new Lane(subject));

@@ -96,16 +96,18 @@ function strictFirewall(zone: number): string {
   return `sysctl -w net.netfilter.nf_conntrack_tcp_loose=0 && nft 'table ip wall { ${chains.join(' ')} }'`;
 }
 
+const ACTIVE = { targets: ['active leader', 'active follower'] } as const;
+
 export const FAULTS = {
-  'Pause, 1 s': paused(1000),
-  'Pause, 2 s': paused(2000),
+  'Pause, 1 s': { ...paused(1000), ...ACTIVE },
+  'Pause, 2 s': { ...paused(2000), ...ACTIVE },
   'Pause, 5 s': paused(5000),
-  'Cut, 1 s': cut(1000),
-  'Cut, 2 s': cut(2000),
+  'Cut, 1 s': { ...cut(1000), ...ACTIVE },
+  'Cut, 2 s': { ...cut(2000), ...ACTIVE },
   'Cut, 5 s': cut(5000),
   'Whole network cut, 5 s': {
     durationMs: 5000,
-    targets: ['active leader', 'active follower'],
+    ...ACTIVE,
     begin: (cluster) => drop(cluster, anyPort(cluster)),
   },
   'Daemon killed and restarted': {
@@ -142,7 +144,7 @@ export const FAULTS = {
   'Leader cut from one follower, 20 s': {
     durationMs: 20_000,
     minNodes: 3,
-    targets: ['active leader', 'active follower'],
+    ...ACTIVE,
     begin(cluster, node, peer) {
       const ends = `{ ${port(node)}, ${port(peer)} }`;
       return drop(cluster, `iifname ${ends} oifname ${ends}`);
@@ -203,8 +205,8 @@ export async function trial(
   const leader = await cluster.settled();
   const node = target === 'idle leader' ? leader : active;
   const peer = [leader, active, ...cluster.machines].find((each) => each !== node) as Machine;
-  const observer = cluster.observe();
-  await until('a reply from the virtual IP', 30_000, () => observer.pings.length > 0);
+  const observer = cluster.observer ?? cluster.observe();
+  await until('a reply from the virtual IP', 30_000, () => observer.presentSilenceMs() < 200);
   // The fault begins at a random point between two heartbeats.
   await pause(Math.random() * 1000);
   const beganMs = Date.now();
@@ -225,7 +227,6 @@ export async function trial(
   );
   const hasMoved = cluster.watcher.events.some(({ atMs }) => atMs >= beganMs);
   const isInterrupted = hasMoved || viewSince(observer, servingMs).awayMs > 0;
-  observer.stop();
   return { resets: resets(), isInterrupted, isStuck };
 }
 

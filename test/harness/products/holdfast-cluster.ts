@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { writeInitialDefaults } from '../../../packages/admin/src/index.ts';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
+import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 import type { Machine } from '../namespaces/machine.ts';
 import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
 import { bmcParameters, FENCE_IPMILAN } from '../rack/bmc.ts';
@@ -147,7 +148,9 @@ export class HoldfastCluster extends ResourceCluster {
   }
 
   protected override async prefer(node: Machine): Promise<void> {
-    if (this.#preferred !== node) await this.#load([`location prefer-vip vip 100: ${node.name}`]);
+    // The command would simulate the change, and take CPU time from other clusters.
+    const location = `location prefer-vip vip 100: ${node.name}`;
+    if (this.#preferred !== node) await loadConfiguration(this.firstRunning.client, location, 'prefer');
     this.#preferred = node;
   }
 
