@@ -71,7 +71,7 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
 
   async boot(machine: Host): Promise<void> {
     const inProgress = this.#booting.get(machine);
-    if (inProgress || machine.poweredOn) return inProgress;
+    if (inProgress || machine.poweredOn || this.#closing) return inProgress;
     this.#reportPower(machine, true);
     const connect = () => this.network.connect(machine, this.machines.indexOf(machine) + 1);
     const booting = this.switchOn(machine, connect).finally(() => this.#booting.delete(machine));
