@@ -2,6 +2,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { viewSince } from '../clients/client-view.ts';
 import type { Machine } from '../namespaces/machine.ts';
+import { freeze } from '../rack/freeze.ts';
 import { CLIENT_ADDRESS } from '../rack/switch.ts';
 import { pause, until } from '../timing.ts';
 import type { HoldfastCluster } from './holdfast-cluster.ts';
@@ -36,19 +37,24 @@ export interface Fault {
   readonly minNodes?: number;
   /** The target cannot reply to clients while the fault lasts. */
   readonly freezes?: boolean;
+  /** The outcome depends on the exact duration. */
+  readonly isTimed?: boolean;
   /** A product may adapt to the fault, so that only a new cluster meets it again. */
   readonly isRemembered?: boolean;
   /** Returns the function that ends the fault. `peer` is the leader, or a follower if the leader is the target. */
   begin(cluster: ResourceCluster, node: Machine, peer: Machine): Promise<() => Promise<unknown>>;
 }
 
-/** Makes the switch drop the frames that match any of these nftables expressions. */
+/**
+ * Makes the switch drop the frames that match any of these nftables expressions. Unlike a change of its ports, this
+ * does not wait for the kernel's network lock, which other clusters can hold for seconds.
+ */
 async function drop({ network }: ResourceCluster, ...matches: string[]): Promise<() => Promise<void>> {
   const rules = matches.map((match) => `${match} counter drop;`).join(' ');
-  await network.run(
-    'nft',
-    `table bridge fault { chain c { type filter hook forward priority 0; ${rules} }; }`,
+  const chains = ['forward', 'input'].map(
+    (hook) => `chain ${hook} { type filter hook ${hook} priority 0; ${rules} };`,
   );
+  await network.run('nft', `table bridge fault { ${chains.join(' ')} }`);
   return async () => {
     const counters = await network.run('nft', 'list table bridge fault');
     await network.run('nft', 'delete table bridge fault');
@@ -56,6 +62,7 @@ async function drop({ network }: ResourceCluster, ...matches: string[]): Promise
   };
 }
 
+const bothWays = (match: string) => [`iifname ${match}`, `oifname ${match}`];
 const port = ({ name }: Machine) => `"${name}-link0"`;
 const anyPort = ({ machines }: ResourceCluster) => `iifname { ${machines.map(port).join(', ')} }`;
 
@@ -68,23 +75,19 @@ function sameBoot(node: Machine): () => boolean {
 function paused(durationMs: number): Fault {
   return {
     durationMs,
+    isTimed: true,
     freezes: true,
     async begin(cluster, node) {
       const isUp = sameBoot(node);
-      await cluster.hang(node);
-      return async () => isUp() && cluster.resume(node);
+      freeze(node.pid);
+      const end = await drop(cluster, ...bothWays(`"${node.name}-*"`));
+      return () => end().finally(() => isUp() && freeze(node.pid, 'SIGCONT'));
     },
   };
 }
 
 function cut(durationMs: number): Fault {
-  return {
-    durationMs,
-    async begin(cluster, node) {
-      await cluster.cut(node);
-      return () => cluster.heal(node);
-    },
-  };
+  return { durationMs, isTimed: true, begin: (cluster, node) => drop(cluster, ...bothWays(port(node))) };
 }
 
 /** Admits every new flow, but no TCP packet of an unknown one. A new zone has an empty table of connections. */
@@ -107,6 +110,7 @@ export const FAULTS = {
   'Cut, 5 s': cut(5000),
   'Whole network cut, 5 s': {
     durationMs: 5000,
+    isTimed: true,
     ...ACTIVE,
     begin: (cluster) => drop(cluster, anyPort(cluster)),
   },
@@ -132,10 +136,7 @@ export const FAULTS = {
     isRemembered: true,
     durationMs: 20_000,
     async begin(cluster, node, peer) {
-      const end = await drop(
-        cluster,
-        ...['iifname', 'oifname'].map((way) => `${way} ${port(node)} ip length > 1400`),
-      );
+      const end = await drop(cluster, ...bothWays(`${port(node)} ip length > 1400`));
       // The change needs a large frame even if it is compressed, and need not succeed.
       cluster.write(peer, randomBytes(2000).toString('hex')).catch(() => undefined);
       return end;
@@ -189,6 +190,9 @@ export interface Cost {
   readonly isStuck: boolean;
 }
 
+/** A silence that lasts this much longer than intended is not the fault that was to be tried. */
+const OVERRUN_MS = 400;
+
 export const NO_COST: Cost = { resets: [], isInterrupted: false, isStuck: false };
 
 /**
@@ -219,6 +223,7 @@ export async function trial(
   const end = await fault.begin(cluster, node, peer);
   await watchUntil(beganMs + fault.durationMs);
   await end();
+  const lastedMs = Date.now() - beganMs;
   const servingMs = fault.freezes && node === active ? Date.now() : beganMs;
   await watchUntil(Math.max(beganMs + watchMs, Date.now() + 3000));
   const isStuck = await recover(cluster).then(
@@ -227,6 +232,8 @@ export async function trial(
   );
   const hasMoved = cluster.watcher.events.some(({ atMs }) => atMs >= beganMs);
   const isInterrupted = hasMoved || viewSince(observer, servingMs).awayMs > 0;
+  if (fault.isTimed && lastedMs > fault.durationMs + OVERRUN_MS && (isInterrupted || resets().length > 0))
+    throw new Error(`the host was too busy to end the fault in time: it lasted ${lastedMs} ms`);
   return { resets: resets(), isInterrupted, isStuck };
 }
 

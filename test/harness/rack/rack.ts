@@ -58,15 +58,10 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     this.#reportPower(machine, false);
   }
 
-  /** Freezes all processes of a host and silences it on all networks, until it is resumed or powered off. */
+  /** Freezes all processes of a host and silences it on all networks, until it is powered off. */
   async hang(machine: Host): Promise<void> {
     freeze(machine.pid);
     await this.cut(machine, NETWORKS);
-  }
-
-  async resume(machine: Host): Promise<void> {
-    await this.heal(machine, NETWORKS);
-    freeze(machine.pid, 'SIGCONT');
   }
 
   async boot(machine: Host): Promise<void> {
