@@ -49,7 +49,10 @@ export class MembershipDriver {
       outbox.send(to, { kind: 'membership', body: message, wallMs: clock.hostTimeAt(nowMs) }, number);
       if (pledge === null) pledge = this.#parts.rollback.pledgeUpdate();
       if (pledge) outbox.send(to, pledge, number);
-      if (to === leader) outbox.send(to, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs }, number);
+      if (to === leader) {
+        const complaint = this.#context.stalledReports.complaint(this.#context);
+        outbox.send(to, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs, ...complaint }, number);
+      }
       const grant = leadership?.admissions.losses.mayExtendLease(to)
         ? this.#parts.leases.grant(to, term, contactMs)
         : undefined;
@@ -80,7 +83,7 @@ export class MembershipDriver {
   }
 
   #handleEvent(event: MembershipEvent): void {
-    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, membership, timing } = this.#context;
+    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, timing } = this.#context;
     dirtyFlags.dirty = true;
     const { type } = event;
     if (type === 'own-health-changed') {
@@ -91,7 +94,8 @@ export class MembershipDriver {
       return;
     }
     if (type === 'peer-health-changed') return;
-    if (CONTACT_LOST.has(type)) oneWayPeers.check(membership, event.peer, nowMs, timing.detectionMs);
+    if (type === 'peer-suspected' || CONTACT_LOST.has(type))
+      oneWayPeers.check(event.peer, nowMs, timing.detectionMs);
     const level = type !== 'link-down' && CONTACT_LOST.has(type) ? 'warn' : 'debug';
     outbox.log(level, type, `${event.peer}: ${type}`, { ...event });
     if (type === 'peer-suspected' || type === 'peer-silent' || type === 'peer-lost')

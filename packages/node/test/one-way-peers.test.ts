@@ -7,7 +7,7 @@ const PROBLEM = (deaf: string, leader: string) =>
   `${leader} receives heartbeats from ${deaf}, but not the reverse: ` +
   'the network between them drops either large packets';
 
-test('a node that receives nothing from the leader is reported in the status, then in the fencing reason', () => {
+test('a node that receives nothing is reported in the status, then in the fencing reason', () => {
   const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -18,17 +18,13 @@ test('a node that receives nothing from the leader is reported in the status, th
   const status = () => world.host(leader).node!.status()!;
   const isReported = () => status().warnings.some((text) => text.startsWith(PROBLEM(deaf, leader)));
   expect(isReported()).toBe(false);
-  world.cuts.add(`${leader}>${deaf}`);
-  world.run(3000);
+  world.fenceMs.power = 2000;
+  for (const name of NAMES) if (name !== deaf) world.cuts.add(`${name}>${deaf}`);
+  world.run(2500);
   expect(isReported()).toBe(true);
-  expect(world.fenceRuns).toEqual([]);
   world.run(10_000);
   expect(status().fencing.history[0]).toMatchObject({ target: deaf });
   expect(status().fencing.history[0]?.reason).toContain(PROBLEM(deaf, leader));
-  // The warning disappears a minute after the link is restored.
-  world.cuts.clear();
-  world.boot(deaf);
-  world.run(65_000);
   expect(isReported()).toBe(false);
 });
 
@@ -59,6 +55,63 @@ test('a dead node is reported as lost, not as having a one-way link', () => {
   world.run(10_000);
   expect(world.host(leader).node!.status()!.fencing.history[0]?.reason).not.toContain('MTU');
   expect(world.host(leader).node!.status()!.warnings.join()).not.toContain('MTU');
+});
+
+function startCluster() {
+  const world = new InMemoryWorld();
+  bootCluster(world, NAMES);
+  world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
+  world.run(9000);
+  const leader = world.leader()!.name;
+  /** Fails if a warning or a fencing reason on any node names a one-way path within this time. */
+  const expectNoBlame = (forMs: number) => {
+    for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += 100) {
+      world.run(100);
+      for (const name of NAMES)
+        expect(JSON.stringify(world.host(name).node?.status() ?? '')).not.toContain('MTU');
+    }
+  };
+  return { world, leader, other: NAMES.find((name) => name !== leader)!, expectNoBlame };
+}
+
+test('a one-way path that costs no node is reported for as long as it lasts', () => {
+  const { world, leader, other } = startCluster();
+  const warnings = () => world.host(leader).node!.status()!.warnings.join();
+  world.cuts.add(`${leader}>${other}`);
+  world.run(70_000);
+  expect(world.fenceRuns).toEqual([]);
+  expect(warnings()).toContain(PROBLEM(other, leader));
+  world.cuts.clear();
+  world.run(2000);
+  expect(warnings()).not.toContain('MTU');
+});
+
+test.each([700, 900])('a pause of %i ms is not a one-way path if one direction resumes late', (ms) => {
+  const { world, other, expectNoBlame } = startCluster();
+  world.pause(other);
+  world.isolate(other);
+  world.run(ms);
+  // TCP retransmits towards the paused host with a growing delay, while that host sends at once.
+  for (const name of NAMES) world.cuts.delete(`${other}>${name}`);
+  world.resume(other);
+  expectNoBlame(1500);
+  world.cuts.clear();
+  expectNoBlame(3000);
+});
+
+test.each(['crash', 'reboot', 'pause'])('an earlier one-way cut is not blamed for a %s', (fault) => {
+  const { world, leader, other, expectNoBlame } = startCluster();
+  world.cuts.add(`${leader}>${other}`);
+  world.run(2000);
+  expect(world.host(leader).node!.status()!.warnings.join()).toContain(PROBLEM(other, leader));
+  world.cuts.clear();
+  world.run(8000);
+  if (fault === 'pause') world.pause(other);
+  else world.kill(other, true);
+  if (fault === 'reboot') world.boot(other);
+  // The other nodes show the leader's last status until it publishes the next.
+  world.run(2000);
+  expectNoBlame(3000);
 });
 
 // Regression test: the node was reset every twelve seconds for as long as the network fault lasted.

@@ -6,7 +6,6 @@ import {
   type ApiResponse,
   type DaemonReport,
   type StatusReport,
-  type StatusWarning,
   statusWarning,
   warningFields,
   warningsOf,
@@ -52,6 +51,8 @@ export interface DaemonOptions {
   readonly socketGroup?: number | null;
   /** Reports to the service manager what startup is waiting for. */
   readonly notifyStatus?: (status: string) => void;
+  /** Called repeatedly with the detection timeout in force, which the cluster may change. */
+  readonly onDetectionTimeout?: (timeoutMs: number) => void;
   /** Called after a clean shutdown, with the code with which the process should exit. */
   readonly onStopped: (exitCode: number) => void;
   /** Called when the process must exit immediately. */
@@ -159,7 +160,11 @@ export class Daemon {
         metrics: this.#metrics,
         events: this.events,
         faults: this.faults,
-        onActivity: () => this.#watch.activity(),
+        onActivity: () => {
+          const { member } = this.#membership;
+          if (member) this.#options.onDetectionTimeout?.(member.timing.detectionTimeoutMs);
+          this.#watch.activity();
+        },
       },
       logger,
       ...(joinTimeoutMs === undefined ? {} : { joinTimeoutMs }),
@@ -239,13 +244,8 @@ export class Daemon {
     const member = this.#membership.running;
     const answer = await member.request(request);
     if (request.kind !== 'status' || !answer.ok) return answer;
-    const status = answer.value as StatusReport;
-    const own = member.observers.warnings();
-    // A node's own warning about its disk replaces the leader's, which cannot name the cause.
-    const explained = own.flatMap(({ code, nodes }) => (code === 'DISK_STALLED' ? nodes : []));
-    const isExplained = ({ code, nodes }: StatusWarning) =>
-      code === 'DISK_STALLED' && explained.includes(nodes[0] ?? '');
-    const warnings = [...warningsOf(status).filter((each) => !isExplained(each)), ...own];
+    const status = member.observers.completeStatus(answer.value as StatusReport);
+    const warnings = [...warningsOf(status)];
     const { problem } = this.#options.logger;
     if (problem !== undefined)
       warnings.push(
@@ -299,6 +299,7 @@ export class Daemon {
   #logAndWatch(record: LogRecord): void {
     this.#options.logger.log(record);
     this.faults.onRecord(record);
+    this.#metrics.onRecord(record);
     this.events.onRecord(record);
     // Strip the values from audit events, because a client that may watch events may not be allowed to read values.
     const isAudit = record.event === 'audit';

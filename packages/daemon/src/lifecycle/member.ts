@@ -14,6 +14,7 @@ import {
   type ImageRequest,
   type MachinesReport,
   type MemberReach,
+  type MemberTiming,
   type PageAuthority,
   type PageToken,
   type StatusReport,
@@ -101,9 +102,10 @@ export class Member implements MeasuredMember {
     const applied = () => this.configuration?.configuration;
     const runners = adapters.createRunners({ configuration, paths, logger, applied });
     this.early = new EarlyWarningMonitor({
-      heartbeatIntervalMs: configuration.heartbeatIntervalMs,
-      detectionTimeoutMs: configuration.detectionTimeoutMs,
+      detectionTimeoutMs: () => this.timing.detectionTimeoutMs,
       stateDir: paths.root,
+      links: () => this.links(),
+      nowMs: now,
       seen: () => this.seen,
       publish: (topic, payload) => this.#peers.asDriverPort().publish(topic, payload),
       raise: (facts) => this.observers.alerts.raise(facts),
@@ -130,9 +132,11 @@ export class Member implements MeasuredMember {
       logger,
       epochs: new EpochGuard(first.clusterUuid),
       onLeftBehind: options.onLeftBehind,
-      onMessage: (from, link, message) => {
+      onMessage: (from, link, message, isDatagram) => {
         const nowMs = now();
-        faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
+        // Early warnings measure the streams, whose delays a datagram would hide.
+        if (!isDatagram)
+          faults.guard('early warnings', () => this.early.onMessage(from, link, message, nowMs));
         this.#driver.feed({ kind: 'message', nowMs, wallMs: SYSTEM_CLOCK.wallMs(), from, link, message });
       },
       onGossip: (from, topic, payload) => {
@@ -181,6 +185,7 @@ export class Member implements MeasuredMember {
       onActivity: () => {
         this.observers.onActivity();
         this.#completeUpgrade();
+        transport.setTiming(this.timing);
         options.onActivity();
       },
       onConfigured: (change) => options.history.configured(change),
@@ -242,9 +247,9 @@ export class Member implements MeasuredMember {
     const transport = await options.adapters.createTransport({
       identity: options.identity,
       listen: options.configuration.links.map((link) => link.listen),
-      timing: options.configuration,
       logger: options.logger,
     });
+    transport.setTiming(options.configuration);
     const member = new Member(options, transport);
     await member.#start();
     return member;
@@ -274,6 +279,11 @@ export class Member implements MeasuredMember {
 
   get pageAuthority(): PageAuthority | undefined {
     return this.#core.pageAuthority?.();
+  }
+
+  /** The timing in force, which the cluster may have changed since the settings were read. */
+  get timing(): MemberTiming {
+    return this.#core.detectorTiming?.() ?? this.#options.configuration;
   }
 
   /** Returns the state of each link. A socket stays open long after its peer has lost power, so heartbeats decide. */
@@ -386,6 +396,8 @@ export class Member implements MeasuredMember {
     );
     await this.#transport.start({
       onMessage: (from, link, bytes) => this.#peers.receive(from, link, bytes),
+      onDatagram: (from, link, bytes) => this.#peers.receive(from, link, bytes, true),
+      onReconnect: (peer) => this.#peers.reconnected(peer),
       onGossip: (from, topic, bytes) => this.#peers.receiveGossip(from, topic, bytes),
       onRequest: (from, protocol, bytes) => this.#peerRequests.handleRequest(from, protocol, bytes),
       onLinkChange: () => this.#options.onActivity(),
