@@ -66,7 +66,7 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
 
   async boot(machine: Host): Promise<void> {
     const inProgress = this.#booting.get(machine);
-    if (inProgress || machine.poweredOn) return inProgress;
+    if (inProgress || machine.poweredOn || this.#closing) return inProgress;
     this.#reportPower(machine, true);
     const connect = () => this.network.connect(machine, this.machines.indexOf(machine) + 1);
     const booting = this.switchOn(machine, connect).finally(() => this.#booting.delete(machine));
@@ -133,6 +133,12 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   protected async switchOff(machine: Host): Promise<void> {
     await this.network.disconnect(machine);
     await machine.powerOff();
+  }
+
+  /** Resets a host as its watchdog does. */
+  protected async reset({ name }: Host): Promise<void> {
+    this.power.executed.push({ action: 'watchdog', machine: name, atMs: Date.now() });
+    await this.#cyclePower('reboot', name);
   }
 
   protected async removeFiles(): Promise<void> {
