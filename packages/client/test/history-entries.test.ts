@@ -265,6 +265,13 @@ describe('the loss of quorum', () => {
       'n3 lost quorum (no contact with n1, n2); the other nodes kept it',
     );
   });
+
+  test('is attributed to a leader that the others had replaced before it noticed', () => {
+    const replaced = event(900, 'leader-changed', { leader: 'n1', term: 3 });
+    expect(storiesOf([replaced, lost, back(3)]).flatMap(({ causes }) => causes)).toContain(
+      'n3 lost quorum (no contact with n1, n2); the other nodes kept it',
+    );
+  });
 });
 
 test('retries are folded into one entry', () => {

@@ -130,6 +130,32 @@ test('a restarted daemon attracts no resource while it seems idle', () => {
   expect(cluster.takeOperations()).toEqual([]);
 });
 
+describe('a daemon that is killed during a start', () => {
+  function interrupted(whileDown: (cluster: CrmCluster) => void): string[] {
+    const cluster = tolerant(FENCING);
+    cluster.slow.set('n3 start app', 6000);
+    cluster.load(`${service('app')}\nlocation app-home app 100: n3`, 700);
+    cluster.kill('n3', false);
+    whileDown(cluster);
+    const runs: string[] = [];
+    cluster.onRun = (host, { operation, resource }) => {
+      if (resource === 'app' && /start|stop/.test(operation)) runs.push(`${host} ${operation}`);
+    };
+    cluster.boot('n3');
+    cluster.run(5000);
+    return runs;
+  }
+
+  test('stops what a probe cannot see yet, before the service starts elsewhere', () => {
+    const runs = interrupted((cluster) => cluster.load('location app-home app 100: n1', 100));
+    expect(runs).toEqual(['n3 stop', 'n1 start']);
+  });
+
+  test('leaves it alone in maintenance', () => {
+    expect(interrupted((cluster) => cluster.maintenance(true))).toEqual([]);
+  });
+});
+
 describe('fencing that has not begun', () => {
   const DELAYED = `${FENCING} pcmk_delay_base=10s`;
 

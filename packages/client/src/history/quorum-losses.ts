@@ -39,6 +39,8 @@ export class QuorumLosses {
   /** The nodes that have started or lost quorum, and have not reached quorum since. */
   readonly #withoutQuorum = new Set<string>();
   readonly #declaredLostMs = new Map<string, number>();
+  /** The newest election of which each node has learned. */
+  readonly #elections = new Map<string, { readonly term: number; readonly atMs: number }>();
   /** The `leader-lost` events, each with the loss of quorum that its node recorded at about the same time. */
   readonly #leaderLosses: { readonly event: HistoryEvent; loss: Loss | undefined }[] = [];
   /** The position in `#leaderLosses` of each node's newest event. */
@@ -96,7 +98,13 @@ export class QuorumLosses {
     this.#withoutQuorum.add(from);
     loss.nodes.add(from);
     loss.quorateSinceMs.delete(from);
-    for (const name of fields.missing) loss.missing.add(name);
+    for (const name of fields.missing) {
+      loss.missing.add(name);
+      // The others may have replaced a leader before it notices that it is cut off.
+      const election = this.#elections.get(name);
+      if (election && election.term > fields.term && !loss.nodes.has(name) && !loss.quorateSinceMs.has(name))
+        loss.quorateSinceMs.set(name, election.atMs);
+    }
     if (isRecent(this.#declaredLostMs.get(from))) loss.hadLeader = true;
     const leaderLoss = this.#leaderLosses[this.#newestLeaderLoss.get(from) ?? -1];
     if (leaderLoss && isRecent(leaderLoss.event.atMs)) leaderLoss.loss ??= loss;
@@ -137,6 +145,7 @@ export class QuorumLosses {
     if (event.event === 'member-lost') this.#declaredLostMs.set(event.fields.node, atMs);
     if (this.#withoutQuorum.has(from)) return;
     if (event.event === 'leader-changed' && event.fields.leader === null) return;
+    if (event.event === 'leader-changed') this.#elections.set(from, { term: event.fields.term, atMs });
     for (const { missing, quorateSinceMs } of this.#open)
       if (missing.has(from) && !quorateSinceMs.has(from)) quorateSinceMs.set(from, atMs);
   }

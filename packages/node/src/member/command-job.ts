@@ -1,7 +1,7 @@
-import type { GraphAction } from '@holdfast/model';
+import { type GraphAction, OCF } from '@holdfast/model';
 import type { Command } from '@holdfast/protocol';
 import { transitionKey } from '../transition-key.ts';
-import type { Job } from './resource-slot.ts';
+import type { Job, ResourceSlot } from './resource-slot.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
@@ -10,6 +10,17 @@ export function localJob(action: GraphAction, timeoutMs: number, targetRc: numbe
   const { operation } = action;
   const key = transitionKey({ action: 0, transition: 0, targetRc, term: 0 });
   return { action, operation, intervalMs: 0, timeoutMs, targetRc, token: null, transitionKey: key };
+}
+
+/** Creates a stop or demotion that this node runs on its own initiative, with the attributes of the last action. */
+export function localStopJob(
+  { id, lastAction }: ResourceSlot,
+  operation: 'stop' | 'demote',
+  timeoutMs: number,
+): Job {
+  const attributes = { ...lastAction.attributes, CRM_meta_timeout: String(timeoutMs) };
+  const action = { ...lastAction, id: 0, operation, operationKey: `${id}_${operation}_0`, attributes };
+  return localJob(action, timeoutMs, OCF.ok);
 }
 
 /** Creates the job for a command, parsing its numeric attributes and filling in defaults. */

@@ -98,6 +98,11 @@ export class LocalMember implements MemberFacts {
     return Number.isInteger(value) ? value : 0;
   }
 
+  ownStopTimeoutMs(instance: string): number | undefined {
+    const context = this.#context;
+    return context.autonomy.mayStop(instance) ? stopOrDemoteTimeoutMs(context, instance, 'stop') : undefined;
+  }
+
   isConfigured(instance: string): boolean {
     return this.#context.replica.facts.definitionOf(holdingSubject(instance).resource) !== undefined;
   }

@@ -11,6 +11,8 @@ export interface MemberFacts {
   notGranted(action: GraphAction): string | null;
   /** Returns true if the log shows a grant of this resource to any incarnation on this boot of the host. */
   mayHold(resource: string): boolean;
+  /** Returns the timeout of a stop on this node's own initiative, or undefined if maintenance forbids one (rule 21). */
+  ownStopTimeoutMs(instance: string): number | undefined;
   /** Returns false for an instance of a resource that was deleted or renamed. */
   isConfigured(instance: string): boolean;
   /** Returns true if a failed migration of this instance is followed by a probe. It needs an ownership record. */

@@ -1,11 +1,11 @@
-import { type GraphAction, hasFailed, holdingSubject, OCF, OP_STATUS } from '@holdfast/model';
+import { hasFailed, holdingSubject, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Command } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
 import { ChangeLog } from './change-log.ts';
 import { CommandIntake } from './command-intake.ts';
-import { localJob, makeJob } from './command-job.ts';
+import { localJob, localStopJob, makeJob } from './command-job.ts';
 import { declaredFailure } from './declared-failure.ts';
 import { agentResultOf, runDevice } from './device-operations.ts';
 import {
@@ -181,15 +181,7 @@ export class OperationExecutor {
   /** Stops or demotes a resource on this node's own initiative (rule 15). */
   runLocally(resource: string, operation: 'stop' | 'demote', timeoutMs: number, wallMs: number): void {
     const slot = this.slots.toStop(resource);
-    if (!slot) return;
-    const action: GraphAction = {
-      ...slot.lastAction,
-      id: 0,
-      operation,
-      operationKey: `${resource}_${operation}_0`,
-      attributes: { ...slot.lastAction.attributes, CRM_meta_timeout: String(timeoutMs) },
-    };
-    this.#enqueue(slot, localJob(action, timeoutMs, OCF.ok), wallMs);
+    if (slot) this.#enqueue(slot, localStopJob(slot, operation, timeoutMs), wallMs);
   }
 
   /**
@@ -360,6 +352,7 @@ export class OperationExecutor {
       return;
     }
     slot.explainExit(running, result);
+    if (this.#stopsRemains(slot, job, result, wallSeconds * 1000)) return;
     if (this.#isGone(slot, job, result) && !slot.isNamedBy(job.action)) {
       // The instance started here is gone, but one with the current configuration may exist, so probe again.
       this.slots.reset(slot, job.action.resource!);
@@ -399,6 +392,20 @@ export class OperationExecutor {
     }
     if (recurring && job.intervalMs > 0)
       recurring.reported = { rcCode: result.rcCode, opStatus: result.opStatus };
+  }
+
+  /**
+   * Follows the first probe of an inherited instance with a stop and another probe, if it finds nothing. The earlier
+   * daemon may have died during a start or stop, and a probe can miss a service that is half way through either.
+   */
+  #stopsRemains(slot: ResourceSlot, job: Job, result: AgentResult, wallMs: number): boolean {
+    const isMissing = slot.isInherited && isProbe(job) && reportsStopped(job, result);
+    if (result.opStatus === OP_STATUS.done) slot.isInherited = false;
+    const timeoutMs = isMissing ? this.#facts.ownStopTimeoutMs(slot.id) : undefined;
+    if (timeoutMs === undefined) return false;
+    slot.queue.unshift(job);
+    this.runLocally(slot.id, 'stop', timeoutMs, wallMs);
+    return true;
   }
 
   #logOperation({ id: resource }: ResourceSlot, job: Job, result: AgentResult): void {

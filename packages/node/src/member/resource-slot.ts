@@ -88,6 +88,8 @@ export class ResourceSlot {
   hasStuckStart = false;
   /** The instance started or found here, until confirmed stopped. Later operations use its parameters (rule 20). */
   instance: StartedInstance | undefined;
+  /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
+  isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
   belongedToOtherName = false;
   /** Whether the resource was stopped and the following start could not be executed, so there is nothing to stop. */

@@ -62,6 +62,7 @@ export class ResourceSlots {
     const known = agents.of(slot.history.resource);
     if (known) slot.history.complete(known);
     if (unproven) slot.activeSince = unproven.activeSince;
+    slot.isInherited = unproven ? unproven.isInherited : slot.instance !== undefined;
     this.#unproven.delete(slot.id);
     this.#slots.set(slot.id, slot);
     // The leader may not know of the removal yet, and the next operation may leave no record, so report a change.
