@@ -40,6 +40,7 @@ class ExecutorHarness {
       monitorRetries: () => this.retries,
       checksMigration: () => false,
       isConfigured: () => true,
+      ownStopTimeoutMs: () => undefined,
       mayHold: () => false,
       notGranted: () => null,
       get appliedIndex() {

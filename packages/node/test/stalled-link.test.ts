@@ -36,6 +36,18 @@ test.each([
   expect([world.fenceRuns, world.leader()?.name]).toEqual([[], leader]);
 });
 
+test('the resources of a node whose reports are stuck are not shown as running', () => {
+  const { world, leader } = start(['n1', 'n2', 'n3']);
+  const [node] = world.where('web');
+  expect(node).not.toBe(leader);
+  world.encode = ({ name }, envelope) =>
+    name === node ? (livenessPartsOf(envelope) ?? { ...envelope, parts: [] }) : envelope;
+  world.host(node!).active.delete('web');
+  world.run(20_000);
+  const { resources } = world.host(leader).node!.status()!;
+  expect(resources.find(({ id }) => id === 'web')?.role).toBe('Unknown');
+});
+
 test('a follower whose reports do not arrive is named, although it stores every entry', () => {
   const { world, leader, follower, stalls } = start(['n1', 'n2', 'n3']);
   const passes = ({ kind }: PeerMessage) => kind !== 'report';

@@ -76,7 +76,7 @@ describe('a node that stays silent', () => {
     const { resources } = cluster.host('n2').node!.status()!;
     expect(resources.find(({ id }) => id === 'app')).toMatchObject({
       role: 'Unknown',
-      reason: `no response from ${node}, where it may still be running`,
+      reason: `no report from ${node}, where it may still be running`,
     });
   });
 

@@ -74,7 +74,7 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
       (name): Finding => ({
         level: 'advice',
         subject,
-        text: `${name} did not report its host details: it runs version 0.1.0, or is overloaded`,
+        text: `${name} did not report its host details: it runs version 0.1.0, is overloaded, or has a stalled link`,
         action: 'upgrade the nodes, one at a time',
       }),
     );

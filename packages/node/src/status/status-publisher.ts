@@ -44,6 +44,7 @@ export class StatusPublisher {
   /** The step in which a report was deferred in favour of other outgoing messages. */
   #deferredInStep: number | undefined;
   #index = -1;
+  #unreached = 0;
   #resources = 0;
   /** The leader's applied index when it last responded to a request from this node. */
   #answeredIndex = 0;
@@ -149,8 +150,11 @@ export class StatusPublisher {
     }
     const { nowMs, replica } = this.#context;
     const { outbox, publish } = this.#sources;
-    if (replica.appliedIndex !== this.#index) {
+    // The log does not record that a node has fallen silent, or is back.
+    const { unreached } = this.#context.membership;
+    if (replica.appliedIndex !== this.#index || unreached !== this.#unreached) {
       this.#index = replica.appliedIndex;
+      this.#unreached = unreached;
       this.markChanged();
     }
     const { step } = outbox;

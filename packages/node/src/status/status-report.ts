@@ -142,7 +142,10 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   const drbd =
     leadership &&
     boundaries.attempt('the status of DRBD', () => drbdHealth(context, leadership.reports, resources));
-  const unreachable = base.nodes.flatMap(({ name, state }) => (state === 'unknown' ? name : []));
+  const isUnheard = ({ name, state }: NodeReport) =>
+    state === 'unknown' ||
+    (state === 'online' && context.stalledReports.sinceMs(context, name) !== undefined);
+  const unreachable = base.nodes.filter(isUnheard).map(({ name }) => name);
   const shown = resources.map((each) =>
     withAwaitedTicket(
       withMissingPrimary(
@@ -201,7 +204,7 @@ function unlessUnreachable(resource: ResourceReport, unreachable: readonly strin
   const isUnreported = resource.nodes.length === 0 || resource.lacksPromoted === true;
   const needed = promoted.length > 0 ? promoted : isUnreported ? (resource.mayRunOn ?? []) : resource.nodes;
   if (needed.length === 0 || !needed.every((name) => unreachable.includes(name))) return resource;
-  const reason = `no response from ${needed.join(', ')}, where it may still be running`;
+  const reason = `no report from ${needed.join(', ')}, where it may still be running`;
   return { ...resource, role: 'Unknown', reason };
 }
 

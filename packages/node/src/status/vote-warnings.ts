@@ -135,7 +135,7 @@ export function stalledLinkWarning({ options }: StatusView, name: string, since:
   return statusWarning(
     'LINK_STALLED',
     `${name} answers heartbeats, but larger messages between it and ${options.name} have not got through since ` +
-      `${since}: resources on that node keep running, but no others are started there. ` +
+      `${since}: resources on that node are left alone, even if they fail, and no others are started there. ` +
       'Check that the MTU is the same along the whole path.',
     { nodes: [name] },
   );
