@@ -48,9 +48,10 @@ export function electByForgottenVote(restartsBetween: number): ForgottenVote {
   for (let write = 0; write < 10; write++) {
     const attribute = { kind: 'attribute', node: leader, name: `x${write}`, value: '1' } as const;
     world.request(leader, { ...attribute, lifetime: 'forever', origin: 'test' }, () => undefined);
-    run.run(300);
+    run.run(20);
   }
-  run.run(3000);
+  // Any later, the leader would hand over to the follower that reaches both.
+  run.run(900);
   kill(leader);
   kill(forgetful);
   host.disk.restore(copy);

@@ -17,6 +17,7 @@ import { FenceScheduler } from '../../packages/fencing/src/fence-scheduler.ts';
 import { ConfigurationFacts } from '../../packages/model/src/configuration/configuration-facts.ts';
 import { TieBreak } from '../../packages/node/src/authority/tie-break.ts';
 import { RollbackDetector } from '../../packages/node/src/incarnations/rollback-detector.ts';
+import { LeaderPlacement } from '../../packages/node/src/leader/leader-placement.ts';
 import { RebootLoops } from '../../packages/node/src/leader/members/reboot-loops.ts';
 import { MigrationTargets } from '../../packages/node/src/leader/ownership/migration-targets.ts';
 import { OwnershipTracker } from '../../packages/node/src/leader/ownership/ownership-tracker.ts';
@@ -180,6 +181,8 @@ describe('the checkers catch a node that breaks a rule', () => {
 
   it('rules 11 and 15: a live migration starts before its target knows of it', LONG, () => {
     const seeds = [4, 5, 8];
+    // The source, which reaches the target, would otherwise become the leader and tell it.
+    replace(LeaderPlacement.prototype, 'advance', () => undefined);
     expect(seeds.flatMap((seed) => migrateToPartitionedNode(seed))).toEqual([]);
     replace(MigrationTargets.prototype, 'isAnnounced', () => true);
     expect(seeds.flatMap((seed) => migrateToPartitionedNode(seed))).toContain('S10-proof');
