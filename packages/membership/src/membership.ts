@@ -21,6 +21,9 @@ import { answerUnmonitored } from './unmonitored.ts';
 /** Fraction of the interval by which a heartbeat is delayed so that it can be coalesced; exceeds network jitter. */
 const coalesceSlackFraction = 1 / 8;
 
+/** Longer than a node that starts needs to connect to all others, and shorter than the wait after a network outage. */
+const REACH_SETTLING_MS = 3000;
+
 /** A peer to monitor, and the names of the links to it. */
 export interface PeerDefinition {
   readonly name: string;
@@ -39,6 +42,8 @@ export interface PeerDefinition {
 export class Membership {
   readonly #core: Core;
   #given: MembershipOptions;
+  /** The number of unreached peers in this node's heartbeats, and since when. */
+  #announced = { count: 0, sinceMs: Number.NEGATIVE_INFINITY };
 
   /** @param random seeded generator of numbers in [0, 1), used to choose peers for indirect probes */
   constructor(
@@ -114,12 +119,30 @@ export class Membership {
     return directContactMs(peer, options.intervalMs) + options.toleranceMs;
   }
 
-  /** The number of peers that this node does not reach directly. */
+  /** The number of peers that this node does not reach directly. A peer that is back counts as reached at once. */
   get unreached(): number {
+    const { peers, options, nowMs } = this.#core;
     let count = 0;
-    for (const { state } of this.#core.peers.values())
-      if (state !== 'alive' && state !== 'suspected') count++;
+    for (const peer of peers.values()) {
+      if (peer.state === 'alive' || peer.state === 'suspected') continue;
+      if (nowMs - provenContactMs(peer, options.intervalMs) >= options.timeoutMs) count++;
+    }
     return count;
+  }
+
+  /**
+   * Returns how many more nodes a live peer misses than this node; negative if it misses fewer. The result is 0 until
+   * both numbers have settled, because nodes do not notice a loss or a return at the same time.
+   */
+  reachDeficit(name: string): number {
+    const { peers, options, nowMs } = this.#core;
+    const peer = peers.get(name);
+    const { count, sinceMs } = this.#announced;
+    if (peer?.state !== 'alive' || peer.unreached === count) return 0;
+    const settlingMs = Math.max(REACH_SETTLING_MS, 2 * options.intervalMs);
+    return nowMs - Math.max(sinceMs, peer.unreachedSinceMs, peer.aliveSinceMs) < settlingMs
+      ? 0
+      : peer.unreached - count;
   }
 
   /** Advances time. Call it at `nextDeadlineMs()`; a much later call is treated as a pause of this node. */
@@ -270,6 +293,7 @@ export class Membership {
     const { incarnation } = core.options;
     const { health } = core.ownHealth;
     const { unreached } = this;
+    if (unreached !== this.#announced.count) this.#announced = { count: unreached, sinceMs: core.nowMs };
     for (const peer of core.peers.values()) {
       if (peer.state === 'left') continue;
       for (const link of peer.links) {

@@ -56,6 +56,7 @@ export interface Peer {
   restartedMs: number;
   /** The number of nodes that the peer does not reach directly. */
   unreached: number;
+  unreachedSinceMs: number;
 }
 
 export function newPeer(name: string, links: readonly string[], nowMs: number): Peer {
@@ -84,6 +85,7 @@ export function newPeer(name: string, links: readonly string[], nowMs: number): 
     restarts: 0,
     restartedMs: never,
     unreached: 0,
+    unreachedSinceMs: never,
   };
 }
 

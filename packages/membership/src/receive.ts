@@ -72,7 +72,8 @@ function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): vo
   if (message.sequence > peer.sequence) {
     updateLossRate(peer, message.sequence);
     peer.sequence = message.sequence;
-    peer.unreached = message.unreached ?? 0;
+    const { unreached = 0 } = message;
+    if (unreached !== peer.unreached) Object.assign(peer, { unreached, unreachedSinceMs: core.nowMs });
     noteAlive(core, peer, message.sequence);
   }
   evaluatePeer(core, peer);

@@ -191,6 +191,39 @@ describe('a broken path between the leader and a follower', () => {
     expect([cluster.fenceRuns, resets(cluster), cluster.takeOperations()]).toEqual([[], [], []]);
   });
 
+  test('is reported instead of a forecast that would not hold', () => {
+    const cluster = tolerant(FENCING);
+    cluster.forecaster = () => [];
+    cluster.cut('n1', 'n2');
+    cluster.run(10_000);
+    const paths = () => cluster.status().warningDetails?.filter(({ code }) => code === 'PATH_DOWN');
+    expect([paths(), cluster.status().forecast]).toMatchObject([[{ nodes: ['n1', 'n2'] }], undefined]);
+    cluster.cuts.clear();
+    cluster.run(10_000);
+    expect([paths(), cluster.status().forecast?.length]).toEqual([[], 3]);
+  });
+
+  test('costs no node when the voter that reaches both returns', () => {
+    const cluster = tolerant(FENCING);
+    cluster.cut('n1', 'n2');
+    cluster.run(10_000);
+    cluster.kill('n3', true);
+    cluster.run(25_000);
+    cluster.boot('n3');
+    cluster.run(30_000);
+    expect([cluster.fenceRuns, cluster.takeOperations(), cluster.leader()?.name]).toEqual([[], [], 'n3']);
+  });
+
+  test('does not keep out a node that has rebooted behind it', () => {
+    const cluster = tolerant(FENCING);
+    cluster.kill('n3', true);
+    cluster.run(10_000);
+    cluster.cut('n1', 'n3');
+    cluster.boot('n3');
+    cluster.run(15_000);
+    expect(cluster.status().nodes.map(({ state }) => state)).toEqual(['online', 'online', 'online']);
+  });
+
   test('costs a node if no voter reaches all', () => {
     const cluster = tolerant(FENCING, ['n1', 'n2', 'n3', 'n4']);
     cluster.cut('n1', 'n2');

@@ -28,6 +28,7 @@ export const WARNING_LEVELS = {
   DAEMON_EXITED: 'warning',
   STORE_OUTDATED: 'warning',
   ONE_WAY_LINK: 'warning',
+  PATH_DOWN: 'warning',
   TIMING_DIFFERS: 'warning',
   CLOCK_SKEW: 'warning',
   REPEATED_RESETS: 'warning',

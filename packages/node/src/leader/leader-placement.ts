@@ -6,13 +6,16 @@ import type { TimedPart } from '../timed-part.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { isPresent } from './members/voter-reconciler.ts';
 
+const RECHECK_MS = 500;
+
 /**
  * Moves the leadership away from a node that cannot reach a running peer, which it would otherwise have to fence. The
  * successor must miss fewer nodes than this one, so the leadership cannot circle. It may be a witness.
  */
 export class LeaderPlacement implements TimedPart {
   readonly #context: NodeContext;
-  #transferAtMs = NEVER;
+  #confirmedAtMs = NEVER;
+  #notBeforeMs = Number.NEGATIVE_INFINITY;
   #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
@@ -20,52 +23,57 @@ export class LeaderPlacement implements TimedPart {
   }
 
   advance(): void {
-    const { replica, nowMs, timing, outbox } = this.#context;
+    const { replica, membership, nowMs, timing, outbox } = this.#context;
     const { consensus, state } = replica;
     // Older nodes do not say which peers they miss.
     if (state.featureLevel < RECORDED_TIMING_LEVEL) return;
     const isWitness = findVoter(consensus.members.members, consensus.self)?.witness === true;
     if (isWitness) consensus.keepLeadership(this.#isBetterThanDataVoters(), nowMs);
-    // No event announces that a path between two other nodes has recovered.
-    this.#recheckAtMs = isWitness && replica.isLeader ? nowMs + timing.detectionMs : NEVER;
-    const cutOff = replica.isLeader ? this.#cutOffNodes() : [];
+    const isPartial = replica.isLeader && membership.unreached > 0;
+    // No event announces what the other nodes reach.
+    this.#recheckAtMs = isPartial || (isWitness && replica.isLeader) ? nowMs + RECHECK_MS : NEVER;
+    const cutOff = isPartial ? this.#countCutOff() : 0;
     // The other voters notice a broken path of their own at the same time, and need a heartbeat to say so.
-    const nextMs = nowMs + 2 * timing.heartbeatMs;
-    this.#transferAtMs = cutOff.length === 0 ? NEVER : Math.min(this.#transferAtMs, nextMs);
-    if (nowMs < this.#transferAtMs) return;
-    this.#transferAtMs = nextMs;
-    const successor = this.#findSuccessor(cutOff.length);
+    this.#confirmedAtMs =
+      cutOff === 0 ? NEVER : Math.min(this.#confirmedAtMs, nowMs + 2 * timing.heartbeatMs);
+    if (nowMs < this.#confirmedAtMs) this.#recheckAtMs = Math.min(this.#recheckAtMs, this.#confirmedAtMs);
+    if (!isPartial || nowMs < this.#notBeforeMs) return;
+    const successor = this.#findSuccessor(nowMs < this.#confirmedAtMs ? 0 : cutOff);
     if (successor === undefined || !consensus.transferLeadership(successor, nowMs).ok) return;
     // Writes are refused during a transfer, so one that does not complete is not repeated at once.
-    this.#transferAtMs = nowMs + 2 * timing.detectionMs;
-    const text = `transferring the leadership to ${successor}, because this node cannot reach ${cutOff.join(', ')}`;
-    outbox.log('warn', 'leader-moving', text, { successor, unreachable: cutOff });
+    this.#notBeforeMs = nowMs + 2 * timing.detectionMs;
+    const text = `transferring the leadership to ${successor}, which reaches more nodes than this one`;
+    outbox.log('warn', 'leader-moving', text, { successor });
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#transferAtMs, this.#recheckAtMs);
+    return this.#recheckAtMs;
   }
 
-  /** Returns the admitted nodes that only others reach. Flap damping keeps that state after a path has recovered. */
-  #cutOffNodes(): string[] {
+  /** Counts the admitted nodes that only others reach. Flap damping keeps that state after a path has recovered. */
+  #countCutOff(): number {
     const { replica, membership, nowMs, timing } = this.#context;
-    const found: string[] = [];
-    for (const { name, status } of replica.state.members.values()) {
-      if (status !== 'admitted' || membership.stateOf(name) !== 'unreachable') continue;
-      if (nowMs - membership.contactMs(name) >= timing.detectionMs) found.push(name);
-    }
-    return found;
+    return [...replica.state.members.values()].filter(
+      ({ name, status }) =>
+        status === 'admitted' &&
+        membership.stateOf(name) === 'unreachable' &&
+        nowMs - membership.contactMs(name) >= timing.detectionMs,
+    ).length;
   }
 
+  /** Indirect probes show a new broken path quickly. One to a node that was lost meanwhile shows only in the counts. */
   #findSuccessor(cutOff: number): string | undefined {
     const { replica, membership } = this.#context;
     const { consensus, state } = replica;
+    const reachesMore = (name: string) =>
+      membership.reachDeficit(name) < 0 ||
+      (cutOff > 0 && this.#missedBy(name) <= membership.unreached - cutOff);
     const fit = consensus.members.members.voters.filter(
       ({ name }) =>
+        reachesMore(name) &&
         isPresent(this.#context, name) &&
         !state.members.get(name)?.leaving &&
-        !isDiskStalled(this.#context, name) &&
-        this.#missedBy(name) <= membership.unreached - cutOff,
+        !isDiskStalled(this.#context, name),
     );
     return (fit.find(({ witness }) => !witness) ?? fit[0])?.name;
   }

@@ -33,6 +33,7 @@ import {
   fencingWarnings,
   isStoppingAll,
   isVotePresent,
+  pathWarnings,
   stalledLinkWarning,
   tieFencings,
   voteWarnings,
@@ -126,8 +127,10 @@ export function unknownResources({ replica }: StatusView): ResourceReport[] {
 function fullReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
   const { replica, boundaries } = context;
   const base = outline(context, leadership?.reading.latest().nodes ?? new Map());
-  // Omit the forecast while the policy engine is failing, because nothing would be recovered whatever it says.
-  const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
+  const paths = leadership ? pathWarnings(context) : [];
+  // The forecast assumes a policy engine that works, and survivors that reach each other.
+  const forecast =
+    leadership?.planner.problem === undefined && paths.length === 0 ? leadership?.losses.latest() : undefined;
   const unreached = leadership?.hosts.health.unreached() ?? [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
   const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
@@ -181,6 +184,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       : null,
     ...warningFields([
       ...voteWarnings(context),
+      ...paths,
       ...(general ?? []).filter((each) => isRelevantHere(each, shown)),
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),

@@ -22,7 +22,7 @@ export interface StatusView
       | 'isDiskReady'
     >;
   };
-  readonly membership: Part<'membership', 'peer' | 'stateOf' | 'unreached'>;
+  readonly membership: Part<'membership', 'peer' | 'stateOf' | 'unreached' | 'reachDeficit'>;
   readonly clock: Part<'clock', 'readings'>;
   readonly fenceSetup: Part<'fenceSetup', 'enabled' | 'action' | 'devices'>;
   readonly maintenanceScope: Part<'maintenanceScope', 'coversNode'>;

@@ -130,6 +130,17 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
   ];
 }
 
+/** Returns the leader's warning about nodes that it reaches, but that do not reach each other. */
+export function pathWarnings({ replica, membership }: StatusView): StatusWarning[] {
+  const nodes = [...replica.state.members.keys()].filter((name) => membership.reachDeficit(name) > 0);
+  if (nodes.length === 0) return [];
+  const names = nodes.length > MAX_NAMED ? `${nodes.length} nodes` : nodes.join(' and ');
+  const text =
+    `A network path is down at ${names}, although the leader reaches all of them: a further failure may cost ` +
+    'quorum. To see the links of a node, run there: holdfast status --all';
+  return [statusWarning('PATH_DOWN', text, { nodes })];
+}
+
 /** Returns the warning about a node with which the leader exchanges only small messages. */
 export function stalledLinkWarning({ options }: StatusView, name: string, since: string): StatusWarning {
   return statusWarning(

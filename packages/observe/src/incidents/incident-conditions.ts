@@ -86,6 +86,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DRBD_STATE_UNKNOWN: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
   ONE_WAY_LINK: 'warning',
+  PATH_DOWN: 'warning',
   WITNESS_OBJECT_UNUSABLE: 'warning',
   WITNESS_OBJECT_VANISHED: 'warning',
   ALERT_UNDELIVERED: 'warning',
