@@ -87,7 +87,11 @@ export function requestVotes(core: Core): void {
 function countPreVotes(core: Core): void {
   const result = quorumTally(core, (name) => core.votes.get(name));
   if (result === 'won') startElection(core, false);
-  else if (result === 'lost') setRole(core, 'follower');
+  else if (result === 'lost') {
+    // Two candidates that kept their turns could refuse each other for ever.
+    if (core.preferredCandidate?.name === core.options.self) core.preferredCandidate = undefined;
+    setRole(core, 'follower');
+  }
 }
 
 /** Increments the term and votes for itself (Raft thesis §3.4). The vote counts once on disk (rule 3). */

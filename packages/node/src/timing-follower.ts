@@ -4,15 +4,7 @@ import type { MemberTiming } from '@holdfast/protocol';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 import type { TimedPart } from './timed-part.ts';
-import { consensusOptions, deriveTiming } from './timing.ts';
-
-/**
- * Returns the tolerance in force. There is none with `unsafe-recovery`: a node then stops its resources when its lease
- * expires, so waiting for it would only prolong the outage.
- */
-export function toleranceOf({ state, facts }: Pick<NodeContext['replica'], 'state' | 'facts'>): number {
-  return state.timing.toleranceMs > 0 && !facts.value('unsafe-recovery') ? state.timing.toleranceMs : 0;
-}
+import { consensusOptions, deriveTiming, toleranceOf } from './timing.ts';
 
 /**
  * Keeps a running node's timing at what the log prescribes. The nodes apply a change at different times, so it takes

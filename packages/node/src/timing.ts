@@ -1,5 +1,5 @@
 import type { ConsensusOptions } from '@holdfast/consensus';
-import { DETECTION_TIMEOUT_MS } from '@holdfast/model';
+import { type ConfigurationFacts, DETECTION_TIMEOUT_MS } from '@holdfast/model';
 import type { MemberTiming } from '@holdfast/protocol';
 import type { ReplicatedState } from './replicated/replicated-state.ts';
 
@@ -79,10 +79,9 @@ export interface Timing {
   readonly flappingStableMs: number;
 }
 
-/** Derives a node's timeouts. A tolerance has passed when a grace period begins, and replaces as much of it. */
+/** Derives a node's timeouts. The tolerance has passed when `bootGraceMs` begins, and replaces as much of it. */
 export function deriveTiming(settings: MemberTiming, toleranceMs = 0): Timing {
   const { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs } = settings;
-  const beyondTolerance = (graceMs: number) => Math.max(0, graceMs - toleranceMs);
   return {
     heartbeatMs,
     detectionMs,
@@ -92,14 +91,22 @@ export function deriveTiming(settings: MemberTiming, toleranceMs = 0): Timing {
     requestMs: Math.max(20_000, 4 * detectionMs),
     startGraceMs: Math.max(20_000, 4 * detectionMs),
     linksReturnMs: 4000 + Math.max(1000, 2 * heartbeatMs),
-    unreachableGraceMs: beyondTolerance(5 * detectionMs),
-    bootGraceMs: beyondTolerance(Math.max(5000, 5 * detectionMs)),
+    unreachableGraceMs: 5 * detectionMs,
+    bootGraceMs: Math.max(0, Math.max(5000, 5 * detectionMs) - toleranceMs),
     followingGraceMs: 20 * detectionMs,
     settlingMs: Math.max(10_000, 10 * detectionMs),
     reportWaitMs: 3 * detectionMs,
     returningGraceMs: 10 * detectionMs,
     flappingStableMs: 45_000,
   };
+}
+
+/**
+ * Returns the tolerance in force. There is none with `unsafe-recovery`: a node then stops its resources when its lease
+ * expires, so waiting for it would only prolong the outage.
+ */
+export function toleranceOf({ state, facts }: { state: ReplicatedState; facts: ConfigurationFacts }): number {
+  return state.timing.toleranceMs > 0 && !facts.value('unsafe-recovery') ? state.timing.toleranceMs : 0;
 }
 
 /** Returns the options of a node's Raft instance. */

@@ -94,9 +94,9 @@ describe('a node that stays silent', () => {
     cluster.isolate('n2');
     const tookMs = recoveryMs(cluster);
     expect(cluster.where('web')).toHaveLength(1);
-    // The lease, and twice the timeout of 8 s.
-    expect(tookMs).toBeGreaterThan(16_800);
-    expect(tookMs).toBeLessThan(18_500);
+    // The lease, and twice the timeout of 10 s.
+    expect(tookMs).toBeGreaterThan(20_800);
+    expect(tookMs).toBeLessThan(22_500);
   });
 
   test('gets no tolerance with unsafe-recovery, because it stops its service anyway', () => {

@@ -152,10 +152,12 @@ class SilenceSeries {
       'change of the timing': (host) => this.#changeTiming(host),
       ...(linkCount > 1 && { 'lossy link': () => this.#degradeLink() }),
       ...([...roles.values()].filter(({ voter }) => voter).length > 2 && {
-        'broken path': () => {
+        'broken path and a pause': (host, forMs) => {
           const leader = this.#leader();
           const path = [leader, this.#random.pick(hostNames.filter((name) => name !== leader))];
           cutFor((from, to) => path.includes(from) && path.includes(to), 20_000);
+          pause(host, forMs);
+          wait(AFTERMATH_MS);
         },
       }),
     };
@@ -211,7 +213,7 @@ class SilenceSeries {
     const silenceMs = isOff && hasDevice ? 0 : toleranceMs + 400 + 0.4 * detectionMs;
     // An election may follow the detection, and the S3 tiebreaker takes turns.
     const fencingMs = Math.max(silenceMs, detectionMs) + detectionMs + (shape === 'object' ? 15_000 : 1500);
-    const watchdogMs = hasDevice ? 0 : detectionMs + 2.3 * (silenceMs + detectionMs + 1000);
+    const watchdogMs = hasDevice ? 0 : detectionMs + 2 * (toleranceMs + 5000 + detectionMs);
     const isRecovered = () => hostNames.some((name) => name !== host && runs(name));
     this.#scenario.run(fencingMs + watchdogMs, isRecovered);
     if (world.checkers.findings.length === 0)

@@ -14,6 +14,7 @@ const RECHECK_MS = 500;
  */
 export class LeaderPlacement implements TimedPart {
   readonly #context: NodeContext;
+  #keepsLeadership = false;
   #confirmedAtMs = NEVER;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #recheckAtMs = NEVER;
@@ -28,7 +29,8 @@ export class LeaderPlacement implements TimedPart {
     // Older nodes do not say which peers they miss.
     if (state.featureLevel < RECORDED_TIMING_LEVEL) return;
     const isWitness = findVoter(consensus.members.members, consensus.self)?.witness === true;
-    if (isWitness) consensus.keepLeadership(this.#isBetterThanDataVoters(), nowMs);
+    this.#keepsLeadership = isWitness && this.#isBetterThanDataVoters();
+    consensus.keepLeadership(this.#keepsLeadership, nowMs);
     const isPartial = replica.isLeader && membership.unreached > 0;
     // No event announces what the other nodes reach.
     this.#recheckAtMs = isPartial || (isWitness && replica.isLeader) ? nowMs + RECHECK_MS : NEVER;
@@ -78,12 +80,14 @@ export class LeaderPlacement implements TimedPart {
     return (fit.find(({ witness }) => !witness) ?? fit[0])?.name;
   }
 
+  /** A node behind a broken path keeps its tolerance only while its leader is one that reached it. */
   #isBetterThanDataVoters(): boolean {
     const { replica, membership } = this.#context;
-    const present = replica.consensus.members.members.voters.filter(
-      ({ name, witness }) => !witness && membership.stateOf(name) === 'alive',
-    );
-    return present.length > 1 && present.every(({ name }) => this.#missedBy(name) > membership.unreached);
+    const data = replica.consensus.members.members.voters.filter(({ witness }) => !witness);
+    const present = data.filter(({ name }) => membership.stateOf(name) === 'alive');
+    const silent = data.filter(({ name }) => membership.stateOf(name) === 'silent').length;
+    if (!this.#keepsLeadership && present.length < 2) return false;
+    return present.every(({ name }) => this.#missedBy(name) > membership.unreached - silent);
   }
 
   #missedBy(name: string): number {

@@ -1,6 +1,7 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
+import { toleranceOf } from '../timing.ts';
 
 /** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
 const ELECTION_DETECTIONS = 3;
@@ -116,9 +117,12 @@ export class WatchdogController {
   #reconcile(): void {
     const { replica, outbox, autonomy, maintenanceScope, nowMs, wallMs } = this.#context;
     const configuredMs = replica.facts.value('fencing-watchdog-timeout');
+    // The tolerance delays the stops and the tiebreaker, for which the operator has chosen the timeout.
     // Rule 21: in maintenance the watchdog is disarmed, with the same steps as when the option is switched off.
     const wantedMs =
-      configuredMs > 0 && autonomy.maySelfFence ? Math.max(configuredMs, this.#tolerantMs()) : 0;
+      configuredMs > 0 && autonomy.maySelfFence
+        ? Math.max(configuredMs + toleranceOf(replica), this.#tolerantMs())
+        : 0;
     if (configuredMs > 0) this.#recheckAtMs = nowMs + maintenanceScope.changesAtMs - wallMs;
     if (this.#device === 'idle') {
       if (wantedMs > 0 && wantedMs !== this.#requestedMs) {
