@@ -48,6 +48,19 @@ test('the resources of a node whose reports are stuck are not shown as running',
   expect(resources.find(({ id }) => id === 'web')?.role).toBe('Unknown');
 });
 
+test('a follower that gets heartbeats but no status names the MTU itself', () => {
+  const { world, follower } = start(['n1', 'n2']);
+  const { node } = world.host(follower);
+  const step = node!.step.bind(node);
+  node!.step = (input) => (input.kind === 'gossip' ? [] : step(input));
+  const texts = () =>
+    warningsOf(node!.status()!).flatMap(({ code, text }) => (code === 'LINK_STALLED' ? text : []));
+  world.run(8000);
+  expect(texts()).toEqual([]);
+  world.run(10_000);
+  expect(texts()).toEqual([expect.stringContaining('MTU')]);
+});
+
 test('a follower whose reports do not arrive is named, although it stores every entry', () => {
   const { world, leader, follower, stalls } = start(['n1', 'n2', 'n3']);
   const passes = ({ kind }: PeerMessage) => kind !== 'report';

@@ -7,6 +7,7 @@ import type { NewestReport } from './newest-report.ts';
 import { type OwnRecords, ownResources, withLastSeen } from './own-resources.ts';
 import { statusReport, unknownResources } from './status-report.ts';
 import type { StatusView } from './status-view.ts';
+import { stalledStatusWarnings } from './vote-warnings.ts';
 
 /** Gossip topic on which the leader publishes the status. */
 export const STATUS_TOPIC = 'status';
@@ -116,10 +117,11 @@ export class StatusPublisher {
     }
     if (!received || received.term < own.term) return own;
     // The leadership moves away from a one-way path, so the leader does not know of it.
-    const oneWay = warningsOf(own).filter(({ code }) => code === 'ONE_WAY_LINK');
+    const paths = warningsOf(own).filter(({ code }) => code === 'ONE_WAY_LINK');
+    paths.push(...stalledStatusWarnings(context, ageMs));
     return {
       ...received,
-      ...(oneWay.length > 0 ? warningFields([...warningsOf(received), ...oneWay]) : {}),
+      ...(paths.length > 0 ? warningFields([...warningsOf(received), ...paths]) : {}),
       answeredBy: context.options.name,
       leader: own.leader,
       quorate: own.quorate,

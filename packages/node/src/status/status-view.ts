@@ -22,7 +22,10 @@ export interface StatusView
       | 'isDiskReady'
     >;
   };
-  readonly membership: Part<'membership', 'peer' | 'stateOf' | 'unreached' | 'reachDeficit'>;
+  readonly membership: Part<
+    'membership',
+    'peer' | 'stateOf' | 'unreached' | 'reachDeficit' | 'steadySinceMs'
+  >;
   readonly clock: Part<'clock', 'readings'>;
   readonly fenceSetup: Part<'fenceSetup', 'enabled' | 'action' | 'devices'>;
   readonly maintenanceScope: Part<'maintenanceScope', 'coversNode'>;

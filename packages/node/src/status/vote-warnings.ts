@@ -5,6 +5,8 @@ import { claimText } from './witness-object-warnings.ts';
 
 /** Time without a leader after which an election counts as stuck, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 10;
+/** Several times the interval at which the leader repeats its status. Milliseconds. */
+const STALLED_STATUS_MS = 15_000;
 /** More nodes than these are counted instead of named. */
 const MAX_NAMED = 8;
 
@@ -150,6 +152,20 @@ export function stalledLinkWarning({ options }: StatusView, name: string, since:
       'Check that the MTU is the same along the whole path.',
     { nodes: [name] },
   );
+}
+
+/** Returns a follower's warning if the leader answers heartbeats, but its far larger status has stopped arriving. */
+export function stalledStatusWarnings(
+  { replica, membership, options, nowMs }: StatusView,
+  ageMs: number | null,
+): StatusWarning[] {
+  const { leader = options.name } = replica.consensus;
+  const steadyMs = ageMs !== null && ageMs >= STALLED_STATUS_MS ? membership.steadySinceMs(leader) : nowMs;
+  if (nowMs - steadyMs < STALLED_STATUS_MS) return [];
+  const text =
+    `The leader ${leader} answers heartbeats, but its status does not reach ${options.name}. ` +
+    'Check that the MTU is the same along the whole path.';
+  return [statusWarning('LINK_STALLED', text, { nodes: [options.name] })];
 }
 
 /** Returns warnings about what the fencing configuration could not recover after a node loss. */
