@@ -395,11 +395,11 @@ export class OperationExecutor {
   }
 
   /**
-   * Follows the first probe of an inherited instance with a stop and another probe, if it finds nothing. The earlier
-   * daemon may have died during a start or stop, and a probe can miss a service that is half way through either.
+   * Follows the first probe of an inherited instance that this node still owns with a stop and another probe, if it
+   * finds nothing. The earlier daemon may have died during a start or stop, and a probe can miss such a service.
    */
   #stopsRemains(slot: ResourceSlot, job: Job, result: AgentResult, wallMs: number): boolean {
-    const isMissing = slot.isInherited && isProbe(job) && reportsStopped(job, result);
+    const isMissing = slot.isInherited && isProbe(job) && reportsStopped(job, result) && this.#mayHold(slot);
     if (result.opStatus === OP_STATUS.done) slot.isInherited = false;
     const timeoutMs = isMissing ? this.#facts.ownStopTimeoutMs(slot.id) : undefined;
     if (timeoutMs === undefined) return false;
