@@ -119,13 +119,16 @@ export class Membership {
     return directContactMs(peer, options.intervalMs) + options.toleranceMs;
   }
 
-  /** The number of peers that this node does not reach directly. A peer that is back counts as reached at once. */
+  /**
+   * The number of peers that this node does not reach directly. A peer that is back counts as reached once contact has
+   * been steady for one return window, however long flap damping lasts, which differs from node to node.
+   */
   get unreached(): number {
     const { peers, options, nowMs } = this.#core;
     let count = 0;
     for (const peer of peers.values()) {
       if (peer.state === 'alive' || peer.state === 'suspected') continue;
-      if (nowMs - provenContactMs(peer, options.intervalMs) >= options.timeoutMs) count++;
+      if (peer.health === 'lossy' || nowMs - this.steadySinceMs(peer.name) < options.returnWindowMs) count++;
     }
     return count;
   }
