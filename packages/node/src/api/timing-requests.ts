@@ -1,9 +1,9 @@
 import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
 import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
-import { isPresent } from '../leader/members/voter-reconciler.ts';
 import type { NodeContext } from '../node-context.ts';
 import { nodesWithOtherTiming } from '../replicated/cluster-timing.ts';
 import { isDiskStalled } from '../stalled-disks.ts';
+import { isVotePresent } from '../status/vote-warnings.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { refusal } from './refusal.ts';
@@ -82,7 +82,7 @@ export class TimingRequests {
       ({ name, status }) =>
         status === 'admitted' &&
         name !== consensus.self &&
-        (!isPresent(this.#context, name) || isDiskStalled(this.#context, name)),
+        (!isVotePresent(this.#context, name) || isDiskStalled(this.#context, name)),
     );
     return absent && `${absent.name} does not respond`;
   }
