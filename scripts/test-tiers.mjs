@@ -17,6 +17,7 @@ const PURE = [
   'dlm',
   'fencing',
   'formats',
+  'health',
   'importers',
   'membership',
   'model',

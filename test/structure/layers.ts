@@ -13,7 +13,9 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   transition: ['model', 'ports'],
   fencing: ['model', 'ports'],
   dlm: ['model', 'protocol'],
+  health: ['model', 'protocol'],
   node: [
+    'health',
     'dlm',
     'model',
     'formats',
@@ -31,7 +33,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   transport: ['model', 'ports', 'protocol'],
   executor: ['model', 'formats', 'ports'],
   'agent-sdk': ['files', 'model', 'formats'],
-  client: ['protocol', 'model'],
+  client: ['health', 'protocol', 'model'],
   access: ['formats', 'model', 'protocol'],
   'pacemaker-tools': [
     'access',
@@ -43,7 +45,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'protocol',
     'simulate',
   ],
-  admin: ['client', 'files', 'formats', 'model', 'policy-engine', 'simulate'],
+  admin: ['client', 'files', 'formats', 'health', 'model', 'policy-engine', 'simulate'],
   'crmsh-pcs': ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
   lab: ['admin', 'client', 'files', 'formats', 'model'],
   importers: ['formats', 'model'],
@@ -51,6 +53,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'client',
     'files',
     'formats',
+    'health',
     'model',
     'node',
     'pacemaker-tools',
@@ -74,7 +77,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'store',
     'transport',
   ],
-  dashboard: ['admin', 'client', 'files', 'formats', 'model', 'simulate'],
+  dashboard: ['admin', 'client', 'files', 'formats', 'health', 'model', 'simulate'],
   cli: [
     'admin',
     'client',
@@ -101,7 +104,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fencing',
     // The simulated operator edits the configuration and reads the status with the command line's code.
     'formats',
-    'client',
+    'health',
   ],
 };
 
@@ -117,6 +120,7 @@ export const PURE_PACKAGES = [
   'transition',
   'fencing',
   'dlm',
+  'health',
   'node',
   'simulate',
   'importers',

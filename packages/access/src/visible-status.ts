@@ -142,8 +142,9 @@ class StatusView {
     const resources = warning.resources.filter((id) => this.seesResource(id));
     if (resources.length === 0 && warning.resources.length > 0) return [];
     const subjects = { resources, nodes: warning.nodes.filter((name) => this.seesNode(name)) };
-    if (this.mentionsHidden([warning.text, cause]))
-      return [{ ...warning, ...subjects, text: `${warning.code}: ${HIDDEN_TEXT}.` }];
+    const { code, level, text } = warning;
+    if (this.mentionsHidden([text, cause]))
+      return [{ code, level, ...subjects, text: `${code}: ${HIDDEN_TEXT}.` }];
     return [{ ...warning, ...subjects, ...(cause !== undefined && { cause }) }];
   }
 

@@ -100,23 +100,22 @@ describe('the brief status', () => {
       ]),
     });
     expect(text).toMatchInlineSnapshot(`
-      "7 of 8 resources are not running.
+      "7 of 8 resources are not running: db, r1, r2 and 4 more.
 
       ! n3 is lost and not fenced since 14:07:50 (2 min)
           resources may still be running there, and stay blocked
           until fencing is confirmed
           > holdfast node confirm n3 --help
       ! db is not running since 14:07:50 (2 min)
-          monitor failed on n1: not running (fail count 3). n1:
-          fail count has reached migration-threshold; n2: banned
-          by loc-7
+          monitor failed on n1: not running (fail count 3); n2:
+          banned by loc-7
           > holdfast resource cleanup db
       ! r1, r2, r3 and 3 more are blocked since 14:07:50 (2 min)
           it may still be running on a lost node that has not been
           fenced
           > holdfast resource why r1
       ! ip failed on n2 at 14:07:50 (2 min)
-          start failed on n2: error, no such device
+          no such device (start failed on n2)
           > holdfast resource cleanup ip
       - The cluster has only two voters: if one is lost, the other
         must fence it to continue. Add a witness.
@@ -141,8 +140,8 @@ describe('the brief status', () => {
       "NO QUORUM: n1 cannot start resources; 1 resource is still
       running on it.
 
-      ! 1 of 3 votes present, 2 needed: no contact with n2, n3.
-          if the missing nodes are permanently lost
+      ! 1 of 3 votes present, 2 needed: no contact with n2, n3. If
+        the missing nodes are permanently lost:
           > holdfast cluster recover --help
 
       1 of 3 nodes online: n1
@@ -152,6 +151,7 @@ describe('the brief status', () => {
   });
 
   test('suggests a command on its own line when one of two voters is left', () => {
+    const confirm = 'node confirm n2 --powered-off --reason TEXT'.split(' ');
     const since = new Date(NOW_MS - 8000).toISOString();
     const text = brief({
       nodes: [node('n1', { state: 'pending' }), node('n2', { state: 'unknown' })],
@@ -166,10 +166,9 @@ describe('the brief status', () => {
           `1 of 2 votes, no quorum since ${since}: this node keeps its resources running but starts no others ` +
             'until n2 rejoins or is fenced.',
         ),
-        statusWarning(
-          'FENCING_UNCONFIRMED',
-          'If you have verified that n2 is powered off: holdfast node confirm n2 --powered-off --reason TEXT',
-        ),
+        statusWarning('FENCING_UNCONFIRMED', 'n2 has not been fenced.', {
+          remedy: { precondition: 'If you have verified that n2 is powered off', arguments: confirm },
+        }),
       ]),
     });
     expect(text).toMatchInlineSnapshot(`
@@ -180,7 +179,8 @@ describe('the brief status', () => {
         keeps its resources running but starts no others until n2
         rejoins or is fenced.
       ! n1 is not ready yet
-      ! If you have verified that n2 is powered off:
+      ! n2 has not been fenced. If you have verified that n2 is
+        powered off:
           > holdfast node confirm n2 --powered-off --reason TEXT
 
       0 of 2 nodes online
@@ -275,7 +275,7 @@ describe('a degraded cluster is not reported as healthy', () => {
     const web = resource('web', { nodes: ['n1', 'n2'], missing, sinceMs: NOW_MS - 130_000 });
     expect(check({ resources: [web] })).toEqual(['CRITICAL: web:2 is not running.', 2, false]);
     const text = brief({ resources: [resource('ip'), web] });
-    expect(text).toContain('1 of 2 resources has a problem.');
+    expect(text).toContain('1 of 2 resources has a problem: web.');
     expect(text).toContain('web:2 is not running since 14:07:50 (2 min)');
     expect(text).toContain('n1, n2: the node cannot run any more instances\n    > holdfast resource why web');
   });
@@ -331,15 +331,14 @@ describe('a degraded cluster is not reported as healthy', () => {
       reason: 'n1: the resource is not assigned to any node',
     };
     const resources = [resource('power', { ...stopped, agent: 'stonith:x' }), resource('web', stopped)];
-    const warnings = [
-      'All resources are kept stopped (x). To let them start: holdfast configure property x=false',
-    ];
+    const remedy = { purpose: 'To let them start', arguments: ['configure', 'property', 'x=false'] };
+    const warned = warningFields([statusWarning('ALL_RESOURCES_STOPPED', 'All are stopped.', { remedy })]);
     const forecast = ['n1', 'n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
-    const text = brief({ resources, warnings, forecast });
-    expect(text).toContain('1 of 1 resource is not running.\n');
+    const text = brief({ resources, ...warned, forecast });
+    expect(text).toContain('1 of 1 resource is not running: web.\n');
     expect(text.match(/^!/gm)).toHaveLength(1);
     expect(text).toContain('> holdfast configure property x=false');
-    expect(check({ resources, warnings })[1]).toBe(2);
+    expect(check({ resources, ...warned })[1]).toBe(2);
   });
 
   test('the forecast does not claim full redundancy when a service already has a problem', () => {
@@ -350,7 +349,7 @@ describe('a degraded cluster is not reported as healthy', () => {
     const db = resource('db', { role: 'Unpromoted', nodes: ['n2', 'n3'], lacksPromoted: true });
     const text = brief({ forecast, resources: [resource('ip'), db] }).replaceAll('\n', ' ');
     expect(text).toContain(
-      '1 of 2 resources has a problem. The other resources would survive the failure of any 1 of 3 nodes.',
+      '1 of 2 resources has a problem: db. The other resources would survive the failure of any 1 of 3 nodes.',
     );
   });
 
@@ -373,8 +372,8 @@ describe('a degraded cluster is not reported as healthy', () => {
 
   test('the forecast for several services gives the reason of the one that the others depend on', () => {
     const stops = [
-      { resource: 'db', reason: 'n1: the node is offline; n2: banned by loc-7' },
-      { resource: 'ip', reason: 'n1: the node is offline; n2: banned by ip-with-db' },
+      { resource: 'db', reason: 'n2: banned by loc-7' },
+      { resource: 'ip', reason: 'n2: banned by ip-with-db' },
     ];
     const loss = { member: 'n1', quorum: true, proof: true };
     expect(lossOf({ ...loss, stops })).toBe(
@@ -398,13 +397,9 @@ describe('a degraded cluster is not reported as healthy', () => {
   });
 
   test('the one-line status drops the lead-in of a suggested command', () => {
-    const warnings = [
-      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
-        'holdfast maintenance off',
-    ];
-    expect(check({ warnings })[0]).toBe(
-      'WARNING: The whole cluster is in maintenance mode: resources are not managed or monitored.',
-    );
+    const remedy = { purpose: 'To turn it off', arguments: ['maintenance', 'off'] };
+    const warned = warningFields([statusWarning('CLUSTER_MAINTENANCE', 'It is in maintenance.', { remedy })]);
+    expect(check(warned)[0]).toBe('WARNING: It is in maintenance.');
   });
 
   test('resources with the same problem are reported in one line', () => {

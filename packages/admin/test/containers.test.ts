@@ -50,7 +50,14 @@ function statusOf(now: ClusterInformation): StatusReport {
     reasons,
   });
   const resources = withBundlesJoined(reports, now.configuration.resources);
-  const rest = { nodes: [], failures: [], warnings: [], fencing: { pending: [] } };
+  const rest = {
+    quorate: true,
+    cluster: {},
+    nodes: [],
+    failures: [],
+    warnings: [],
+    fencing: { pending: [] },
+  };
   return { resources, ...rest } as unknown as StatusReport;
 }
 

@@ -61,7 +61,7 @@ test('suspended I/O is critical and is named in the summary, with and without qu
     resources: [resource('disk', { role: 'Promoted', suspended: true }), resource('db')],
     ...warningFields([statusWarning('DRBD_SUSPENDED', text, { resources: ['disk'], nodes: ['n1'] })]),
   });
-  expect(headlineOf(report)).toBe('1 of 2 resources has a problem. I/O is suspended on disk.');
+  expect(headlineOf(report)).toBe('1 of 2 resources has a problem: disk. I/O is suspended on disk.');
   expect([oneLineStatus(report), checkExit(report)]).toEqual([`CRITICAL: ${text}`, 2]);
   const alone = { ...report, quorate: false, leader: null, votes: { total: 2, present: 1, needed: 2 } };
   expect(oneLineStatus(alone)).toMatch(/^CRITICAL: NO QUORUM.* I\/O is suspended on disk\.$/);

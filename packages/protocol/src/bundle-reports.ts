@@ -56,6 +56,7 @@ function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[
     parts.find(({ blocked, reason }) => blocked && reason !== null) ??
     (active.length > 0 ? active : containers).find(({ reason }) => reason !== null);
   const unconfirmed = parts.flatMap(({ mayRunOn = [] }) => mayRunOn);
+  const lacking = containers.filter((each) => each.lacking).length;
   const awaitsTicket = active.length === 0 ? containers[0]?.awaitsTicket : undefined;
   return {
     id,
@@ -73,6 +74,7 @@ function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[
     reason: explained?.reason ?? null,
     ...(explained?.reasonParts ? { reasonParts: explained.reasonParts } : {}),
     ...(awaitsTicket === undefined ? {} : { awaitsTicket }),
+    ...(lacking > 0 ? { lacking } : {}),
     parts,
   };
 }

@@ -1,10 +1,11 @@
-import type { WarningCode } from './status-warning.ts';
+import type { Remedy, WarningCode } from './status-warning.ts';
 
 /** The conditions that open an incident and are not status warnings. docs/incidents.md describes them. */
 export const INCIDENT_CONDITIONS = [
   'NO_QUORUM',
   'FENCING_FAILED',
   'RESOURCE_DOWN',
+  'RESOURCE_DEGRADED',
   'NODE_DOWN',
   'NO_REDUNDANCY',
   'LINK_DOWN',
@@ -23,9 +24,12 @@ export interface Incident {
   readonly severity: 'critical' | 'warning';
   /** The sentence that `holdfast status` printed when the incident was opened. */
   readonly summary: string;
+  /** One sentence. Like `help`, it follows the condition while the incident is open. */
   readonly cause: string | null;
-  /** The next step, usually a command. */
+  /** The next step, usually a command. It includes the command's precondition. */
   readonly help: string | null;
+  /** The command in `help`, if there is one. */
+  readonly remedy?: Remedy;
   /** All nodes and resources that the incident has affected so far. */
   readonly nodes: readonly string[];
   readonly resources: readonly string[];

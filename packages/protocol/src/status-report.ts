@@ -213,7 +213,7 @@ export interface ResourceReport {
   /** Why the resource is stopped or blocked, or what its move is waiting for; otherwise null. */
   readonly reason: string | null;
   readonly reasonParts?: ReasonParts;
-  /** Since when the resource has not been running as intended, in epoch milliseconds; absent if it is. */
+  /** Since when the resource has been out of service, in epoch milliseconds; absent unless it is. */
   readonly sinceMs?: number;
   /** Present if the resource may be live-migrated (`allow-migrate`). */
   readonly liveMigration?: {
@@ -230,6 +230,10 @@ export interface ResourceReport {
   readonly suspended?: true;
   /** The instances of a partly running globally-unique clone that are stopped; absent if none. */
   readonly missing?: readonly LostService[];
+  /** Set for a globally-unique clone, in which no instance does the work of another. */
+  readonly unique?: true;
+  /** The number of anonymous instances or bundle replicas that failures keep from running; absent if 0. */
+  readonly lacking?: number;
   /** The ticket for which the resource is stopped as intended: it is in standby or deliberately not granted here. */
   readonly awaitsTicket?: string;
   /** For a bundle: the reports of its containers and their IP addresses, including those that are stopped. */

@@ -72,23 +72,55 @@ export interface StatusWarning {
   readonly text: string;
   /** The part of `text` that gives the cause, for clients that show it next to the resource. */
   readonly cause?: string;
+  /** The start of `text`, which states what is wrong. Absent if that is the whole text, or the sender is older. */
+  readonly fact?: string;
+  /** The sentences of `text` that say what to do, apart from `remedy`. */
+  readonly advice?: string;
+  /** The command with which `text` ends. */
+  readonly remedy?: Remedy;
+}
+
+/** A command that resolves a problem or shows its details. */
+export interface Remedy {
+  /** The arguments of `holdfast`. A word in capitals is a placeholder. */
+  readonly arguments: readonly string[];
+  /** What must be true before the command is run. Wherever the command is shown, this must be shown with it. */
+  readonly precondition?: string;
+  /** What the command is for, such as "To turn it off". */
+  readonly purpose?: string;
+}
+
+/** Returns the command line of a remedy, without its precondition. */
+export function commandOf(remedy: Remedy): string {
+  return ['holdfast', ...remedy.arguments].join(' ');
+}
+
+/** Returns the sentences of a warning or problem that precede its command, including the lead-in to that command. */
+export function proseOf(fact: string, { advice, remedy }: Pick<StatusWarning, 'advice' | 'remedy'>): string {
+  const leadIn = remedy?.precondition ?? remedy?.purpose;
+  return [fact, advice, leadIn && `${leadIn}:`].filter(Boolean).join(' ');
 }
 
 /** Builds a warning with the level of its code. */
 export function statusWarning(
   code: WarningCode,
-  text: string,
-  about: Partial<Pick<StatusWarning, 'nodes' | 'resources' | 'cause'>> = {},
+  fact: string,
+  about: Partial<Omit<StatusWarning, 'code' | 'level' | 'text' | 'fact'>> = {},
 ): StatusWarning {
-  return { code, level: WARNING_LEVELS[code], nodes: [], resources: [], ...about, text };
+  const text = `${proseOf(fact, about)}${about.remedy ? ` ${commandOf(about.remedy)}` : ''}`;
+  const level = WARNING_LEVELS[code];
+  return { code, level, nodes: [], resources: [], ...about, text, ...(text === fact ? {} : { fact }) };
 }
 
 /** Builds the warning about a part of the daemon that has thrown an exception. */
 export function partFailedWarning(node: string, part: string, problem: string): StatusWarning {
-  const text =
-    `An internal error occurred in ${part} on ${node} (${problem.slice(0, 200)}). That part is retried, and services ` +
-    'keep running. Undo any change that may have caused it, and send a bug report with the output of: holdfast report';
-  return statusWarning('PART_FAILED', text, { nodes: [node], cause: part });
+  const fact = `An internal error occurred in ${part} on ${node} (${problem.slice(0, 200)}).`;
+  const purpose = 'Undo any change that may have caused it, and send a bug report with the output of';
+  return statusWarning('PART_FAILED', `${fact} That part is retried, and services keep running.`, {
+    nodes: [node],
+    cause: part,
+    remedy: { purpose, arguments: ['report'] },
+  });
 }
 
 interface WarningFields {

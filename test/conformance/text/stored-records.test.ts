@@ -6,9 +6,9 @@ import { expect, test } from 'vitest';
 import { formatDatabase } from '../../../packages/admin/src/database/format-database-status.ts';
 import { formatPool } from '../../../packages/admin/src/status/format-pool.ts';
 import { paint } from '../../../packages/admin/src/status/terminal-colours.ts';
+import { IncidentLedger, parseLedger } from '../../../packages/health/src/incidents/incident-ledger.ts';
 import { encodeCompactPoolState } from '../../../packages/model/src/pool/compact-pool-state.ts';
 import { drillRecords } from '../../../packages/observe/src/drills/drill-records.ts';
-import { IncidentLedger, parseLedger } from '../../../packages/observe/src/incidents/incident-ledger.ts';
 import { oddText, SEED } from './odd-text.ts';
 
 const RUNS = { seed: SEED, numRuns: 400 };

@@ -1,3 +1,4 @@
+import { assess } from '@holdfast/health';
 import { privateAttribute, REINIT_RESPONSE, reinitRequestName } from '@holdfast/model';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
@@ -83,10 +84,9 @@ export async function restartPrimary(
 /** Reports a resource that was running before and is not now, such as the primary's virtual IP. */
 function stoppedSince(before: DatabaseState, { status }: DatabaseState): string | undefined {
   const ran = new Set(before.status.resources.filter(({ nodes }) => nodes.length > 0).map(({ id }) => id));
-  const stopped = status.resources.find(
-    ({ id, nodes, role, disabled }) =>
-      ran.has(id) && !disabled && (nodes.length === 0 || role === 'Starting'),
-  );
+  const stopped = assess(status).wanted.find(
+    ({ report, service }) => ran.has(report.id) && service !== 'up',
+  )?.report;
   return stopped && `${stopped.id} is not running yet`;
 }
 

@@ -10,6 +10,7 @@ import {
   sentenceOf,
   ticketStateText,
 } from '@holdfast/client';
+import { commandOf, explanationOf, proseOf } from '@holdfast/health';
 import { nodeNames } from './fold-nodes.ts';
 import { formatAge } from './format-status.ts';
 import { instancesOf } from './resource-state.ts';
@@ -68,13 +69,19 @@ export function formatHeadline(
 }
 
 function formatProblem(problem: Problem, { paint, nowMs, width }: BriefFormat): string[] {
-  const { level, subjects, text, sinceMs, atMs, cause, help } = problem;
+  const { level, subjects, text, sinceMs, atMs, remedy, needsQuorum } = problem;
+  const cause = explanationOf(problem);
+  // A complete sentence ends with the lead-in to its command, so that the command can be copied from its own line.
+  const isLedIn = subjects.length === 0 && remedy !== undefined;
+  const help = isLedIn
+    ? `${needsQuorum ? 'after quorum is restored: ' : ''}${commandOf(remedy)}`
+    : problem.help;
   const timeMs = sinceMs ?? atMs;
   const when =
     timeMs === undefined
       ? ''
       : ` ${sinceMs === undefined ? 'at' : 'since'} ${clockTime(timeMs, nowMs)} (${formatAge(nowMs - timeMs)})`;
-  const sentence = `${subjects.length === 0 ? withClockTimes(text, nowMs) : sentenceOf(problem)}${when}`;
+  const sentence = `${subjects.length === 0 ? withClockTimes(proseOf(text, problem), nowMs) : sentenceOf(problem)}${when}`;
   const mark = level === 'critical' ? paint.bad('!') : level === 'warning' ? paint.warn('!') : '-';
   const [first = '', ...more] = wrapText(sentence, width - 2);
   return [

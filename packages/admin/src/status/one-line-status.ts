@@ -25,7 +25,7 @@ export function oneLineStatus(status: StatusReport): string {
   return `${level === 'well' ? 'OK' : level.toUpperCase()}: ${what}`;
 }
 
-/** Strips a message's final punctuation, and any lead-in to a suggested command, such as "To resume:". */
+/** Removes the full stop of a sentence that becomes a clause. */
 export function stripSentenceEnd(text: string): string {
-  return text.replace(/(?:\.|\. [^.]*:|:)$/, '');
+  return text.replace(/\.$/, '');
 }

@@ -1,7 +1,8 @@
-import type { CopyReport, ResourceReport, StatusReport } from '@holdfast/client';
+import type { ResourceReport, StatusReport } from '@holdfast/client';
+import { assessResource, instancesOf, isServing } from '@holdfast/health';
 import { HoldfastError, matchNodeName } from '@holdfast/model';
 
-const IN_TRANSIT: readonly CopyReport['role'][] = ['Starting', 'Stopping', 'Migrating'];
+export { instancesOf };
 
 /** Returns the reports of a resource, its clone instances and its descendants, or of one part of a bundle. */
 export function reportsOf(status: StatusReport, id: string): ResourceReport[] {
@@ -10,11 +11,6 @@ export function reportsOf(status: StatusReport, id: string): ResourceReport[] {
       ? [each]
       : (each.parts ?? []).filter((part) => part.id === id),
   );
-}
-
-/** Returns the instances of a resource. Older daemons report a single role for all instances. */
-export function instancesOf({ copies, id, nodes, role, failed }: ResourceReport): readonly CopyReport[] {
-  return copies ?? nodes.map((node) => ({ id, node, role, failed }));
 }
 
 /** Returns the distinct nodes on which a resource runs. */
@@ -30,7 +26,7 @@ export function unconfirmedNodesOf(status: StatusReport, id: string): string[] {
 /** Returns true if every part of the resource is running. */
 export function isRunning(status: StatusReport, id: string): boolean {
   const reports = reportsOf(status, id);
-  return reports.length > 0 && reports.every((each) => isUp(each));
+  return reports.length > 0 && reports.every((each) => isActive(each, status));
 }
 
 /** Returns true if no part of the resource is running, starting, or possibly still active. */
@@ -48,14 +44,18 @@ export function mayStillRun({ nodes, blocked, failed, mayRunOn }: ResourceReport
 
 /** Returns true if an instance of the resource is promoted. */
 export function isPromoted(status: StatusReport, id: string): boolean {
-  return reportsOf(status, id).some((each) => instancesOf(each).some(({ role }) => role === 'Promoted'));
+  return reportsOf(status, id).some(
+    (each) =>
+      assessResource(each, status).service !== 'unknown' &&
+      instancesOf(each).some((instance) => instance.role === 'Promoted' && isServing(instance, each)),
+  );
 }
 
-function isUp(report: ResourceReport): boolean {
-  const { role, nodes } = report;
-  if (instancesOf(report).some((instance) => instance.failed || IN_TRANSIT.includes(instance.role)))
-    return false;
-  return nodes.length > 0 && ['Started', 'Promoted', 'Unpromoted'].includes(role);
+/** Returns true if the instances that a resource has are started. It need not be promoted, complete or enabled. */
+function isActive(report: ResourceReport, status: StatusReport): boolean {
+  const instances = instancesOf(report);
+  const isKnown = assessResource(report, status).service !== 'unknown';
+  return isKnown && instances.length > 0 && instances.every((each) => isServing(each, report));
 }
 
 /** Describes a resource's state and, if it is not running properly, the reason. */
@@ -67,7 +67,10 @@ export function explainState(status: StatusReport | undefined, id: string): stri
 
 function explainReported(status: StatusReport | undefined, id: string): string {
   const report =
-    status && reportsOf(status, id).find((each) => each.reason !== null || !isUp(each) || each.lacksPromoted);
+    status &&
+    reportsOf(status, id).find(
+      (each) => each.reason !== null || !isActive(each, status) || each.lacksPromoted,
+    );
   if (!report)
     return status ? `${id} is running on ${nodesOf(status, id).join(' ')}` : 'no status was received';
   const why = report.reason ? `: ${report.reason}` : '';

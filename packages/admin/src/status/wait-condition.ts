@@ -1,5 +1,6 @@
-import { countServices, isUnheard, levelOf, listed, problemsOf, type StatusReport } from '@holdfast/client';
+import type { StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
+import { assess, isUnheard, sentenceOf } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { stripSentenceEnd } from './one-line-status.ts';
 import { explainState, isPromoted, isRunning, isStopped, reportsOf } from './resource-state.ts';
@@ -28,15 +29,10 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
         : 'no status was received from a leader',
   },
   well: {
-    isMet: (status) => {
-      if (!status.quorate || isUnheard(status) || levelOf(problemsOf(status)) === 'critical') return false;
-      // A queued start is not a critical problem, so also check that every wanted service is running.
-      const { wanted, well } = countServices(status);
-      return well === wanted;
-    },
+    isMet: (status) => assess(status).isWell,
     problem: (status) => {
-      const [first] = status ? problemsOf(status) : [];
-      if (first) return `${listed(first.subjects)} ${stripSentenceEnd(first.text)}`.trim();
+      const first = status && assess(status).problems.find(({ level }) => level !== 'note');
+      if (first) return stripSentenceEnd(sentenceOf(first));
       return status ? 'not all resources are running yet' : 'no status was received';
     },
   },

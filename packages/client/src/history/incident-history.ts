@@ -1,3 +1,4 @@
+import { isService } from '@holdfast/health';
 import {
   type HistoryEvent,
   type Incident,
@@ -5,7 +6,6 @@ import {
   type Outage,
   type StatusReport,
 } from '@holdfast/protocol';
-import { countServices } from '../headline.ts';
 
 /** The words with which a history query selects only the events that this module reads. */
 export const INCIDENT_EVENTS = ['incident-opened', 'incident-resolved', 'outages-ended'] as const;
@@ -44,7 +44,7 @@ export function downtimeOf(
   const ended = events.flatMap((event) =>
     isTypedEvent(event) && event.event === 'outages-ended' ? event.fields.outages : [],
   );
-  const ongoing = (status ? countServices(status).services : []).flatMap(({ id, sinceMs }) =>
+  const ongoing = (status?.resources.filter(isService) ?? []).flatMap(({ id, sinceMs }) =>
     sinceMs === undefined ? [] : [{ resource: id, sinceMs, untilMs: period.untilMs }],
   );
   const within = [...ended, ...ongoing]

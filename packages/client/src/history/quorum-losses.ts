@@ -1,5 +1,5 @@
+import { listed } from '@holdfast/health';
 import type { HistoryEvent } from '@holdfast/protocol';
-import { listed } from '../listed.ts';
 import { type KnownEvent, known } from './event-kinds.ts';
 import { durationText, eventText } from './event-text.ts';
 

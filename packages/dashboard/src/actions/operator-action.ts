@@ -52,13 +52,14 @@ export function actionArguments(action: OperatorAction): string[] {
   return ['resource', action.kind, name, ...to];
 }
 
-/** Returns the action on one of `names` that is equivalent to a command line, or undefined if there is none. */
-export function actionForCommand(command: string, names: readonly string[]): OperatorAction | undefined {
-  const about = (name: string): OperatorAction[] => [
-    ...Object.keys(RESOURCE_ACTIONS).map((kind) => ({ about: 'resource', kind, name }) as OperatorAction),
-    ...Object.keys(NODE_ACTIONS).map((kind) => ({ about: 'member', kind, name }) as OperatorAction),
-  ];
-  return names.flatMap(about).find((action) => commandText(actionArguments(action)) === command);
+/** Returns the action that `holdfast` performs with these arguments, or undefined if there is none. */
+export function actionForArguments(args: readonly string[]): OperatorAction | undefined {
+  const [noun, verb = '', name, last] = args;
+  const kind = verb === 'maintenance' && last === 'off' ? 'ready' : verb;
+  const known = noun === 'resource' ? RESOURCE_ACTIONS : noun === 'node' ? NODE_ACTIONS : {};
+  if (name === undefined || !Object.hasOwn(known, kind)) return undefined;
+  const action = { about: noun === 'node' ? 'member' : 'resource', kind, name } as OperatorAction;
+  return actionArguments(action).length === args.length ? action : undefined;
 }
 
 /** Formats `holdfast` arguments as a shell command line. */

@@ -1,34 +1,53 @@
 import {
-  headlineOf,
-  levelOf,
   linkRows,
-  lossOf,
   type NodeReport,
-  type Problem,
-  problemsOf,
   type ResourceReport,
   replicasOf,
   reportedId,
   type StatusReport,
 } from '@holdfast/client';
-import { isFenceAgent } from '@holdfast/model';
+import {
+  assess,
+  headlineOf,
+  levelOf,
+  lossOf,
+  type NodeHealth,
+  type Problem,
+  type ResourceHealth,
+} from '@holdfast/health';
+import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
 import { viewFencing } from './view-fencing.ts';
 import { viewIncidents, viewProblems } from './view-problems.ts';
 import { viewTickets } from './view-tickets.ts';
 
-const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, MemberView['level']]>> = {
-  online: ['online', 'well'],
-  pending: ['not ready yet', 'warning'],
-  unclean: ['lost, not fenced', 'critical'],
-  fenced: ['fenced', 'warning'],
-  offline: ['offline', 'warning'],
-  unknown: ['no contact', 'warning'],
+const MEMBER_STATES: Readonly<Record<NodeReport['state'], string>> = {
+  online: 'online',
+  pending: 'not ready yet',
+  unclean: 'lost, not fenced',
+  fenced: 'fenced',
+  offline: 'offline',
+  unknown: 'no contact',
+};
+
+/** The labels of the resource states that are not shown under their own name. */
+const RESOURCE_STATES: Readonly<Partial<Record<ResourceHealth['state'], string>>> = {
+  removed: 'being removed',
+  suspended: 'I/O suspended',
+  'stop-pending': 'stop pending',
+  disabled: 'stopped (disabled)',
+  stopped: 'not running',
+  unpromoted: 'not promoted',
 };
 
 /** Converts a status report into the dashboard's view, with the summary and problems of `holdfast status`. */
 export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterView {
-  const problems = problemsOf(status);
+  const { problems, level, nodes, resources } = assess(status);
+  const unheard = new Set(nodes.flatMap(({ report, isKnown }) => (isKnown ? [] : report.name)));
+  const about = new Map<string, Problem[]>();
+  for (const problem of problems)
+    for (const id of problem.subjects)
+      about.set(resourceIdOf(id), [...(about.get(resourceIdOf(id)) ?? []), problem]);
   const problemViews = viewProblems(problems, status);
   const incidents = viewIncidents(status);
   const { cluster, answeredBy, leader, quorate, ageMs, transition } = status;
@@ -38,12 +57,12 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
     leader,
     quorate,
     ageMs,
-    level: levelOf(problems),
+    level,
     sentence: headlineOf(status),
     problems: problemViews,
     incidents,
-    members: status.nodes.map((node) => viewMember(node, status)),
-    resources: status.resources.map((resource) => viewResource(resource, status, problems)),
+    members: nodes.map((node) => viewMember(node, status)),
+    resources: resources.map((each) => viewResource(each, status, about.get(each.report.id) ?? [], unheard)),
     fencing: viewFencing(status, { problems: problemViews, incidents }, nowMs),
     links: linkRows(status.linkQuality ?? []),
     ...viewTickets(status),
@@ -53,10 +72,9 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
   };
 }
 
-function viewMember(node: NodeReport, status: StatusReport): MemberView {
+function viewMember({ report: node, level, isKnown }: NodeHealth, status: StatusReport): MemberView {
   const { leader, resources, forecast, quorate } = status;
   const { name, voter, witness, standby, standbyOnFail = false, maintenance, links } = node;
-  const [state, level] = MEMBER_STATES[node.state];
   const down = node.state === 'online' ? links.filter(({ up }) => !up).map(({ link }) => link) : [];
   const loss = quorate ? forecast?.find(({ member }) => member === name) : undefined;
   const marks = [
@@ -68,47 +86,36 @@ function viewMember(node: NodeReport, status: StatusReport): MemberView {
   ];
   return {
     name,
-    level: level === 'well' && (standbyOnFail || down.length > 0) ? 'warning' : level,
-    state,
+    level,
+    state: MEMBER_STATES[node.state],
     marks: marks.filter((each) => each !== ''),
     standby: standby || standbyOnFail,
     maintenance,
     runs: resources.filter((each) => !isFenceAgent(each.agent) && each.nodes.includes(name)).length,
-    ...(isUnknown(node, status) ? { unknown: true } : {}),
+    ...(isKnown ? {} : { unknown: true }),
     ...(loss ? { loss: lossOf(loss) } : {}),
   };
 }
 
-function isUnknown({ name, state }: NodeReport, { quorate, answeredBy }: StatusReport): boolean {
-  if (quorate) return state === 'unclean' || state === 'unknown';
-  return name !== answeredBy && state !== 'fenced' && state !== 'offline';
-}
-
 function viewResource(
-  resource: ResourceReport,
+  health: ResourceHealth,
   status: StatusReport,
   problems: readonly Problem[],
+  unheard: ReadonlySet<string>,
 ): ResourceView {
+  const resource = health.report;
   const { id, parents, agent, disabled, maintenance = false, reason, nodes } = resource;
-  const lost = nodes.filter((name) =>
-    status.nodes.some((node) => node.name === name && isUnknown(node, status)),
-  );
+  const lost = nodes.filter((name) => unheard.has(name));
   const lastSeen = [...new Set([...lost, ...(resource.lastSeen ?? []).map(({ node }) => node)])];
   const failedOn = status.failures
     .filter((each) => reportedId([resource], each.resource) === id)
     .map(({ node }) => node);
-  const isOnlyOnLost = lost.length > 0 && lost.length === nodes.length && !resource.blocked;
-  const [state, level] = !status.quorate
-    ? localStateOf(resource)
-    : isOnlyOnLost
-      ? (['unknown', 'critical'] as const)
-      : stateOf(resource, problems);
+  const [state, level] = status.quorate ? stateOf(health, problems) : localStateOf(health);
   return {
     id,
     parents,
     agent,
-    // A fence device is not a service. It is often stopped only because no permitted node is online.
-    level: isFenceAgent(resource.agent) && level === 'critical' ? deviceLevel(id, problems) : level,
+    level,
     state,
     ...(reason === null || (!status.quorate && nodes.length === 0) ? {} : { reason }),
     copies: instanceMarksOf(resource),
@@ -119,42 +126,34 @@ function viewResource(
   };
 }
 
-function deviceLevel(id: string, problems: readonly Problem[]): ResourceView['level'] {
-  return problems.find(({ subjects }) => subjects.includes(id))?.level ?? 'warning';
-}
-
 /** Without quorum a node knows only its own instances. Any resource may be running elsewhere. */
-function localStateOf({ nodes, failed, blocked }: ResourceReport): readonly [string, ResourceView['level']] {
-  if (nodes.length === 0) return ['unknown', 'note'];
-  return failed || blocked ? ['failed here', 'critical'] : ['running here', 'note'];
+function localStateOf({ report, state }: ResourceHealth): readonly [string, ResourceView['level']] {
+  if (report.nodes.length === 0) return ['unknown', 'note'];
+  return state === 'blocked' || report.failed ? ['failed here', 'critical'] : ['running here', 'note'];
 }
 
+/** @param problems the problems of this resource, whose level the row takes unless the resource works */
 function stateOf(
-  resource: ResourceReport,
+  { report, state, service }: ResourceHealth,
   problems: readonly Problem[],
 ): readonly [string, ResourceView['level']] {
-  const { role, nodes, disabled, failed, blocked, removed, maintenance, managed, lacksPromoted } = resource;
-  const missing = (resource.missing ?? []).map((each) => each.resource);
-  if (removed) return ['being removed', 'note'];
-  if (blocked) return ['blocked', 'critical'];
-  if (failed) return ['failed', 'critical'];
-  if (resource.suspended) return ['I/O suspended', 'critical'];
-  if (role === 'Starting' || role === 'Stopping') return [role.toLowerCase(), 'warning'];
-  if (disabled) return [nodes.length > 0 ? 'stop pending' : 'stopped (disabled)', 'note'];
-  if (resource.awaitsTicket !== undefined) return [`waiting for ticket ${resource.awaitsTicket}`, 'note'];
-  if (nodes.length === 0) return ['not running', 'critical'];
-  if (lacksPromoted) return ['not promoted', 'critical'];
-  if (missing.length > 0) {
-    const about = problems.filter(({ subjects }) => subjects.some((each) => missing.includes(each)));
-    return [`${missing.length} missing`, levelOf(about)];
+  const label = RESOURCE_STATES[state] ?? state;
+  if (state === 'awaiting-ticket') return [`waiting for ticket ${report.awaitsTicket}`, 'note'];
+  if (service === 'off') return [label, 'note'];
+  if (service !== 'up') {
+    const current = problems.filter(({ code }) => code === 'RESOURCE_DOWN');
+    const level = current.length === 0 ? 'critical' : levelOf(current);
+    const text = state === 'incomplete' ? `${report.missing?.length} missing` : label;
+    return [text, level === 'well' ? 'note' : level];
   }
-  const replicas = replicasOf(resource);
+  const replicas = replicasOf(report);
   const running = replicas.filter((each) => each.nodes.length > 0).length;
   if (running < replicas.length) return [`${running} of ${replicas.length} replicas`, 'warning'];
-  if (maintenance) return ['maintenance mode', 'note'];
-  if (resource.promotionAwaitsTicket !== undefined)
-    return [`unpromoted, waiting for ticket ${resource.promotionAwaitsTicket}`, 'note'];
-  return managed ? ['running', 'well'] : ['unmanaged', 'note'];
+  if (state !== 'running') return [label, state === 'degraded' ? 'warning' : 'note'];
+  if (report.maintenance) return ['maintenance mode', 'note'];
+  if (report.promotionAwaitsTicket !== undefined)
+    return [`unpromoted, waiting for ticket ${report.promotionAwaitsTicket}`, 'note'];
+  return report.managed ? ['running', 'well'] : ['unmanaged', 'note'];
 }
 
 function instanceMarksOf({ nodes, copies, role }: ResourceReport): Record<string, InstanceMark> {

@@ -11,6 +11,7 @@ import {
 } from '../secrets/resource-secrets.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
+import { errorLineIn } from './error-line.ts';
 import { failureQuery } from './failure-query.ts';
 import { type Invocation, type InvocationHost, invocationFor } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';
@@ -61,6 +62,7 @@ const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
+const CHANGES: ReadonlySet<string> = new Set(['start', 'stop', 'promote', 'demote']);
 const STATELESS = new Set(['meta-data', 'validate-all']);
 
 /** Runs resource agents as processes of this host. */
@@ -220,7 +222,11 @@ export class HostAgentRunner implements AgentRunner {
     );
     const errorOutput = redact.message(raw.stderr.trimEnd()).slice(-LOGGED_ERROR_LENGTH);
     this.#logOutput(run, raw.code, errorOutput);
+    const errorLine =
+      own.rcCode !== OCF.ok && CHANGES.has(run.operation) && errorLineIn(errorOutput.split('\n'));
     const outcome = {
+      // Many agents only log why they fail.
+      ...(errorLine && { exitReason: errorLine }),
       ...own,
       ...(raw.exitReason !== undefined && own.exitReason !== undefined
         ? { exitReason: redact.message(own.exitReason) }

@@ -2,6 +2,7 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { AgentRun } from '@holdfast/ports';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
+import { errorLineIn } from './error-line.ts';
 import type { Query } from './invocation.ts';
 
 /** The arguments with which systemctl prints the state of a unit and the result of its last run. */
@@ -60,7 +61,10 @@ export async function explainUnitFailure(
   const journal = wantsJournal ? await query(journalctl, journalArguments(invocation)) : '';
   const parts = [report.stderr.trimEnd(), journal.trim() === '' ? '' : `journal of ${unit}:\n${journal}`];
   // A timeout is its own reason.
-  const exitReason = report.timedOut ? '' : failure || complaint;
+  // The lines that name the unit are systemd's own.
+  const own = errorLineIn(journal.split('\n').filter((line) => !line.includes(unit)));
+  const reason = own === undefined || isMonitor ? failure || complaint : `${own}; ${failure}`;
+  const exitReason = report.timedOut ? '' : reason;
   return {
     ...report,
     stderr: parts.filter((part) => part !== '').join('\n'),

@@ -1,4 +1,4 @@
-import { isFenceAgent } from '@holdfast/model';
+import { assessResource, isService } from '@holdfast/health';
 import {
   isStoppedOnPurpose,
   type LostService,
@@ -125,7 +125,8 @@ function pinnedResource(node: string, { status }: DrainView): string | undefined
 }
 
 function serviceObstacle({ status }: DrainView): string | undefined {
-  const down = status.resources.find((each) => isService(each) && each.sinceMs !== undefined);
+  const isSpared = (each: ResourceReport) => ['up', 'off'].includes(assessResource(each, status).service);
+  const down = status.resources.find((each) => isService(each) && (each.failed || !isSpared(each)));
   return down && `${down.id} is not running as configured`;
 }
 
@@ -149,13 +150,9 @@ function transitionObstacle({ status }: DrainView): string | undefined {
   return status.transition?.state === 'idle' ? undefined : 'a transition is in progress or blocked';
 }
 
-/** Returns the first sentence of a warning, without the advice that follows it. */
-function quoted({ text }: StatusWarning): string {
-  return text.replace(/\.(?: .*)?$/s, '');
-}
-
-function isService({ agent, removed }: ResourceReport): boolean {
-  return !removed && !isFenceAgent(agent);
+/** Returns what a warning says is wrong, as a clause. */
+function quoted({ text, fact = text }: StatusWarning): string {
+  return fact.replace(/\.$/, '');
 }
 
 function isWanted(resource: ResourceReport): boolean {

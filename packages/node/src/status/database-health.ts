@@ -44,8 +44,9 @@ export function databaseHealth(
   const { facts, state } = replica;
   const warnings: StatusWarning[] = [];
   const warn = (id: string, problem: string, node?: string, code: WarningCode = 'DATABASE_DEGRADED') => {
-    const text = `Database ${id}${node ? ` on ${node}` : ''}: ${problem}. See: holdfast db status`;
-    warnings.push(statusWarning(code, text, { resources: [id], nodes: node ? [node] : [] }));
+    const text = `Database ${id}${node ? ` on ${node}` : ''}: ${problem}.`;
+    const remedy = { purpose: 'See', arguments: ['db', 'status'] };
+    warnings.push(statusWarning(code, text, { resources: [id], nodes: node ? [node] : [], remedy }));
   };
   const losses = new Map<string, LostService[]>();
   const withoutPrimary = new Set<string>();

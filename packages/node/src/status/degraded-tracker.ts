@@ -1,9 +1,5 @@
-import {
-  isStoppedOnPurpose,
-  type NodeReport,
-  type ResourceReport,
-  type StatusReport,
-} from '@holdfast/protocol';
+import { assessResource } from '@holdfast/health';
+import type { StatusReport } from '@holdfast/protocol';
 
 /**
  * Tracks since when each node and resource has been degraded. Status reports carry the times, so that a new leader
@@ -30,23 +26,13 @@ export class DegradedTracker {
       return { ...each, sinceMs };
     };
     const nodes = report.nodes.map((each) => stamped(each, `node ${each.name}`, each.state !== 'online'));
-    const resources = report.resources.map((each) =>
-      stamped(each, `resource ${each.id}`, isDegraded(each) && !isExpected(each, report.nodes)),
-    );
+    const resources = report.resources.map((each) => {
+      const key = `resource ${each.id}`;
+      const { service } = assessResource(each, report);
+      // An unknown state neither begins nor ends an outage.
+      return stamped(each, key, service === 'unknown' ? this.#since.has(key) : service === 'down');
+    });
     this.#since = next;
     return { ...report, nodes, resources };
   }
-}
-
-/** Returns true if a resource is not running as it should, which includes a start or promotion in progress. */
-function isDegraded(report: ResourceReport): boolean {
-  const { role, nodes, failed, blocked, lacksPromoted = false, missing = [], copies = [] } = report;
-  const isPromoting = copies.some((copy) => copy.role === 'Promoting') && role !== 'Promoted';
-  const isPartial = lacksPromoted || missing.length > 0 || isPromoting;
-  const isStuck = blocked || report.suspended === true;
-  return failed || isStuck || nodes.length === 0 || role === 'Starting' || isPartial;
-}
-
-function isExpected(report: ResourceReport, nodes: readonly NodeReport[]): boolean {
-  return (isStoppedOnPurpose(report) && !report.failed && !report.blocked) || nodes.length === 0;
 }

@@ -27,51 +27,53 @@ export interface DrbdHealth {
 }
 
 type Condition = Exclude<DrbdFlag, 'current' | 'peer-current'> | 'unknown';
-/** A warning's code, and the text that follows "DRBD resource NAME". */
-type Message = readonly [code: WarningCode, text: (nodes: string, name: string) => string];
+/** A warning's code, the text that follows "DRBD resource NAME", and what to do. */
+type Message = readonly [code: WarningCode, fact: string, advice?: string];
 
-const MESSAGES: Readonly<Record<Condition, Message>> = {
-  'suspended-for-fencing': [
+const MESSAGES: Readonly<Record<Condition, (nodes: string, name: string) => Message>> = {
+  'suspended-for-fencing': (nodes) => [
     'DRBD_SUSPENDED',
-    (nodes) =>
-      `has suspended I/O on ${nodes} until its peer is fenced or reconnects. If fencing fails, power the peer off ` +
-      'and confirm that with "holdfast node confirm". If I/O then stays suspended, see docs/drbd.md.',
+    `has suspended I/O on ${nodes} until its peer is fenced or reconnects.`,
+    'If fencing fails, power the peer off and confirm that with "holdfast node confirm". ' +
+      'If I/O then stays suspended, see docs/drbd.md.',
   ],
-  suspended: [
+  suspended: (nodes, name) => [
     'DRBD_SUSPENDED',
-    (nodes, name) => `has suspended I/O on ${nodes}. To see why, run "drbdsetup status ${name}" there.`,
+    `has suspended I/O on ${nodes}.`,
+    `To see why, run "drbdsetup status ${name}" there.`,
   ],
-  standalone: [
+  standalone: (nodes, name) => [
     'DRBD_STANDALONE',
-    (nodes, name) =>
-      `is StandAlone on ${nodes} and does not try to reconnect, usually after a DRBD split brain (see docs/drbd.md). ` +
-      `If the kernel log shows none, run "drbdadm connect ${name}" there.`,
+    `is StandAlone on ${nodes} and does not try to reconnect, usually after a DRBD split brain (see docs/drbd.md).`,
+    `If the kernel log shows none, run "drbdadm connect ${name}" there.`,
   ],
-  disconnected: [
+  disconnected: (nodes) => [
     'DRBD_DISCONNECTED',
-    (nodes) =>
-      `is disconnected on ${nodes}: writes are not replicated. Check the peer and the replication link.`,
+    `is disconnected on ${nodes}: writes are not replicated.`,
+    'Check the peer and the replication link.',
   ],
-  resyncing: [
+  resyncing: (nodes, name) => [
     'DRBD_RESYNCING',
-    (nodes, name) =>
-      `is resynchronizing on ${nodes}. To see the progress, run "drbdsetup status ${name}" there.`,
+    `is resynchronizing on ${nodes}.`,
+    `To see the progress, run "drbdsetup status ${name}" there.`,
   ],
-  diskless: [
+  diskless: (nodes, name) => [
     'DRBD_DISK_DEGRADED',
-    (nodes, name) => `has no disk on ${nodes}. Repair the disk, then run "drbdadm attach ${name}" there.`,
+    `has no disk on ${nodes}.`,
+    `Repair the disk, then run "drbdadm attach ${name}" there.`,
   ],
-  inconsistent: [
+  inconsistent: (nodes) => [
     'DRBD_DISK_DEGRADED',
-    (nodes) => `has inconsistent data on ${nodes} until it resynchronizes from an up-to-date peer.`,
+    `has inconsistent data on ${nodes} until it resynchronizes from an up-to-date peer.`,
   ],
-  outdated: [
+  outdated: (nodes) => [
     'DRBD_DISK_DEGRADED',
-    (nodes) => `may have outdated data on ${nodes} until it connects to an up-to-date peer.`,
+    `may have outdated data on ${nodes} until it connects to an up-to-date peer.`,
   ],
-  unknown: [
+  unknown: (nodes) => [
     'DRBD_STATE_UNKNOWN',
-    (nodes) => `is in an unknown state on ${nodes}. Check that "drbdsetup events2 --now" lists it there.`,
+    `is in an unknown state on ${nodes}.`,
+    'Check that "drbdsetup events2 --now" lists it there.',
   ],
 };
 
@@ -168,7 +170,7 @@ function drbdWarning(
   name: string,
   nodes: readonly string[],
 ): StatusWarning {
-  const [code, describe] = MESSAGES[condition];
-  const text = `DRBD resource ${name || `of ${id}`} ${describe(nodes.join(' and '), name)}`;
-  return statusWarning(code, text, { resources: [id], nodes });
+  const [code, fact, advice] = MESSAGES[condition](nodes.join(' and '), name);
+  const text = `DRBD resource ${name || `of ${id}`} ${fact}`;
+  return statusWarning(code, text, { resources: [id], nodes, ...(advice && { advice }) });
 }

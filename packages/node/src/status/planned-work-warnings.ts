@@ -32,9 +32,11 @@ function drainWarning({ node, phase, standby, problem }: Drain): StatusWarning {
   const held = standby ? `${node} stays in standby, and no` : 'No';
   return statusWarning(
     'DRAIN_FAILED',
-    `The drain of ${node} failed: ${problem}. ${held} other node is drained. ` +
-      `When you have checked ${node}: holdfast node drain --clear`,
-    about,
+    `The drain of ${node} failed: ${problem}. ${held} other node is drained.`,
+    {
+      ...about,
+      remedy: { precondition: `When you have checked ${node}`, arguments: ['node', 'drain', '--clear'] },
+    },
   );
 }
 

@@ -150,6 +150,12 @@ function unusableResources(state: ReplicatedState, registry: LeaderView['reports
 export function reportResources(facts: ResourceFacts): ResourceReport[] {
   const { primitives, found } = facts;
   const unique = new Set(facts.uniqueInstances);
+  const barred = Object.entries(facts.unplaced ?? {}).filter(([, { remedy }]) => remedy !== '');
+  const barredOf = Map.groupBy(barred, ([instance]) => holdingSubject(instance).resource);
+  const withLacking = (report: ResourceReport): ResourceReport => {
+    const lacking = report.disabled ? undefined : barredOf.get(report.id)?.length;
+    return lacking === undefined ? report : { ...report, lacking };
+  };
   const reports = [...primitives].map(([id, { parents }]) => {
     const instances = (found.get(id) ?? []).map((each) =>
       each.pending === null && !each.failed && facts.migrating?.has(each.id)
@@ -158,7 +164,8 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     );
     const report = explained(reportOf(id, parents, instances), facts);
     const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts);
-    return missing.length === 0 ? report : { ...report, missing };
+    if (!instances.some((each) => unique.has(each.id))) return withLacking(report);
+    return { ...report, unique: true as const, ...(missing.length > 0 && { missing }) };
   });
   for (const [id, instances] of found) {
     if (primitives.has(id)) continue;
@@ -166,7 +173,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     const bundle = bundleOfPart(id);
     if (bundle !== undefined && facts.bundles.includes(bundle)) {
       if (isActive || instances.some(({ removed }) => !removed))
-        reports.push(explained(reportOf(id, [bundle], instances), facts));
+        reports.push(withLacking(explained(reportOf(id, [bundle], instances), facts)));
       continue;
     }
     if (!isActive) continue;

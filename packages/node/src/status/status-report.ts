@@ -41,6 +41,7 @@ import {
 import { witnessObjectWarnings } from './witness-object-warnings.ts';
 
 const WARNING_DETAILS_LEVEL = 7;
+const WARNING_PARTS_LEVEL = 8;
 
 /**
  * Builds the cluster status: in full on the leader, on a follower only from the replicated state and heartbeats. An
@@ -59,10 +60,13 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const failures = boundaries.warnings();
   const shown =
     failures.length === 0 ? report : { ...report, ...warningFields([...warningsOf(report), ...failures]) };
-  // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.
-  if (!leadership || context.replica.state.featureLevel >= WARNING_DETAILS_LEVEL) return shown;
-  const { warningDetails: _, ...withoutDetails } = shown;
-  return withoutDetails;
+  // Omit what older daemons do not know: they would show it to users who may not read the warnings.
+  const { featureLevel } = context.replica.state;
+  if (!leadership || featureLevel >= WARNING_PARTS_LEVEL) return shown;
+  const { warningDetails = [], ...withoutDetails } = shown;
+  if (featureLevel < WARNING_DETAILS_LEVEL) return withoutDetails;
+  const whole = warningDetails.map(({ fact: _fact, advice: _advice, remedy: _remedy, ...rest }) => rest);
+  return { ...shown, warningDetails: whole };
 }
 
 /** Returns the part of the status that needs neither the policy engine nor anything that agents have reported. */
@@ -275,30 +279,34 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   if (facts.value('maintenance-mode'))
     warn(
       'CLUSTER_MAINTENANCE',
-      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
-        'holdfast maintenance off',
+      'The whole cluster is in maintenance mode: resources are not managed or monitored.',
+      {
+        remedy: { purpose: 'To turn it off', arguments: ['maintenance', 'off'] },
+      },
     );
   if (facts.value('stop-all-resources'))
-    warn(
-      'ALL_RESOURCES_STOPPED',
-      'All resources are kept stopped (stop-all-resources). To let them start: ' +
-        'holdfast configure property stop-all-resources=false',
-    );
+    warn('ALL_RESOURCES_STOPPED', 'All resources are kept stopped (stop-all-resources).', {
+      remedy: {
+        purpose: 'To let them start',
+        arguments: ['configure', 'property', 'stop-all-resources=false'],
+      },
+    });
   const problem = leadership?.planner.problem;
   if (problem !== undefined)
     warn(
       'POLICY_ENGINE_FAILED',
-      `The policy engine failed (${problem}): no resources are started, moved or recovered. ` +
-        'To see recent changes: holdfast history',
+      `The policy engine failed (${problem}): no resources are started, moved or recovered.`,
+      {
+        remedy: { purpose: 'To see recent changes', arguments: ['history'] },
+      },
     );
   found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...witnessObjectWarnings(context));
   for (const { name, status, outdated, witness } of state.members.values()) {
     if (outdated)
       warn(
         'STORE_OUTDATED',
-        `The store of ${name} is outdated: it lacks acknowledged data, so the node is excluded. ` +
-          'Wipe its state directory and join it to the cluster again.',
-        { nodes: [name] },
+        `The store of ${name} is outdated: it lacks acknowledged data, so the node is excluded.`,
+        { nodes: [name], advice: 'Wipe its state directory and join it to the cluster again.' },
       );
     if (status === 'lost' && !witness)
       warn('NODE_LOST', `${name} is lost and has not been fenced: its resources stay blocked.`, {
@@ -323,9 +331,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     if (status !== 'admitted' && leadership?.admissions.resets.isFlapping(name))
       warn(
         'REPEATED_RESETS',
-        `${name} was reset repeatedly: it may rejoin once it has been reachable for 45 s without interruption. ` +
-          'Check the host and its network.',
-        { nodes: [name] },
+        `${name} was reset repeatedly: it may rejoin once it has been reachable for 45 s without interruption.`,
+        { nodes: [name], advice: 'Check the host and its network.' },
       );
     const blockedMs = linkStalledSinceMs(context, name);
     if (blockedMs !== undefined) found.push(stalledLinkWarning(context, name, timeOf(blockedMs)));
@@ -333,8 +340,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     warn(
       'DISK_STALLED',
       `The disk of ${name} has not completed a write since ${timeOf(unwrittenSinceMs(context, name))}: ` +
-        'resources on that node keep running, but no others are started there, and it cannot vote. Check the disk.',
-      { nodes: [name] },
+        'resources on that node keep running, but no others are started there, and it cannot vote.',
+      { nodes: [name], advice: 'Check the disk.' },
     );
   }
   for (const name of neverJoined(state))
@@ -369,11 +376,10 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
       );
   for (const { target, targetIncarnation, powerOnError } of state.proofs.values())
     if (powerOnError !== undefined && (state.members.get(target)?.incarnation ?? 0) <= targetIncarnation)
-      warn(
-        'POWER_ON_FAILED',
-        `${target} was fenced, but could not be switched on again (${powerOnError}). Check the host, and switch it on.`,
-        { nodes: [target] },
-      );
+      warn('POWER_ON_FAILED', `${target} was fenced, but could not be switched on again (${powerOnError}).`, {
+        nodes: [target],
+        advice: 'Check the host, and switch it on.',
+      });
   if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
   for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
   return found;
@@ -386,8 +392,12 @@ function timingWarnings({ replica }: StatusView): StatusWarning[] {
   const groups = [...Map.groupBy(known, ({ detectionMs }) => detectionMs)];
   if (groups.length < 2 || replica.state.timing.detection) return [];
   const values = groups.map(([ms, nodes]) => `${ms} ms on ${nodes.map(({ name }) => name).join(', ')}`);
-  const text = `The detection timeouts differ (${values.join('; ')}): a failover may wait for the longest. Choose one: holdfast cluster timing --detection-timeout DURATION`;
-  return [statusWarning('TIMING_DIFFERS', text, { nodes: known.map(({ name }) => name) })];
+  const text = `The detection timeouts differ (${values.join('; ')}): a failover may wait for the longest.`;
+  const remedy = {
+    purpose: 'Choose one',
+    arguments: ['cluster', 'timing', '--detection-timeout', 'DURATION'],
+  };
+  return [statusWarning('TIMING_DIFFERS', text, { nodes: known.map(({ name }) => name), remedy })];
 }
 
 /** Returns recommendations for a cluster that has no current fault. */

@@ -1,5 +1,5 @@
 import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
-import { type FenceReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 import { claimText } from './witness-object-warnings.ts';
 
@@ -9,6 +9,7 @@ const LEADERLESS_DETECTIONS = 10;
 const STALLED_STATUS_MS = 15_000;
 /** More nodes than these are counted instead of named. */
 const MAX_NAMED = 8;
+const CHECK_MTU = 'Check that the MTU is the same along the whole path.';
 
 /**
  * Returns true if the whole cluster is stopping, including this incarnation. A node that has restarted since the stop
@@ -65,56 +66,56 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
     ];
   }
   const since = sinceText(context);
-  const noQuorum = (text: string) => statusWarning('NO_QUORUM', text, { nodes: missing });
+  const noQuorum = (fact: string, next?: Pick<StatusWarning, 'advice' | 'remedy'>) =>
+    statusWarning('NO_QUORUM', fact, { nodes: missing, ...next });
+  const action = resourceActionText(context);
   if (voters.length > 2)
     return [
-      noQuorum(
-        `${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${resourceActionText(context)}. ` +
-          `If those nodes are permanently lost${recoveryAdvice(context, '--help')}`,
-      ),
+      noQuorum(`${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${action}.`, {
+        remedy: recovery(context, 'If those nodes are permanently lost', ['--help']),
+      }),
     ];
+  const advice = `Start ${names}, or repair the link to it.`;
+  const flags = ['--survivor', options.name, '--reason', 'TEXT', '--yes'];
   const claimed = claimText(context, names);
-  if (claimed !== undefined)
+  if (claimed !== undefined) {
+    const remedy = { precondition: 'Only if it is destroyed', arguments: ['cluster', 'recover', ...flags] };
+    return [noQuorum(`${votes}, no quorum${since}: ${action}. ${claimed}`, { advice, remedy })];
+  }
+  if (context.tie.mayGoOn)
     return [
       noQuorum(
-        `${votes}, no quorum${since}: ${resourceActionText(context)}. ${claimed} ` +
-          `Start ${names}, or repair the link to it. ` +
-          `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
+        `${votes}, no quorum${since}: until ${names} rejoins or is fenced, ${action}.${turnText(context, names)}`,
       ),
+      unconfirmedWarning(context, missing),
     ];
-  return context.tie.mayGoOn
-    ? [
-        noQuorum(
-          `${votes}, no quorum${since}: until ${names} rejoins or is fenced, ` +
-            `${resourceActionText(context)}.${turnText(context, names)}`,
-        ),
-        statusWarning('FENCING_UNCONFIRMED', proofAdvice(context, names), { nodes: missing }),
-      ]
-    : [
-        noQuorum(
-          `${votes}, no quorum${since}: ${options.name} is waiting for ${names}, ` +
-            (state.stopAll
-              ? 'because both were stopped together. '
-              : 'which may have continued alone and may have newer data. ') +
-            `Start ${names}, or repair the link to it. ` +
-            'Only if it is permanently lost' +
-            recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`),
-        ),
-      ];
+  const why = state.stopAll
+    ? 'because both were stopped together'
+    : 'which may have continued alone and may have newer data';
+  const remedy = recovery(context, 'Only if it is permanently lost', flags);
+  return [
+    noQuorum(`${votes}, no quorum${since}: ${options.name} is waiting for ${names}, ${why}.`, {
+      advice,
+      remedy,
+    }),
+  ];
 }
 
-/** Returns the advice for a forced recovery, which leaves one survivor and is refused while any peer is reachable. */
-function recoveryAdvice({ options, replica, membership }: StatusView, flags: string): string {
-  const running = [...replica.state.members.keys()].filter(
+/** Returns the remedy of a forced recovery, which leaves one survivor and is refused while any peer is reachable. */
+function recovery({ options, replica, membership }: StatusView, condition: string, flags: string[]): Remedy {
+  const members = [...replica.state.members.keys()];
+  const running = members.filter(
     (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
   );
   // A non-voter does not see the other non-voters.
-  if ([...replica.state.members.keys()].some((name) => name !== options.name && !membership.peer(name)))
-    return ', stop the daemon on all nodes but one, then: holdfast cluster recover --help';
+  const seesAll = members.every((name) => name === options.name || membership.peer(name));
+  if (seesAll && running.length < 2)
+    return { precondition: condition, arguments: ['cluster', 'recover', ...flags] };
   const names = running.length > MAX_NAMED ? `the ${running.length} running nodes` : running.join(' and ');
-  return running.length < 2
-    ? `: holdfast cluster recover ${flags}`
-    : `, stop the daemon on all but one of ${names}, then: holdfast cluster recover --help`;
+  return {
+    precondition: `${condition}, stop the daemon on ${seesAll ? `all but one of ${names}` : 'all nodes but one'}, then`,
+    arguments: ['cluster', 'recover', '--help'],
+  };
 }
 
 /** Returns a warning if elections have failed for so long that an operator should look for the cause. */
@@ -126,8 +127,8 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
     statusWarning(
       'NO_LEADER',
       `${votes} are present, but no leader has been elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
-        `${resourceActionText(context)}. A reachable node may have a stalled disk, or may reach only some of the others. ` +
-        'Run holdfast status on each node.',
+        `${resourceActionText(context)}. A reachable node may have a stalled disk, or may reach only some of the others.`,
+      { advice: 'Run holdfast status on each node.' },
     ),
   ];
 }
@@ -137,10 +138,9 @@ export function pathWarnings({ replica, membership }: StatusView): StatusWarning
   const nodes = [...replica.state.members.keys()].filter((name) => membership.reachDeficit(name) > 0);
   if (nodes.length === 0) return [];
   const names = nodes.length > MAX_NAMED ? `${nodes.length} nodes` : nodes.join(' and ');
-  const text =
-    `A network path is down at ${names}, although the leader reaches all of them: a further failure may cost ` +
-    'quorum. To see the links of a node, run there: holdfast status --all';
-  return [statusWarning('PATH_DOWN', text, { nodes })];
+  const text = `A network path is down at ${names}, although the leader reaches all of them: a further failure may cost quorum.`;
+  const remedy = { purpose: 'To see the links of a node, run there', arguments: ['status', '--all'] };
+  return [statusWarning('PATH_DOWN', text, { nodes, remedy })];
 }
 
 /** Returns the warning about a node with which the leader exchanges only small messages. */
@@ -148,9 +148,8 @@ export function stalledLinkWarning({ options }: StatusView, name: string, since:
   return statusWarning(
     'LINK_STALLED',
     `${name} answers heartbeats, but larger messages between it and ${options.name} have not got through since ` +
-      `${since}: resources on that node are left alone, even if they fail, and no others are started there. ` +
-      'Check that the MTU is the same along the whole path.',
-    { nodes: [name] },
+      `${since}: resources on that node are left alone, even if they fail, and no others are started there.`,
+    { nodes: [name], advice: CHECK_MTU },
   );
 }
 
@@ -162,10 +161,8 @@ export function stalledStatusWarnings(
   const { leader = options.name } = replica.consensus;
   const steadyMs = ageMs !== null && ageMs >= STALLED_STATUS_MS ? membership.steadySinceMs(leader) : nowMs;
   if (nowMs - steadyMs < STALLED_STATUS_MS) return [];
-  const text =
-    `The leader ${leader} answers heartbeats, but its status does not reach ${options.name}. ` +
-    'Check that the MTU is the same along the whole path.';
-  return [statusWarning('LINK_STALLED', text, { nodes: [options.name] })];
+  const text = `The leader ${leader} answers heartbeats, but its status does not reach ${options.name}.`;
+  return [statusWarning('LINK_STALLED', text, { nodes: [options.name], advice: CHECK_MTU })];
 }
 
 /** Returns warnings about what the fencing configuration could not recover after a node loss. */
@@ -197,9 +194,14 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   return untimed.map(({ name }) =>
     statusWarning(
       'FENCING_UNTESTED',
-      `Fencing of ${name} has never been tested, and the cluster loses quorum if it does not work. ` +
-        `Test it while the node runs no resources: holdfast node fence ${name}`,
-      { nodes: [name] },
+      `Fencing of ${name} has never been tested, and the cluster loses quorum if it does not work.`,
+      {
+        nodes: [name],
+        remedy: {
+          precondition: 'Test it while the node runs no resources',
+          arguments: ['node', 'fence', name],
+        },
+      },
     ),
   );
 }
@@ -284,14 +286,18 @@ function resourceActionText({ replica, tie: { resourceAction } }: StatusView): s
   return `this node ${resourceAction === 'demote' ? 'demotes or stops' : 'stops'} its exclusive resources ${cause}`;
 }
 
-function proofAdvice({ tie, autonomy }: StatusView, name: string): string {
-  const { problem } = tie;
-  const tried = problem ? `Fencing of ${name} failed: ${problem.reason}. ` : '';
-  const suspended = autonomy.isFencingSuspended
-    ? `${name} is not fenced in maintenance mode, unless you run holdfast node fence. `
-    : '';
-  return (
-    `${suspended}${tried}If you have verified that ${name} is powered off: ` +
-    `holdfast node confirm ${name} --powered-off --reason TEXT`
-  );
+function unconfirmedWarning({ tie: { problem }, autonomy }: StatusView, nodes: string[]): StatusWarning {
+  const name = nodes.join(' and ');
+  const facts = [
+    autonomy.isFencingSuspended &&
+      `${name} is not fenced in maintenance mode, unless you run holdfast node fence.`,
+    problem && `Fencing of ${name} failed: ${problem.reason}.`,
+  ].filter(Boolean);
+  return statusWarning('FENCING_UNCONFIRMED', facts.join(' ') || `${name} has not been fenced.`, {
+    nodes,
+    remedy: {
+      precondition: `If you have verified that ${name} is powered off`,
+      arguments: ['node', 'confirm', name, '--powered-off', '--reason', 'TEXT'],
+    },
+  });
 }

@@ -19,8 +19,10 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
       statusWarning(
         'WITNESS_OBJECT_VANISHED',
         'The S3 tiebreaker object disappeared from the object store ' +
-          `while ${wonObjects.vanishedAgainst} was unavailable, and was recreated. ` +
-          'Exempt its key prefix from lifecycle rules, and do not restore the bucket from a backup.',
+          `while ${wonObjects.vanishedAgainst} was unavailable, and was recreated.`,
+        {
+          advice: 'Exempt its key prefix from lifecycle rules, and do not restore the bucket from a backup.',
+        },
       ),
     ];
   const { members } = replica.consensus.members;

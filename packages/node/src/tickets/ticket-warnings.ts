@@ -34,12 +34,17 @@ export function isRelevantHere(warning: StatusWarning, resources: readonly Resou
 
 function lapseWarning({ id, lapsed, managedBy, usedBy }: TicketReport): StatusWarning[] {
   if (lapsed === undefined) return [];
-  const advice =
+  const next =
     managedBy === 'booth'
-      ? 'booth has not granted or revoked it since. Check that booth is running, and run "booth list".'
-      : `If another site has it, confirm that with "holdfast ticket revoke ${id} --force". ` +
-        `If no other site has it: holdfast ticket grant ${id} --force`;
-  return [statusWarning('TICKET_LAPSED', `Ticket ${id} ${CAUSES[lapsed]}. ${advice}`, { resources: usedBy })];
+      ? {
+          advice:
+            'booth has not granted or revoked it since. Check that booth is running, and run "booth list".',
+        }
+      : {
+          advice: `If another site has it, confirm that with "holdfast ticket revoke ${id} --force".`,
+          remedy: { precondition: 'If no other site has it', arguments: ['ticket', 'grant', id, '--force'] },
+        };
+  return [statusWarning('TICKET_LAPSED', `Ticket ${id} ${CAUSES[lapsed]}.`, { resources: usedBy, ...next })];
 }
 
 /** Warns of resources that the cluster may not stop, although the site has given up their ticket. */
@@ -69,8 +74,10 @@ function silentBoothWarning(
   if (tickets.length === 0 || tickets.some(({ managedBy }) => managedBy === 'booth')) return [];
   const booth = resources.find(({ agent, role }) => agent === BOOTH_AGENT && role === 'Started');
   if (!booth) return [];
-  const text =
-    `${booth.id} is running, but booth has not reported any ticket to this cluster yet. ` +
-    `If that lasts for more than a minute: holdfast resource restart ${booth.id}`;
-  return [statusWarning('BOOTH_SILENT', text, { resources: [booth.id] })];
+  const text = `${booth.id} is running, but booth has not reported any ticket to this cluster yet.`;
+  const remedy = {
+    precondition: 'If that lasts for more than a minute',
+    arguments: ['resource', 'restart', booth.id],
+  };
+  return [statusWarning('BOOTH_SILENT', text, { resources: [booth.id], remedy })];
 }

@@ -1,3 +1,4 @@
+import { instancesOf, isServing, isSteady } from '@holdfast/health';
 import type { CopyReport as DatabaseReport } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
@@ -37,9 +38,6 @@ export interface HealthCheckResult {
 
 /** The result for `/liveness`, which checks only that the daemon responds. */
 export const ALIVE: HealthCheckResult = { state: 'up', text: 'the daemon is responding' };
-
-/** Roles in which an instance serves clients. An instance that is changing role does not. */
-const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
 
 /** Evaluates a load balancer's health check for the node that produced the status. */
 export function evaluateHealthCheck(view: ServiceView, question: HealthCheckQuery): HealthCheckResult {
@@ -99,7 +97,7 @@ interface InstanceCheck {
 
 function checkInstance({ view, node, question, resource, copy }: InstanceCheck): HealthCheckResult {
   const { id: name } = resource;
-  if (!copy || !SERVING.has(copy.role)) {
+  if (!copy || !isSteady(copy)) {
     const text = copy ? `${name} is ${copy.role.toLowerCase()}` : `${name} is not running on this node`;
     return { state: 'down', text, resource: name, ...(copy && { role: copy.role }) };
   }
@@ -109,9 +107,12 @@ function checkInstance({ view, node, question, resource, copy }: InstanceCheck):
     role: copy.role,
     ...(replication && { lagBytes: replication.lagBytes }),
   };
-  if (copy.failed) return { ...known, state: 'down', text: `${name} has failed` };
-  if (resource.suspended && copy.role === 'Promoted')
-    return { ...known, state: 'down', text: `I/O is suspended on ${name}` };
+  if (!isServing(copy, resource))
+    return {
+      ...known,
+      state: 'down',
+      text: copy.failed ? `${name} has failed` : `I/O is suspended on ${name}`,
+    };
   const refusal = mismatchReason(copy.role, question, replication);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
@@ -165,10 +166,7 @@ function resourcesNamed({ resources }: StatusReport, name: string): ResourceRepo
 }
 
 /** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */
-function instanceOn({ copies, nodes, role, failed }: ResourceReport, node: string): InstanceCheck['copy'] {
-  if (copies === undefined) return nodes.includes(node) ? { role, failed } : undefined;
-  const here = copies.filter((each) => each.node === node);
-  return (
-    here.find((each) => each.role === 'Promoted') ?? here.find(({ role }) => SERVING.has(role)) ?? here[0]
-  );
+function instanceOn(resource: ResourceReport, node: string): InstanceCheck['copy'] {
+  const here = instancesOf(resource).filter((each) => each.node === node);
+  return here.find((each) => each.role === 'Promoted') ?? here.find(isSteady) ?? here[0];
 }

@@ -1,4 +1,5 @@
 import { banNode, movesOf } from '@holdfast/formats';
+import { assess, isAsConfigured } from '@holdfast/health';
 import {
   type ClusterInformation,
   type Configuration,
@@ -13,7 +14,6 @@ import {
   type DrillHome,
   type DrillRecord,
   type DrillWish,
-  isStoppedOnPurpose,
   type PreviewAnswer,
   type ResourceReport,
   reportedId,
@@ -102,21 +102,22 @@ export function resourcesIn(resource: string, { resources }: StatusReport): Reso
 
 /** Describes the first problem with the cluster or its resources. Returns undefined if all is healthy. */
 export function healthProblem(status: StatusReport): string | undefined {
-  const { quorate, ageMs, nodes, resources, fencing } = status;
-  if (!quorate) return 'the cluster has no quorum';
-  if (ageMs === null) return 'no leader has reported the resource status yet';
-  const unclean = nodes.find(({ state }) => state === 'unclean');
-  if (unclean) return `${unclean.name} is lost`;
-  if (fencing.pending.length > 0) return `${fencing.pending[0]?.target} is being fenced`;
-  const suspended = resources.find((each) => each.suspended);
+  const { isKnown, nodes, resources } = assess(status);
+  if (!status.quorate) return 'the cluster has no quorum';
+  if (!isKnown) return 'no leader has reported the resource status yet';
+  const absent = nodes.find((each) => !each.isKnown)?.report;
+  if (absent) return `${absent.name} is ${absent.state === 'unclean' ? 'lost' : 'unreachable'}`;
+  const [fencing] = status.fencing.pending;
+  if (fencing) return `${fencing.target} is being fenced`;
+  // Fence devices count too, because a drill may need them.
+  const wanted = resources.filter(({ service }) => service !== 'off');
+  const suspended = wanted.find(({ state }) => state === 'suspended')?.report;
   if (suspended) return `I/O is suspended on ${suspended.id}`;
-  const unhealthy = resources.find(
-    ({ managed, failed, blocked, nodes: activeOn, lacksPromoted, missing = [], ...rest }) =>
-      !isStoppedOnPurpose(rest) &&
-      (!managed || failed || blocked || lacksPromoted || activeOn.length === 0 || missing.length > 0),
+  const unhealthy = wanted.find((each) => !each.report.managed || !isAsConfigured(each))?.report;
+  return (
+    unhealthy &&
+    `${unhealthy.id} ${unhealthy.managed ? 'is not healthy' : 'is unmanaged or in maintenance mode'}`
   );
-  if (!unhealthy) return undefined;
-  return `${unhealthy.id} ${unhealthy.managed ? 'is not healthy' : 'is unmanaged or in maintenance mode'}`;
 }
 
 function refuseUnhealthy(status: StatusReport): void {

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { durationText, listed } from '@holdfast/client';
+import { type IncidentDelays, IncidentDetector, type Moment } from '@holdfast/health';
 import { type Configuration, ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger, LogRecord } from '@holdfast/ports';
@@ -14,7 +15,6 @@ import {
   warningsOf,
 } from '@holdfast/protocol';
 import { reportsWithoutLeader } from '../alerts/leaderless-reporter.ts';
-import { type IncidentDelays, IncidentDetector, type Moment } from './incident-detector.ts';
 import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
 

@@ -1,7 +1,7 @@
+import { type LedgerEntry, PROGRESS } from '@holdfast/health';
 import type { AlertDispatcher } from '../alerts/alert-dispatcher.ts';
 import { incidentAlert } from '../alerts/alert-event.ts';
 import type { AlertTarget } from '../alerts/alert-targets.ts';
-import { type LedgerEntry, PROGRESS } from './incident-ledger.ts';
 import type { LedgerReplicator } from './ledger-replicator.ts';
 
 /** The part of the alert dispatcher that delivers incidents. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { replaceFile } from '@holdfast/files';
-import { IncidentLedger, type LedgerEntry, parseLedger } from './incident-ledger.ts';
+import { IncidentLedger, type LedgerEntry, parseLedger } from '@holdfast/health';
 
 /** Gossip topic on which nodes exchange their incident ledgers. */
 export const INCIDENTS_TOPIC = 'incidents';

@@ -1,5 +1,5 @@
-import { isFenceAgent } from '@holdfast/model';
-import type { NodeReport, Outage, ResourceReport, StatusReport } from '@holdfast/protocol';
+import { isService } from '@holdfast/health';
+import type { NodeReport, Outage, StatusReport } from '@holdfast/protocol';
 import type { Sample } from './metric-family.ts';
 
 /** A leader reports at least every 5 s, so a longer gap than this means that the cluster had no leader. */
@@ -72,11 +72,6 @@ export class DowntimeMeter {
       yield { labels: { resource }, value: (pastMs + presentMs) / 1000 };
     }
   }
-}
-
-/** Whether the resource counts as a service, which excludes fence devices and deleted resources. */
-export function isService({ agent, removed }: ResourceReport): boolean {
-  return !removed && !isFenceAgent(agent);
 }
 
 /** Returns the time since the last heartbeat of the named nodes that are lost. The outage counts from then. */

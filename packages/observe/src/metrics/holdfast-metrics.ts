@@ -1,6 +1,6 @@
-import { type Incident, isHarmful, isStoppedOnPurpose, warningsOf } from '@holdfast/protocol';
+import { assess, isService } from '@holdfast/health';
+import { type Incident, isHarmful, warningsOf } from '@holdfast/protocol';
 import { type ClusterView, isLinkUp, knowsResources } from './cluster-view.ts';
-import { isService } from './downtime-meter.ts';
 import type { Labels, MetricFamily, Sample } from './metric-family.ts';
 import { ticketMetrics } from './ticket-metrics.ts';
 
@@ -92,12 +92,8 @@ function* resourcesInMaintenance({ status }: ClusterView): Generator<Sample> {
 
 function* resourcesUp(view: ClusterView): Generator<Sample> {
   if (!knowsResources(view)) return;
-  for (const resource of view.status.resources) {
-    const { id, role, sinceMs } = resource;
-    if (!isService(resource) || role === 'Unknown' || (isStoppedOnPurpose(resource) && sinceMs === undefined))
-      continue;
-    yield { labels: { resource: id }, value: Number(sinceMs === undefined && !resource.suspended) };
-  }
+  for (const { report, service } of assess(view.status).wanted)
+    if (service !== 'unknown') yield { labels: { resource: report.id }, value: Number(service === 'up') };
 }
 
 function* links(view: ClusterView): Generator<Sample> {

@@ -56,7 +56,7 @@ describe('a resource that is down', () => {
       {
         severity: 'critical',
         summary: 'app, vip are not running',
-        cause: 'start failed on n1: error, bad. no node can run it',
+        cause: 'bad (start failed on n1); no node can run it',
         help: 'holdfast resource cleanup app',
       },
     ]);
@@ -244,7 +244,7 @@ describe('the loss of quorum', () => {
         incident: {
           summary: expect.stringMatching(/^NO QUORUM: n3 cannot start resources/),
           cause: 'No contact with n1 and n2.',
-          help: 'holdfast cluster recover --help',
+          help: 'If they are lost: holdfast cluster recover --help',
         },
       },
     ]);
@@ -340,8 +340,9 @@ describe('lesser problems', () => {
 
   test('the delays are cluster options', async () => {
     world.configure('property incident-maintenance-delay=20s\nalert s slack to http://127.0.0.1/');
-    const text = 'The cluster is in maintenance mode. To turn it off: holdfast maintenance off';
-    world.show(warningFields([statusWarning('CLUSTER_MAINTENANCE', text)]));
+    const text = 'The cluster is in maintenance mode.';
+    const remedy = { purpose: 'To turn it off', arguments: ['maintenance', 'off'] };
+    world.show(warningFields([statusWarning('CLUSTER_MAINTENANCE', text, { remedy })]));
     await world.pass(25);
     expect(world.received[0]?.incident).toMatchObject({
       summary: 'The cluster is in maintenance mode.',

@@ -150,14 +150,15 @@ export class IncidentWorld {
   #leaderlessStatus(name: string): StatusReport {
     const reached = this.#reachedBy(name);
     const missing = NAMES.filter((each) => !reached.includes(each));
-    const text = `No contact with ${missing.join(' and ')}. If they are lost: holdfast cluster recover --help`;
+    const text = `No contact with ${missing.join(' and ')}.`;
+    const remedy = { precondition: 'If they are lost', arguments: ['cluster', 'recover', '--help'] };
     return statusOf({
       answeredBy: name,
       leader: null,
       quorate: false,
       votes: { total: 3, present: reached.length, needed: 2 },
       nodes: NAMES.map((each) => node(each, { state: reached.includes(each) ? 'online' : 'unknown' })),
-      ...warningFields([statusWarning('NO_QUORUM', text, { nodes: missing })]),
+      ...warningFields([statusWarning('NO_QUORUM', text, { nodes: missing, remedy })]),
     });
   }
 }

@@ -1,6 +1,6 @@
 import { type StatusWarning, statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { conditionsOf } from '../../src/incidents/incident-conditions.ts';
+import { conditionsOf } from '../../../health/src/incidents/incident-conditions.ts';
 import { node, statusOf } from '../metrics/cluster-fixtures.ts';
 
 /** Returns the conditions that can open an incident while n2 is fenced and n3 is in maintenance. */

@@ -162,18 +162,23 @@ function promotions(subject: string, before: Activity, after: Activity, then: Se
 export function whyInactive(
   subject: string,
   last: PolicyResult,
-  active: readonly string[] = [],
+  active: readonly string[],
+  namesNodes = false,
 ): { readonly reason?: string } {
   const found = last.explanation.find(({ resource }) => matchesSubject(resource, subject));
   if (found === undefined) return { reason: REMOVED };
   const held = describeBlockedStart(found);
   if (held !== undefined) return { reason: held };
   const nodes = found.nodes.filter(({ node }) => !active.includes(node));
-  return reasonOf(nodes, last);
+  return reasonOf(nodes, last, namesNodes);
 }
 
 /** Groups nodes by reason. If `target-role` stops the resource, only that reason is given. */
-function reasonOf(nodes: readonly NodeExplanation[], { state }: PolicyResult): { readonly reason?: string } {
+function reasonOf(
+  nodes: readonly NodeExplanation[],
+  { state }: PolicyResult,
+  namesNodes = false,
+): { readonly reason?: string } {
   const byReason = new Map<string, string[]>();
   for (const { node, whyNot } of nodes)
     if (whyNot !== undefined) byReason.set(whyNot, [...(byReason.get(whyNot) ?? []), node]);
@@ -186,7 +191,8 @@ function reasonOf(nodes: readonly NodeExplanation[], { state }: PolicyResult): {
       contributions.some(({ source, score }) => source === 'target-role' && score <= -INFINITY_SCORE) &&
       state.nodes.some((each) => each.name === node && nodeProblem(each) === undefined),
   )?.whyNot;
-  if (targetRoleReason !== undefined || reasons.length === 1) return { reason: targetRoleReason ?? first };
+  if (targetRoleReason !== undefined || (reasons.length === 1 && !namesNodes))
+    return { reason: targetRoleReason ?? first };
   return { reason: [...byReason].map(([why, names]) => `${names.join(', ')}: ${why}`).join('; ') };
 }
 

@@ -43,7 +43,12 @@ function asInactive(
   settled?: Settled,
 ): InactiveResource[] {
   if (fences) return [];
-  if (!nodes.some(isSurvivor)) return [{ resource, ...(settled ? whyInactive(resource, settled.last) : {}) }];
+  if (!nodes.some(isSurvivor)) {
+    if (!settled) return [{ resource }];
+    // The reason against the lost node goes without saying.
+    const lost = settled.last.state.nodes.map(({ name }) => name).filter((name) => !isSurvivor(name));
+    return [{ resource, ...whyInactive(resource, settled.last, lost, true) }];
+  }
   if (!promotable || promoted.some(isSurvivor)) return [];
   return [{ resource, unpromoted: true, ...(settled ? whyUnpromoted(resource, settled.last) : {}) }];
 }

@@ -1,4 +1,4 @@
-import { headlineOf } from '@holdfast/client';
+import { headlineOf } from '@holdfast/health';
 import type { Site } from '../operator/site.ts';
 import { MONITOR_MS } from '../operator/site-design.ts';
 

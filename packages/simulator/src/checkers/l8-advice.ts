@@ -1,5 +1,5 @@
-import { problemsOf } from '@holdfast/client';
 import { setManaged, setNodeSwitch, setResourceMaintenance } from '@holdfast/formats';
+import { problemsOf } from '@holdfast/health';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 import {
   allowStopOf,

@@ -1,5 +1,5 @@
-import { headlineOf, problemsOf } from '@holdfast/client';
 import { clearMoves, commandTarget } from '@holdfast/formats';
+import { headlineOf, problemsOf } from '@holdfast/health';
 import type { AdviceChecker } from '../checkers/l8-advice.ts';
 import { HEALTHY_FENCING } from '../world/fence-device.ts';
 import { serviceOf } from '../world/service-name.ts';

@@ -1,6 +1,6 @@
-import { mergeProblems, sentenceOf } from '@holdfast/client';
 import { resourceIdOf } from '@holdfast/model';
 import type { Incident, StatusReport } from '@holdfast/protocol';
+import { command, mergeProblems, sentenceOf } from '../problem.ts';
 import {
   type Condition,
   conditionsOf,
@@ -94,7 +94,9 @@ export class IncidentDetector {
     // The forecast is absent while it is computed, which says nothing about redundancy.
     const isUnknown = status.forecast === undefined;
     const redundancy = isUnknown ? this.#held.get('NO_REDUNDANCY')?.condition : undefined;
-    this.#hold(redundancy ? [...conditions, redundancy] : conditions, now);
+    const isWhole = status.nodes.every(({ state }) => state === 'online');
+    if (redundancy) conditions.push(isWhole ? redundancy : { ...redundancy, wait: 'never' });
+    this.#hold(conditions, now);
     const covered = new Set(open.flatMap(activeKeys));
     const isRecovering = conditions.some(
       ({ code, wait, key }) => code === 'RESOURCE_DOWN' && wait === 'recovery' && !covered.has(key),
@@ -145,9 +147,15 @@ export class IncidentDetector {
       const due = all.filter((each) => isDue(each, delays, now));
       if (due.length === 0) continue;
       // Outages that begin together almost always have one cause, so those that are not yet due share the incident.
-      const together = all.filter((each) => each.condition.wait === 'outage' || isDue(each, delays, now));
+      const beganMs = due.reduce((latest, { since }) => Math.max(latest, since.nowMs), -Infinity);
+      const together = all.filter(
+        ({ condition: { wait }, since }) =>
+          wait === 'outage' || (wait !== 'never' && Math.abs(since.nowMs - beganMs) <= delays.outageMs),
+      );
       const sameCode = open.filter(({ incident }) => incident.code === code);
-      changes.push(...this.#report(code === 'RESOURCE_DOWN' ? together : due, sameCode, now));
+      changes.push(
+        ...this.#report(code === 'RESOURCE_DOWN' ? [...new Set([...due, ...together])] : due, sameCode, now),
+      );
     }
     return [...changes, ...open.flatMap((entry) => this.#update(entry, delays, now))];
   }
@@ -164,8 +172,8 @@ export class IncidentDetector {
       ),
     );
     const overflow = open.length >= MAX_OPEN_PER_CODE ? open.at(-1) : undefined;
-    const groups = Map.groupBy(held, ({ condition: { family, key } }) =>
-      [family === undefined ? undefined : byFamily.get(family), overflow].find(
+    const groups = Map.groupBy(held, ({ condition: { family, key, isWaiting } }) =>
+      [family === undefined ? undefined : byFamily.get(family), isWaiting ? open.at(-1) : overflow].find(
         (entry) => entry !== undefined && !entry.released.includes(key),
       ),
     );
@@ -189,8 +197,9 @@ export class IncidentDetector {
       const { resources } = subjectsOf(conditions);
       const hasEnded = (key: string) => now.nowMs - (this.#endedMs.get(key) ?? now.nowMs) > settleMs;
       const released = conditions.length === 0 ? [] : keys.filter(hasEnded);
-      if (resources.length === 0 && released.length === 0) return [];
-      return [{ ...entry, released, incident: { ...incident, resources } }];
+      const revised = withCurrentCause(entry, conditions);
+      if (resources.length === 0 && released.length === 0 && revised === entry) return [];
+      return [{ ...revised, released, incident: { ...revised.incident, resources } }];
     }
     if (now.nowMs - clear.nowMs < settleMs) return [];
     return [{ ...entry, incident: { ...incident, resolvedMs: Math.max(incident.sinceMs, clear.wallMs) } }];
@@ -235,9 +244,10 @@ function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): In
   const conditions = held.map(({ condition }) => condition);
   const { code, severity } = conditions[0] as Condition;
   const problems = conditions.flatMap((each) => each.problems);
-  const [first] = problems;
   // Problems with the same predicate make one sentence, whatever their causes.
-  const merged = mergeProblems(problems.map(({ cause: _cause, help: _help, ...rest }) => rest));
+  const merged = mergeProblems(
+    problems.map(({ cause: _cause, help: _help, retry: _retry, ...rest }) => rest),
+  );
   const more = merged.length - MAX_SENTENCES;
   const sentences = [
     ...merged.slice(0, MAX_SENTENCES).map(sentenceOf),
@@ -247,9 +257,10 @@ function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): In
     id,
     code,
     severity,
-    summary: sentences.map(withoutLeadIn).join('; ').replaceAll('.; ', '; '),
-    cause: first?.cause === undefined ? null : withoutLeadIn(first.cause),
-    help: first?.help ?? 'holdfast status',
+    summary: sentences
+      .map((each, at) => (at < sentences.length - 1 ? each.replace(/\.$/, '') : each))
+      .join('; '),
+    ...explanationOf(conditions),
     ...subjectsOf(conditions),
     sinceMs: held.reduce(
       (earliest, { condition, since }) => Math.min(earliest, condition.sinceMs ?? since.wallMs),
@@ -258,7 +269,28 @@ function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): In
   };
 }
 
-/** Removes a last sentence such as "To turn it off:", which introduces a command that `status` prints below it. */
-function withoutLeadIn(text: string): string {
-  return text.replace(/(?<=\.) [^.]*:$/, '').replace(/:$/, '');
+/** Returns the cause and the next step of an incident, which are those of its first problem. */
+function explanationOf(conditions: readonly Condition[]): Pick<Incident, 'cause' | 'help' | 'remedy'> {
+  const {
+    problems: [problem] = [],
+    resources: [resource] = [],
+    code,
+  } = conditions.find(({ problems }) => problems.length > 0) ?? {};
+  const isOutage = resource !== undefined && (code === 'RESOURCE_DOWN' || code === 'RESOURCE_DEGRADED');
+  const general = isOutage ? command('resource', 'why', resource) : command('status');
+  const { help, remedy } = problem?.help || problem?.advice ? problem : general;
+  return {
+    cause: problem?.cause ?? null,
+    help: [problem?.advice, help].filter(Boolean).join(' '),
+    ...(remedy && { remedy }),
+  };
+}
+
+/** Returns the entry with a new revision if its cause or next step has changed, and otherwise the entry itself. */
+function withCurrentCause(entry: LedgerEntry, conditions: readonly Condition[]): LedgerEntry {
+  if (conditions.every(({ problems }) => problems.length === 0)) return entry;
+  const { remedy: _, ...incident } = entry.incident;
+  const current = explanationOf(conditions);
+  if (current.cause === incident.cause && current.help === incident.help) return entry;
+  return { ...entry, revision: (entry.revision ?? 0) + 1, incident: { ...incident, ...current } };
 }

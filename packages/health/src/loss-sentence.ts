@@ -33,26 +33,17 @@ export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
     ...(stopped.length > 0 ? [`stop ${listed(stopped)}`] : []),
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
   ];
-  const reason = proof ? firstStopReason(stops, member) : `${member} cannot be fenced`;
-  // A list of reasons by node has colons of its own.
-  const cause = /^[^\s(]+(, \S+)*: /.test(reason) ? ` (${reason})` : reason && `: ${reason}`;
-  return `A failure of ${member} would ${effects.join(' and ')}${cause}.`;
+  return `A failure of ${member} would ${effects.join(' and ')}${proof ? causeOf(stops) : `: ${member} cannot be fenced`}.`;
 }
 
 /** Returns the reason that the first resource stops. The others depend on it or have their own reasons. */
-function firstStopReason(stops: LossForecast['stops'], member: string): string {
-  const [first, ...others] = stops;
-  const reason = reasonsOnOtherNodes(first?.reason, member);
-  const isShared = others.every((each) => each.reason === first?.reason);
-  return isShared || reason === '' || first?.unpromoted
-    ? reason
-    : `${first?.resource} cannot run on any other node (${reason})`;
-}
-
-/** Removes the lost node's own entry from a list of per-node reasons. */
-function reasonsOnOtherNodes(reason: string | undefined, member: string): string {
-  const parts = (reason ?? '').split('; ').filter((part) => !part.startsWith(`${member}: `));
-  return parts.join('; ').replace(/\.$/, '');
+function causeOf([first, ...others]: LossForecast['stops']): string {
+  const reason = (first?.reason ?? '').replace(/\.$/, '');
+  if (reason === '') return '';
+  if (!first?.unpromoted && others.some((each) => each.reason !== first?.reason))
+    return `: ${first?.resource} cannot run on any other node (${reason})`;
+  // A list of reasons by node has colons of its own.
+  return reason.includes(': ') ? ` (${reason})` : `: ${reason}`;
 }
 
 function weight({ quorum, stops }: LossForecast): number {

@@ -10,6 +10,8 @@ export interface LedgerEntry {
   readonly keys: readonly string[];
   /** Those of `keys` that ended while the incident went on. If one returns, it opens another incident. */
   readonly released: readonly string[];
+  /** Counts the changes of the incident's cause and next step. The copy with the highest revision has the current ones. */
+  readonly revision?: number;
   /** The `PROGRESS` of each recipient, by the key of its `AlertTarget`. */
   readonly progress: Readonly<Record<string, number>>;
 }
@@ -108,6 +110,7 @@ function covers(one: LedgerEntry, other: LedgerEntry): boolean {
     all === some || union(all, some).length === new Set(all).size;
   return (
     (one.incident.resolvedMs !== undefined || other.incident.resolvedMs === undefined) &&
+    (one.revision ?? 0) >= (other.revision ?? 0) &&
     includes(one.keys, other.keys) &&
     includes(one.released, other.released) &&
     includes(one.incident.nodes, other.incident.nodes) &&
@@ -120,10 +123,15 @@ function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
   const progress = { ...one.progress };
   for (const [key, value] of Object.entries(other.progress))
     progress[key] = Math.max(progress[key] ?? 0, value);
+  const { incident: newest, revision } = (other.revision ?? 0) > (one.revision ?? 0) ? other : one;
+  const { remedy: _, ...common } = { ...other.incident, ...one.incident };
   return {
+    ...(revision !== undefined && { revision }),
     incident: {
-      ...other.incident,
-      ...one.incident,
+      ...common,
+      cause: newest.cause,
+      help: newest.help,
+      ...(newest.remedy && { remedy: newest.remedy }),
       nodes: union(one.incident.nodes, other.incident.nodes),
       resources: union(one.incident.resources, other.incident.resources),
     },
@@ -154,11 +162,11 @@ function isEntry(entry: Partial<LedgerEntry> | null): boolean {
   const { id, code, severity, summary, cause, help, nodes, resources, sinceMs, resolvedMs = 0 } = incident;
   return (
     [id, code, severity, summary, cause ?? '', help ?? ''].every(isText) &&
-    [nodes, resources, entry.keys, entry.released].every(
+    [nodes, resources, entry.keys, entry.released, incident.remedy ? incident.remedy.arguments : []].every(
       (list) => Array.isArray(list) && list.every(isText),
     ) &&
     [sinceMs, resolvedMs].every((each) => Number.isFinite(each) && !Number.isNaN(new Date(each).getTime())) &&
-    Object.values(entry.progress).every(Number.isFinite)
+    [entry.revision ?? 0, ...Object.values(entry.progress)].every(Number.isFinite)
   );
 }
 

@@ -1,4 +1,4 @@
-import type { NodeReport, StatusReport } from '@holdfast/protocol';
+import { type NodeReport, type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { problemsOf } from '../src/index.ts';
 
@@ -31,10 +31,9 @@ function helpOf(quorate: boolean): (string | undefined)[] {
     fencing: { configured: true, unsafe: false, pending: [], history: [] },
     failures: [],
     transition: null,
-    warnings: [
-      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
-        'holdfast maintenance off',
-    ],
+    ...warningFields([
+      statusWarning('CLUSTER_MAINTENANCE', 'Maintenance.', { remedy: { arguments: ['maintenance', 'off'] } }),
+    ]),
   };
   return problemsOf(status).map(({ help }) => help);
 }
@@ -42,7 +41,7 @@ function helpOf(quorate: boolean): (string | undefined)[] {
 test('a node without quorum marks the suggested commands that require quorum', () => {
   expect(helpOf(true)).toEqual(['holdfast maintenance off', 'holdfast node online n1']);
   expect(helpOf(false)).toEqual([
-    'holdfast cluster recover --help',
+    'If the missing nodes are permanently lost: holdfast cluster recover --help',
     'after quorum is restored: holdfast node confirm n2 --help',
     'after quorum is restored: holdfast maintenance off',
     'after quorum is restored: holdfast node online n1',

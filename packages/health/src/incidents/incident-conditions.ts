@@ -1,26 +1,22 @@
-import {
-  headlineOf,
-  lossSentence,
-  nodeProblems,
-  type Problem,
-  resourceProblems,
-  warningProblem,
-} from '@holdfast/client';
 import { resourceIdOf } from '@holdfast/model';
 import {
   type Incident,
   type IncidentCode,
   isHarmful,
   type NodeReport,
-  type ResourceReport,
   reportedId,
   type StatusReport,
   type StatusWarning,
   type WarningCode,
   warningsOf,
 } from '@holdfast/protocol';
-import { withoutMeasurements } from '../early-warning/warning-messages.ts';
-import { isService } from '../metrics/downtime-meter.ts';
+import { assess } from '../assess.ts';
+import { headlineOf } from '../headline.ts';
+import { lossSentence } from '../loss-sentence.ts';
+import { nodeProblems } from '../node-problems.ts';
+import { command, type Problem, warningProblem } from '../problem.ts';
+import type { ResourceHealth } from '../resource-health.ts';
+import { resourceProblems } from '../resource-problems.ts';
 import { withPlannedWork } from './planned-work.ts';
 
 /**
@@ -45,6 +41,8 @@ export interface Condition {
   readonly sinceMs?: number | undefined;
   /** Conditions of the same family, such as the members of a group, share an incident. */
   readonly family?: string | undefined;
+  /** Set if the resource waits for an action on another one. It then shares the newest incident with its code. */
+  readonly isWaiting?: boolean;
 }
 
 /** What is known beyond the latest status report. */
@@ -123,25 +121,29 @@ const FAILURE_SLACK_MS = 3000;
 export function conditionsOf(status: StatusReport, context: ConditionContext): Condition[] {
   const problems = Map.groupBy(resourceProblems(status), ({ subjects }) => resourceIdOf(subjects[0] ?? ''));
   const problemsOf = (id: string) => problems.get(resourceIdOf(id)) ?? [];
-  const down = status.resources.filter((each) => isService(each) && each.sinceMs !== undefined);
+  const { wanted } = assess(status);
+  const down = wanted.filter(({ service }) => service === 'down').map(({ report }) => report);
   const failing = failingResources(status);
   const isFencingDue = status.nodes.some(isUnfenced);
   const blocked = isFencingDue ? down.filter(({ id }) => !failing.has(id)) : [];
   const blockedIds = new Set(blocked.map(({ id }) => id));
-  // A resource in maintenance mode is not monitored, so nothing shows that it has recovered.
-  const isInDoubt = ({ id, sinceMs, maintenance, disabled }: ResourceReport) =>
-    sinceMs !== undefined || (maintenance === true && !disabled) || context.unstable.has(id);
-  const resources = status.resources
-    .filter((each) => isService(each) && isInDoubt(each))
-    .map((each) => {
-      const own = problemsOf(each.id).filter(({ level }) => level !== 'note');
-      const isFailing = failing.has(each.id);
-      const wait = blockedIds.has(each.id) ? 'never' : resourceWait(each, own, isFailing, context);
-      return { isFailing, condition: resourceCondition(each, own, wait, context) };
-    })
+  const failed = new Set(status.failures.map(({ resource }) => reportedId(status.resources, resource)));
+  const resources = wanted
     // The resource that failed explains why those that depend on it are stopped.
-    .sort((one, other) => Number(other.isFailing) - Number(one.isFailing))
-    .map(({ condition }) => condition);
+    .toSorted((one, other) => Number(failing.has(other.report.id)) - Number(failing.has(one.report.id)))
+    .flatMap((each) => {
+      const { id } = each.report;
+      const own = problemsOf(id).filter(
+        ({ code }) => code === 'RESOURCE_DOWN' || code === 'RESOURCE_DEGRADED',
+      );
+      const wait = blockedIds.has(id) ? 'never' : outageWait(each, own, failing.has(id), context);
+      return [
+        ...(wait === undefined ? [] : [outageCondition(each, own[0] ?? problemsOf(id)[0], wait, context)]),
+        ...degradedConditions(each, failed.has(id) ? own[0] : undefined, context),
+      ];
+    });
+  const affected = new Set(resources.flatMap((each) => (each.problems.length > 0 ? each.resources : [])));
+  for (const { id } of down) affected.add(id);
   const blockedProblems = blocked.flatMap(({ id }) => problemsOf(id).slice(0, 1));
   const conditions = [
     ...status.nodes.flatMap((node) =>
@@ -152,7 +154,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
     ...resources,
     ...redundancyConditions(status),
     ...maintenanceConditions(status, problemsOf),
-    ...warningsOf(status).flatMap((warning) => warningConditions(warning, status, down)),
+    ...warningsOf(status).flatMap((warning) => warningConditions(warning, status, affected)),
   ];
   return withPlannedWork(conditions, status);
 }
@@ -163,8 +165,14 @@ export function quorumCondition(status: StatusReport, wait: Wait): Condition {
   const warnings = warningsOf(status).filter(({ code }) => codes.includes(code));
   const details = warnings.map(warningProblem);
   const cause = details.map(({ text }) => text).join(' ');
-  const help = details.findLast((each) => each.help !== undefined)?.help ?? 'holdfast status';
-  const problem: Problem = { level: 'critical', subjects: [], text: headlineOf(status), help };
+  const advised = details.findLast(({ remedy }) => remedy !== undefined) ?? details.at(-1);
+  const problem: Problem = {
+    ...advised,
+    code: 'NO_QUORUM',
+    level: 'critical',
+    subjects: [],
+    text: headlineOf(status),
+  };
   return {
     ...subjectless('NO_QUORUM', wait, [cause === '' ? problem : { ...problem, cause }]),
     key: `NO_QUORUM ${status.answeredBy}`,
@@ -192,14 +200,19 @@ function failingResources({ resources, failures }: StatusReport): Set<string> {
   return new Set(failing.map(({ id }) => id));
 }
 
-function resourceWait(
-  { id, maintenance }: ResourceReport,
+/** Returns the wait of a resource's outage, or undefined if the resource is known to serve. */
+function outageWait(
+  { report: { id, maintenance }, service }: ResourceHealth,
   problems: readonly Problem[],
   isFailing: boolean,
   { unstable, followsQuorumLoss }: ConditionContext,
-): Wait {
-  if (maintenance || problems.length === 0) return 'never';
+): Wait | undefined {
+  // A resource in maintenance mode is not monitored, so nothing shows that it has recovered.
+  if (maintenance || service === 'unknown') return 'never';
   if (unstable.has(id)) return 'none';
+  if (service === 'up') return undefined;
+  // A warning reports suspended I/O, and a cluster that is kept stopped.
+  if (problems.length === 0) return 'never';
   if (isFailing) return 'outage';
   // The resource is on its way up, as in a planned move.
   if (problems.every(({ level }) => level !== 'critical')) return 'warning';
@@ -207,23 +220,46 @@ function resourceWait(
   return followsQuorumLoss ? 'recovery' : 'outage';
 }
 
-function resourceCondition(
-  resource: ResourceReport,
-  problems: readonly Problem[],
+function outageCondition(
+  { report: { id, sinceMs, parents, reasonParts } }: ResourceHealth,
+  problem: Problem | undefined,
   wait: Wait,
   { formerId }: ConditionContext,
 ): Condition {
-  const { id, sinceMs, parents } = resource;
-  const [first] = problems;
   const repeated = { subjects: [id], text: 'fails repeatedly', manyText: 'fail repeatedly' };
+  const shown: Problem | undefined =
+    wait === 'none' ? { code: 'RESOURCE_DOWN', level: 'critical', ...problem, ...repeated } : problem;
   return {
-    ...subjectless('RESOURCE_DOWN', wait, first ? [wait === 'none' ? { ...first, ...repeated } : first] : []),
+    ...subjectless('RESOURCE_DOWN', wait, shown && wait !== 'never' ? [shown] : []),
     key: resourceKey(formerId(id)),
     severity: 'critical',
     resources: [id],
     sinceMs,
     family: parents[0],
+    isWaiting: reasonParts?.waiting === true,
   };
+}
+
+/**
+ * Returns the condition that a resource serves with fewer instances than it should. Only a complete resource ends it.
+ * @param problem the resource's present problem, if a failure has preceded it
+ */
+function degradedConditions(
+  { report: { id, parents, maintenance }, state, service }: ResourceHealth,
+  problem: Problem | undefined,
+  { formerId, unstable }: ConditionContext,
+): Condition[] {
+  if (state === 'running' && !maintenance) return [];
+  const isNews = problem !== undefined && service === 'up' && !maintenance && !unstable.has(id);
+  const wait = state === 'degraded' ? 'outage' : 'warning';
+  return [
+    {
+      ...subjectless('RESOURCE_DEGRADED', isNews ? wait : 'never', isNews ? [problem] : []),
+      key: `RESOURCE_DEGRADED ${formerId(id)}`,
+      resources: [id],
+      family: parents[0],
+    },
+  ];
 }
 
 function unfencedConditions(
@@ -261,8 +297,10 @@ function nodeConditions(node: NodeReport, status: StatusReport, context: Conditi
   const isNews = (state === 'fenced' || node.watchdogExpired) && !context.reportedNodes.has(name);
   const problems = nodeProblems(node, status)
     .slice(0, 1)
-    .map((each) => ({ help: `holdfast history --node ${name}`, ...each }));
-  const down = { ...ofNode('NODE_DOWN', name, isNews ? 'none' : 'warning', problems), sinceMs };
+    .map((each) => ({ ...command('history', '--node', name), ...each }));
+  // A node that is joining for the first time has not been up yet.
+  const wait = isNews ? 'none' : node.incarnation === 0 ? 'never' : 'warning';
+  const down = { ...ofNode('NODE_DOWN', name, wait, problems), sinceMs };
   // The state of its links is unknown until the node is back.
   const link = ofNode('LINK_DOWN', name, 'never', []);
   return state === 'pending' ? [down, link, ofNode('NO_QUORUM', name, 'never', [])] : [down, link];
@@ -286,7 +324,7 @@ function redundancyConditions({ forecast, nodes }: StatusReport): Condition[] {
   return [
     {
       ...subjectless('NO_REDUNDANCY', wait, [
-        { level: 'warning', subjects: [], text, help: 'holdfast status' },
+        { code: 'QUORUM_AT_RISK', level: 'warning', subjects: [], text },
       ]),
       nodes: harmful.map(({ member }) => member),
     },
@@ -298,20 +336,24 @@ function maintenanceConditions(
   problemsOf: (resource: string) => readonly Problem[],
 ): Condition[] {
   const code = 'MAINTENANCE_LEFT_ON';
-  const isNote = ({ level }: Problem) => level === 'note';
   const ofCluster = warningsOf(status).filter((each) => each.code === 'CLUSTER_MAINTENANCE');
   return [
     ...ofCluster.map((each) => subjectless(code, 'maintenance', [warningProblem(each)])),
     ...status.nodes
       .filter(({ maintenance }) => maintenance)
       .map((node) =>
-        ofNode(code, node.name, 'maintenance', nodeProblems(node, status).filter(isNote).slice(-1)),
+        ofNode(
+          code,
+          node.name,
+          'maintenance',
+          nodeProblems(node, status).filter((each) => each.code === 'NODE_MAINTENANCE'),
+        ),
       ),
     ...status.resources
       .filter(({ maintenance }) => maintenance)
       .map(({ id }) => {
         // The status has no note for a resource whose node or cluster is in maintenance.
-        const notes = problemsOf(id).filter(isNote);
+        const notes = problemsOf(id).filter((each) => each.code === 'RESOURCE_MAINTENANCE');
         const condition = subjectless(code, notes.length > 0 ? 'maintenance' : 'never', notes);
         return { ...condition, key: `${code} resource ${id}`, resources: [id] };
       }),
@@ -321,18 +363,17 @@ function maintenanceConditions(
 function warningConditions(
   warning: StatusWarning,
   status: StatusReport,
-  down: readonly ResourceReport[],
+  affected: ReadonlySet<string>,
 ): Condition[] {
   const { code, level, nodes, resources } = warning;
   const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
   if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
   const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
   // The nodes of a warning about a resource change when its instances start or stop.
-  const subjects =
-    code === 'EARLY_WARNING' ? [withoutMeasurements(warning.text)] : resources.length > 0 ? resources : nodes;
+  const subjects = code === 'EARLY_WARNING' ? [warning.text] : resources.length > 0 ? resources : nodes;
   const isExplained =
     (resources.length > 0 && status.nodes.some(isUnfenced)) ||
-    (wait === 'warning' && (isAboutAbsent || down.some(({ id }) => resources.includes(id))));
+    (wait === 'warning' && (isAboutAbsent || resources.some((id) => affected.has(id))));
   return [
     {
       ...subjectless(code, isExplained ? 'never' : wait, [warningProblem(warning)]),

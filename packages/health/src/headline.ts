@@ -1,16 +1,9 @@
-import { isFenceAgent } from '@holdfast/model';
-import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@holdfast/protocol';
+import type { ResourceReport, StatusReport } from '@holdfast/protocol';
+import { assess, isUnheard } from './assess.ts';
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
+import { isService, type ResourceHealth } from './resource-health.ts';
 import { standbySentence } from './ticket-text.ts';
-
-/** Age at which a status is stale; the leader publishes one at least every 5 s. Milliseconds. */
-const STALE_MS = 15_000;
-
-/** Returns whether the responding node has quorum, but its status from the leader is missing or stale. */
-export function isUnheard({ quorate, ageMs }: Pick<StatusReport, 'quorate' | 'ageMs'>): boolean {
-  return quorate && (ageMs === null || ageMs > STALE_MS);
-}
 
 /** Counts of services by state. Fence devices are not counted. */
 export interface ServiceCount {
@@ -29,27 +22,20 @@ export interface ServiceCount {
 
 /** Counts the primitive resources in a status by state. */
 export function countServices(status: StatusReport): ServiceCount {
-  const services = servicesOf(status);
-  const wanted = services.filter((each) => !isStoppedOnPurpose(each));
+  const services = status.resources.filter(isService);
+  const { wanted } = assess(status);
   return {
     services,
     wanted: wanted.length,
-    well: wanted.filter(isHealthy).length,
-    unwatched: wanted.filter(({ maintenance }) => maintenance).length,
+    well: wanted.filter((each) => !hasProblem(each)).length,
+    unwatched: wanted.filter(({ report }) => report.maintenance).length,
     disabled: services.length - wanted.length,
     copies: services.reduce((sum, { nodes }) => sum + nodes.length, 0),
   };
 }
 
-function servicesOf({ resources }: StatusReport): ResourceReport[] {
-  return resources.filter(({ agent, removed }) => !removed && !isFenceAgent(agent));
-}
-
-function isHealthy(resource: ResourceReport): boolean {
-  const { nodes, role, failed, blocked, suspended, lacksPromoted, missing = [] } = resource;
-  const isComplete = !lacksPromoted && missing.length === 0;
-  const isRunning = nodes.length > 0 && role !== 'Starting' && role !== 'Unknown';
-  return isRunning && !failed && !blocked && !suspended && isComplete;
+function hasProblem({ state, service }: ResourceHealth): boolean {
+  return service !== 'up' || state === 'degraded';
 }
 
 /** Summarizes the cluster's health and which node failures it tolerates, in a few sentences. */
@@ -57,22 +43,35 @@ export function headlineOf(status: StatusReport): string {
   const { quorate, forecast } = status;
   const suspended = status.resources.filter((each) => each.suspended).map(({ id }) => id);
   const suspension = suspended.length === 0 ? '' : ` I/O is suspended on ${listed(suspended)}.`;
-  const summary = `${stateSentence(status)}${suspension}`;
+  const summary = `${stateSentence(status)}${suspension}${quorate ? '' : outOfReach(status)}`;
   const { wanted, well } = countServices(status);
-  const isAllLost = wanted > 0 && well === 0;
+  const isAllLost = wanted > 0 && assess(status).wanted.every(({ service }) => service !== 'up');
   if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return summary;
   return `${summary} ${lossSentence(forecast, well === wanted)}`;
+}
+
+/** Names the services whose last known nodes are all unreachable, and which may therefore be down. */
+function outOfReach(status: StatusReport): string {
+  const ids = servicesOutOfReach(status);
+  return ids.length === 0 ? '' : ` The state of ${listed(ids)} is unknown.`;
+}
+
+/** Returns the services that a node without quorum last saw only on nodes that it no longer reaches. */
+export function servicesOutOfReach({ resources, nodes }: StatusReport): string[] {
+  const reached = new Set(nodes.filter(({ state }) => state === 'online').map(({ name }) => name));
+  const isOutOfReach = ({ nodes: active, lastSeen = [] }: ResourceReport) => {
+    const promoted = lastSeen.filter(({ role }) => role === 'Promoted');
+    const needed = promoted.length > 0 ? promoted : active.length > 0 ? [] : lastSeen;
+    return needed.length > 0 && needed.every(({ node }) => !reached.has(node));
+  };
+  return resources.filter((each) => isService(each) && isOutOfReach(each)).map(({ id }) => id);
 }
 
 function stateSentence(status: StatusReport): string {
   const { quorate, votes, answeredBy, leader, resources, ageMs } = status;
   if (!quorate) {
     if (leader === null && votes.present >= votes.needed) return 'A leader is being elected.';
-    const here = countServices({
-      ...status,
-      resources: resources.filter((each) => each.nodes.includes(answeredBy)),
-    });
-    const running = here.wanted + here.disabled;
+    const running = resources.filter((each) => isService(each) && each.nodes.includes(answeredBy)).length;
     const unprobed = resources.filter(({ mayRunOn }) => mayRunOn?.includes(answeredBy)).length;
     if (unprobed > 0)
       return `NO QUORUM: ${answeredBy} cannot start resources; ${count(running + unprobed, 'resource')} may still be running on it.`;
@@ -87,7 +86,7 @@ function stateSentence(status: StatusReport): string {
   if (isUnheard(status) && leader === answeredBy)
     return `${answeredBy} has just become the leader and is waiting for all nodes to report.`;
   if (isUnheard(status)) return `${answeredBy} has not received a status from the leader yet.`;
-  const standby = standbySentence(servicesOf(status));
+  const standby = standbySentence(resources.filter(isService));
   const isReleased = !status.warningDetails?.some(({ code }) => code === 'TICKET_NOT_RELEASED');
   if (!isReleased) return 'Resources are still active at this site without their ticket.';
   if (standby === undefined) return servicesSentence(status);
@@ -100,16 +99,16 @@ function stateSentence(status: StatusReport): string {
 }
 
 function servicesSentence(status: StatusReport): string {
-  const { wanted, well, unwatched } = countServices(status);
-  const missing = wanted - well;
+  const { wanted, unwatched } = countServices(status);
   if (wanted === 0) return 'No resources are expected to run.';
-  if (missing > 0) {
-    const stopped = servicesOf(status).filter(
-      (each) => each.nodes.length === 0 && each.role !== 'Unknown' && !isStoppedOnPurpose(each),
-    ).length;
-    const [one, many] =
-      stopped === missing ? ['is not running', 'are not running'] : ['has a problem', 'have problems'];
-    return `${missing} of ${count(wanted, 'resource')} ${missing === 1 ? one : many}.`;
+  const faulty = assess(status).wanted.filter(hasProblem);
+  if (faulty.length > 0) {
+    const isStopped = ({ report, state }: ResourceHealth) => report.nodes.length === 0 && state !== 'unknown';
+    const [one, many] = faulty.every(isStopped)
+      ? ['is not running', 'are not running']
+      : ['has a problem', 'have problems'];
+    const names = listed(faulty.map(({ report }) => report.id));
+    return `${faulty.length} of ${count(wanted, 'resource')} ${faulty.length === 1 ? one : many}: ${names}.`;
   }
   const all = wanted === 1 ? 'The only resource is running' : `All ${wanted} resources are running`;
   if (unwatched === 0) return `${all}.`;

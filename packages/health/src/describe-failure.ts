@@ -1,0 +1,41 @@
+import { INFINITY_SCORE, OCF, unexpectedCodeText } from '@holdfast/model';
+import type { FailureReport } from '@holdfast/protocol';
+import { listed } from './listed.ts';
+
+/** Describes a failure: the agent's exit reason, the operation, and whether it is retried. */
+export function describeFailed(failure: FailureReport): string {
+  const retry = retryAfter(failure);
+  return `${describeFailures([failure])}${retry === undefined ? '' : `; ${retry}`}`;
+}
+
+/** Describes the newest of a resource's failures, and names every node on which it has failed in the same way. */
+export function describeFailures(failures: readonly FailureReport[]): string | undefined {
+  const [last, ...others] = sameAsNewest(failures);
+  if (last === undefined) return undefined;
+  const { operation, rcCode, exitReason, failCount } = last;
+  const where = `${operation} failed on ${listed([...new Set([last, ...others].map(({ node }) => node))].sort())}`;
+  const count = failCount > 1 && failCount < INFINITY_SCORE ? `fail count ${failCount}` : undefined;
+  if (exitReason) return `${exitReason.replace(/\.$/, '')} (${count ? `${where}, ${count}` : where})`;
+  // Compare with `promoted`, because "running" counts as a failure only if a promoted instance was expected.
+  const code =
+    rcCode === OCF.unknown ? '' : `: ${unexpectedCodeText(rcCode, OCF.promoted) ?? `exit code ${rcCode}`}`;
+  return `${where}${code}${count ? ` (${count})` : ''}`;
+}
+
+/** Returns the newest failure, followed by those with the same operation and result. */
+export function sameAsNewest(failures: readonly FailureReport[]): FailureReport[] {
+  // A fail count that has outlived its record says the least.
+  const [last, ...others] = failures.toSorted(
+    (a, b) => b.atMs - a.atMs || Number(a.rcCode === OCF.unknown) - Number(b.rcCode === OCF.unknown),
+  );
+  if (last === undefined) return [];
+  const isSame = ({ operation, rcCode, exitReason }: FailureReport) =>
+    operation === last.operation && rcCode === last.rcCode && exitReason === last.exitReason;
+  return [last, ...others.filter(isSame)];
+}
+
+/** States when the resource is tried again on the node of a failure. Undefined if nothing keeps it from running. */
+export function retryAfter({ node, failCount, retryInMs }: FailureReport): string | undefined {
+  if (retryInMs !== undefined) return `next retry on ${node} in ${Math.ceil(retryInMs / 1000)} s`;
+  return failCount >= INFINITY_SCORE ? `no retry on ${node}` : undefined;
+}

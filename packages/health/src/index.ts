@@ -1,0 +1,24 @@
+/** @holdfast/health: the one assessment of a cluster status. See README.md. */
+
+export { commandOf, proseOf } from '@holdfast/protocol';
+export { assess, type Health, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
+export { describeFailed } from './describe-failure.ts';
+export { countServices, headlineOf, type ServiceCount } from './headline.ts';
+export { isCoveredBy } from './incidents/incident-coverage.ts';
+export { type IncidentDelays, IncidentDetector, type Moment } from './incidents/incident-detector.ts';
+export * from './incidents/incident-ledger.ts';
+export { listed } from './listed.ts';
+export { lossOf, lossSentence } from './loss-sentence.ts';
+export { isDrained, nodeProblems } from './node-problems.ts';
+export {
+  explanationOf,
+  mergeProblems,
+  type Problem,
+  type ProblemCode,
+  type ProblemLevel,
+  sentenceOf,
+  warningProblem,
+} from './problem.ts';
+export * from './resource-health.ts';
+export { resourceProblems } from './resource-problems.ts';
+export { ticketStateText } from './ticket-text.ts';

@@ -1,0 +1,128 @@
+import { isFenceAgent } from '@holdfast/model';
+import {
+  type CopyReport,
+  isStoppedOnPurpose,
+  type NodeReport,
+  type ResourceReport,
+  type StatusReport,
+} from '@holdfast/protocol';
+
+/** Whether clients are served. `off`: the resource is not meant to run. */
+export type Service = 'up' | 'down' | 'unknown' | 'off';
+
+/** The states of a resource, each with its service. */
+const SERVICE_IN = {
+  running: 'up',
+  /** It serves, while one of several instances starts, stops or changes its role, or while it migrates. */
+  changing: 'up',
+  /** It serves, but an instance has failed or cannot run. */
+  degraded: 'up',
+  starting: 'down',
+  stopping: 'down',
+  promoting: 'down',
+  demoting: 'down',
+  stopped: 'down',
+  /** It should have a promoted instance, and has none. */
+  unpromoted: 'down',
+  /** An instance of a globally-unique clone does not run. */
+  incomplete: 'down',
+  suspended: 'down',
+  failed: 'down',
+  blocked: 'down',
+  unknown: 'unknown',
+  /** It is disabled, and has yet to stop. */
+  'stop-pending': 'off',
+  disabled: 'off',
+  'awaiting-ticket': 'off',
+  removed: 'off',
+} as const satisfies Record<string, Service>;
+
+export type ResourceState = keyof typeof SERVICE_IN;
+
+/** The assessment of one resource. */
+export interface ResourceHealth {
+  readonly report: ResourceReport;
+  readonly state: ResourceState;
+  readonly service: Service;
+}
+
+type Instance = Pick<CopyReport, 'role' | 'failed'>;
+
+const STEADY: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
+
+/** Assesses a resource. This is the only function that interprets the roles and flags of a resource report. */
+export function assessResource(
+  report: ResourceReport,
+  { nodes }: Pick<StatusReport, 'nodes'>,
+): ResourceHealth {
+  const state = stateOf(report, nodes);
+  return { report, state, service: SERVICE_IN[state] };
+}
+
+/** Returns whether the resource runs completely, or is not meant to run. */
+export function isAsConfigured({ state, service }: ResourceHealth): boolean {
+  return state === 'running' || service === 'off';
+}
+
+/** Returns whether the resource counts as a service, which excludes fence devices and deleted resources. */
+export function isService({ agent, removed }: ResourceReport): boolean {
+  return !removed && !isFenceAgent(agent);
+}
+
+/** Returns whether an instance has no start, stop, change of role or migration in progress. */
+export function isSteady({ role }: Instance): boolean {
+  return STEADY.has(role);
+}
+
+/** Returns whether clients can be sent to an instance. */
+export function isServing(instance: Instance, { suspended }: Pick<ResourceReport, 'suspended'>): boolean {
+  return isSteady(instance) && !instance.failed && !(suspended && instance.role === 'Promoted');
+}
+
+/** Returns the instances of a resource. Older daemons report a single role for all instances. */
+export function instancesOf({ copies, id, nodes, role, failed }: ResourceReport): readonly CopyReport[] {
+  return copies ?? nodes.map((node) => ({ id, node, role, failed }));
+}
+
+function stateOf(report: ResourceReport, nodes: readonly NodeReport[]): ResourceState {
+  const instances = instancesOf(report);
+  if (report.removed) return 'removed';
+  if (report.blocked) return 'blocked';
+  const intact = instances.filter((each) => !each.failed);
+  const working = intact.filter(({ node }) => !nodes.some((each) => each.name === node && isUnheardOf(each)));
+  const isUp = serves(report, working);
+  if (report.failed) return isUp && !report.disabled && !report.suspended ? 'degraded' : 'failed';
+  if (report.suspended) return 'suspended';
+  if (isStoppedOnPurpose(report))
+    return instances.length > 0 ? 'stop-pending' : report.disabled ? 'disabled' : 'awaiting-ticket';
+  if (report.role === 'Unknown' || (!isUp && serves(report, intact))) return 'unknown';
+  if (!isUp) return outageOf(report, instances);
+  if (report.lacking) return 'degraded';
+  return instances.every(isSteady) ? 'running' : 'changing';
+}
+
+/** The last report of a node that is lost or silent does not show what runs there now. */
+function isUnheardOf({ state }: NodeReport): boolean {
+  return state === 'unclean' || state === 'unknown';
+}
+
+/** Returns whether these instances, without the others, provide the service. */
+function serves(report: ResourceReport, instances: readonly CopyReport[]): boolean {
+  // A guest keeps running while it migrates.
+  const active = instances.filter((each) => isSteady(each) || each.role === 'Migrating');
+  const all = instancesOf(report);
+  if (report.role === 'Unknown' || report.missing?.length || report.lacksPromoted) return false;
+  if (report.unique && active.length < all.length) return false;
+  const needsPromoted = all.some(({ role }) => role === 'Promoted' || role === 'Promoting');
+  return needsPromoted ? active.some(({ role }) => role === 'Promoted') : active.length > 0;
+}
+
+function outageOf(report: ResourceReport, instances: readonly CopyReport[]): ResourceState {
+  const has = (role: CopyReport['role']) => instances.some((each) => each.role === role);
+  if (instances.length === 0) return 'stopped';
+  if (report.missing?.length) return 'incomplete';
+  if (has('Promoting')) return 'promoting';
+  if (has('Demoting')) return 'demoting';
+  if (report.lacksPromoted && instances.some(isSteady)) return 'unpromoted';
+  return has('Starting') ? 'starting' : 'stopping';
+}
