@@ -6,8 +6,8 @@
  *     [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
  *     [--tolerant] [--trace LINES]
- *   node --conditions=source test/simulation/run-seeds.ts --plain-failures|--silences [--seeds N] [--first SEED]
- *     [--trace LINES]
+ *   node --conditions=source test/simulation/run-seeds.ts --plain-failures|--silences|--outages [--seeds N]
+ *     [--first SEED] [--trace LINES]
  *
  * Exits with 1 if a checker fired. A single seed (`--seeds 1 --first N --trace 400`) prints its trace.
  */
@@ -31,6 +31,7 @@ const { values } = parseArgs({
     operator: { type: 'boolean', default: false },
     'plain-failures': { type: 'boolean', default: false },
     silences: { type: 'boolean', default: false },
+    outages: { type: 'boolean', default: false },
     tolerant: { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
@@ -113,6 +114,7 @@ function runWorker(): Promise<void> {
         operator: values.operator,
         plainFailures: values['plain-failures'],
         silences: values.silences,
+        outages: values.outages,
         tolerant: values.tolerant,
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),
@@ -142,7 +144,9 @@ if (coverage.length > 1) {
 }
 printWorstRecoveries();
 const content = values['plain-failures'] ? 'plain failures' : `${values.minutes} virtual minutes`;
-const kind = values.operator ? 'with an operator' : `of ${values.silences ? 'silences' : content}`;
+const kind = values.operator
+  ? 'with an operator'
+  : `of ${(['silences', 'outages'] as const).find((mode) => values[mode]) ?? content}`;
 console.log(
   `${finished} seeds ${kind} in ${seconds.toFixed(1)} s: ` +
     `${perCore.toFixed(2)} seeds/s per core (${(finished / cpuSeconds).toFixed(2)} per CPU second), ` +

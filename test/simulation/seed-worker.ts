@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads';
-import { type ClusterShape, runPlainFailures, runSeed, runSilences } from '@holdfast/simulator';
+import { type ClusterShape, runOutages, runPlainFailures, runSeed, runSilences } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 import { operatorSeed } from './operator-seed.ts';
 
@@ -18,15 +18,17 @@ parentPort?.on(
     operator: boolean;
     plainFailures: boolean;
     silences: boolean;
+    outages: boolean;
     tolerant: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {
-    const { shape, operator, plainFailures, silences, ...options } = task;
+    const { shape, operator, plainFailures, silences, outages, ...options } = task;
     const { seed, dlm, tolerant, traceLines } = task;
     const design = shape === undefined ? {} : { design: { shape } };
     if (plainFailures) parentPort?.postMessage(runPlainFailures({ seed, traceLines, computePolicy }));
     else if (silences) parentPort?.postMessage(runSilences({ seed, traceLines, computePolicy }));
+    else if (outages) parentPort?.postMessage(runOutages({ seed, traceLines, computePolicy }));
     else if (operator) parentPort?.postMessage(operatorSeed(seed, { dlm, tolerant, traceLines }));
     else parentPort?.postMessage(runSeed({ ...options, ...design, computePolicy }));
   },

@@ -7,6 +7,7 @@ export { countServices, headlineOf, type ServiceCount } from './headline.ts';
 export { isCoveredBy } from './incidents/incident-coverage.ts';
 export { type IncidentDelays, IncidentDetector, type Moment } from './incidents/incident-detector.ts';
 export * from './incidents/incident-ledger.ts';
+export { reportsWithoutLeader } from './incidents/leaderless-reporter.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';
 export { isDrained, nodeProblems } from './node-problems.ts';

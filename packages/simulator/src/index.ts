@@ -8,6 +8,7 @@ export { redefine } from './operator/redefine.ts';
 export { type OperatorSeedOptions, runOperatorSeed } from './operator/run-operator-seed.ts';
 export { configuredWith, drawSiteDesign, type SiteDesign } from './operator/site-design.ts';
 export { spellConfiguration } from './operator/spelling.ts';
+export { runOutages } from './outages.ts';
 export { runPlainFailures } from './plain-failures.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario } from './scenario.ts';

@@ -1,5 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
+import type { SeedResult } from './run-seed.ts';
 import { Bootstrap } from './workload/bootstrap.ts';
 import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workload/cluster-design.ts';
 import { type Extras, NO_EXTRAS, withExtras } from './workload/extras.ts';
@@ -62,6 +63,24 @@ export class Scenario {
   run(forMs: number, isDone: () => boolean = () => false): void {
     const { queue, checkers } = this.world;
     queue.runUntil(queue.nowMs + forMs, () => checkers.findings.length > 0 || isDone());
+  }
+
+  /** Returns the outcome of the run. */
+  result(seed: number): SeedResult {
+    const { world } = this;
+    return {
+      seed,
+      findings: world.checkers.findings,
+      shape: world.design.shape,
+      faults: [],
+      events: world.queue.executed,
+      computations: world.computations,
+      elections: world.checkers.leaders.elections,
+      fencings: world.fencing.executed,
+      acknowledgedWrites: 0,
+      digest: world.trace.digest,
+      trace: world.trace.lines(),
+    };
   }
 
   /** Joins a host whose disk is empty, and runs until it has authority. */

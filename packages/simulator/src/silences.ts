@@ -47,19 +47,7 @@ export function runSilences(options: Pick<SeedOptions, 'seed' | 'computePolicy' 
   const { world } = scenario;
   if (world.objects) world.objects.isHealthy = true;
   new SilenceSeries(scenario, random).run(hasDevice);
-  return {
-    seed,
-    findings: world.checkers.findings,
-    shape,
-    faults: [],
-    events: world.queue.executed,
-    computations: world.computations,
-    elections: world.checkers.leaders.elections,
-    fencings: world.fencing.executed,
-    acknowledgedWrites: 0,
-    digest: world.trace.digest,
-    trace: world.trace.lines(),
-  };
+  return scenario.result(seed);
 }
 
 /** Injects one harmless fault at a time, and reports every reset, exit and change of a service. */

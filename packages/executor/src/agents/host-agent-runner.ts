@@ -61,8 +61,8 @@ const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'p
 const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
-/** Operations without side effects, which need not wait for other operations on the same resource. */
 const CHANGES: ReadonlySet<string> = new Set(['start', 'stop', 'promote', 'demote']);
+/** Operations without side effects, which need not wait for other operations on the same resource. */
 const STATELESS = new Set(['meta-data', 'validate-all']);
 
 /** Runs resource agents as processes of this host. */

@@ -35,7 +35,7 @@ test("a failed start has systemd's reason and the journal lines of that run", as
   failedUnit(EXEC);
   expect(await host.run('systemd:web', 'start')).toMatchObject({
     rcCode: 1,
-    exitReason: 'exit-code, status=203/EXEC',
+    exitReason: 'no such file; exit-code, status=203/EXEC',
     errorOutput: 'Job failed.\njournal of web.service:\nno such file',
   });
   expect(readFileSync(path('arguments'), 'utf8')).toContain('_SYSTEMD_INVOCATION_ID=abc + INVOCATION_ID=abc');

@@ -1,7 +1,7 @@
+import { reportsWithoutLeader } from '@holdfast/health';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { NodeReport, TypedEvent } from '@holdfast/protocol';
 import { type AlertFacts, nodeAlert } from './alert-event.ts';
-import { reportsWithoutLeader } from './leaderless-reporter.ts';
 
 /** Delay before the check for missing nodes. Longer than an election or a restart of the leader. */
 const DELAY_MS = 10_000;

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { durationText, listed } from '@holdfast/client';
-import { type IncidentDelays, IncidentDetector, type Moment } from '@holdfast/health';
+import { type IncidentDelays, IncidentDetector, type Moment, reportsWithoutLeader } from '@holdfast/health';
 import { type Configuration, ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger, LogRecord } from '@holdfast/ports';
@@ -14,7 +14,6 @@ import {
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
-import { reportsWithoutLeader } from '../alerts/leaderless-reporter.ts';
 import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
 

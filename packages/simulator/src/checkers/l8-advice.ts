@@ -1,5 +1,5 @@
 import { setManaged, setNodeSwitch, setResourceMaintenance } from '@holdfast/formats';
-import { problemsOf } from '@holdfast/health';
+import { commandOf, problemsOf } from '@holdfast/health';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 import {
   allowStopOf,
@@ -23,8 +23,8 @@ const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --
 export type RecoveryGuard = (host: string, status: StatusReport) => void;
 
 function commandsIn(status: StatusReport | undefined): string[] {
-  const named = (status ? problemsOf(status) : []).flatMap(({ help = '', needsQuorum }) =>
-    needsQuorum ? [] : (/holdfast .*/.exec(help) ?? []),
+  const named = (status ? problemsOf(status) : []).flatMap(({ remedy, needsQuorum }) =>
+    needsQuorum || !remedy ? [] : commandOf(remedy),
   );
   return [...new Set(named)].filter((command) => !NO_REMEDY.test(command));
 }

@@ -44,6 +44,7 @@ export interface ClusterDesign {
   /** Node entries of the configuration. Default: none. */
   readonly nodes?: readonly ConfiguredNode[];
   readonly resourceDefaults?: readonly AttributeBlock[];
+  readonly operationDefaults?: readonly AttributeBlock[];
   readonly fencingTopology?: readonly FencingLevel[];
   /** The primitives that may be active on at most one node. */
   readonly exclusive: readonly string[];
@@ -208,6 +209,10 @@ export function designChange(design: ClusterDesign): unknown {
       ...(design.resourceDefaults ?? []).map((value) => ({
         kind: 'put',
         entity: { kind: 'resource-defaults', value },
+      })),
+      ...(design.operationDefaults ?? []).map((value) => ({
+        kind: 'put',
+        entity: { kind: 'operation-defaults', value },
       })),
       ...(design.fencingTopology ?? []).map((value) => ({
         kind: 'put',
