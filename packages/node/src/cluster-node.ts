@@ -1,7 +1,7 @@
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
 import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
-import { refusal } from './api/refusal.ts';
+import { refusal } from '@holdfast/protocol';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
 import { BOOT_KEY, type BootRecord, bootRecord } from './incarnations/boot-record.ts';
 import {

@@ -31,3 +31,6 @@ export function fenceBans(state: State): Record<string, string[]> {
 function fenceDevicesIn(resource: Resource): Resource[] {
   return resource.fenceDevice ? [resource] : resource.children.flatMap(fenceDevicesIn);
 }
+
+/** Per fence device, the nodes from which location constraints ban it, as of the last transition. */
+export type FenceBans = Readonly<Record<string, readonly string[]>>;

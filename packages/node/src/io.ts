@@ -1,6 +1,5 @@
 import type { Pledge, WitnessObject } from '@holdfast/consensus';
-import type { ActionGraph, ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
-import type { InstanceState, NodeModes, TicketNeed } from '@holdfast/policy-engine';
+import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
 import type {
   AgentResult,
   AgentRun,
@@ -11,8 +10,10 @@ import type {
   StoreOperation,
   TransportPeer,
 } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, AuditRecord, LostService, ReasonParts } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, AuditRecord, LostService } from '@holdfast/protocol';
+import type { WitnessResponse } from './authority/tie-state.ts';
 import type { RememberedPeer } from './incarnations/peer-memory.ts';
+import type { PolicyAnswer } from './policy-answer.ts';
 
 /**
  * An input to a cluster node. `ClusterNode.step(input)` returns outputs in the order in which they must be carried out.
@@ -173,18 +174,6 @@ export interface WitnessRequest {
   readonly settings: { readonly keyId: string; readonly secret: string };
 }
 
-/** The result of a witness object request. Has either `owner` or `problem`, unless the object does not exist. */
-export interface WitnessResponse {
-  /** The node that created the witness object. */
-  readonly owner?: string;
-  /** Human-readable reason why the object store cannot be relied on. */
-  readonly problem?: string;
-  /** Set if the object store failed its test. A retry would not help. */
-  readonly unsafe?: true;
-  /** Set if the object store has lost the witness object or one of its markers. */
-  readonly vanished?: true;
-}
-
 /** A committed configuration change, with the configuration before and after it. */
 export interface CommittedChange {
   /** Index of the log entry. */
@@ -197,47 +186,6 @@ export interface CommittedChange {
   readonly isLarge: boolean;
   /** Audit records of the entry. */
   readonly records: readonly AuditRecord[];
-}
-
-/** The part of a policy result that the node needs. */
-export interface PolicyAnswer {
-  readonly graph: ActionGraph;
-  /** One line per decision for logs and status. */
-  readonly summary: readonly string[];
-  /** Resource or instance id -> why it is stopped or blocked. */
-  readonly reasons: Readonly<Record<string, string>>;
-  /** For the `reasons` that list every node: their text split by node, and the closing `remedy`. Default: none. */
-  readonly unplaced?: Readonly<
-    Record<string, Required<Pick<ReasonParts, 'byNode'>> & { readonly remedy: string }>
-  >;
-  /** Primitives that depend on a ticket which is revoked or in standby. Default: none. */
-  readonly awaitedTickets?: Readonly<Record<string, TicketNeed>>;
-  /** Instances of globally-unique clones. Default: none. */
-  readonly uniqueInstances?: readonly string[];
-  /** Moves and restarts that are postponed until nodes have been fenced, by resource. Default: none. */
-  readonly postponed?: Readonly<Record<string, PostponedMove>>;
-  /** State of every instance of every primitive, as the policy engine determined it. */
-  readonly instances: readonly InstanceState[];
-  /** State of every node, as the policy engine determined it. */
-  readonly nodes: readonly NodeModes[];
-  /** Per fence device, the nodes from which location constraints ban it. Default: none. */
-  readonly fenceBans?: Readonly<Record<string, readonly string[]>>;
-  /** The reason for fencing, per node to be fenced. Default: none. */
-  readonly fenceReasons?: Readonly<Record<string, string>>;
-  /** Resources that should run but have failed on every eligible node, with those nodes. Default: none. */
-  readonly exhausted?: Readonly<Record<string, readonly string[]>>;
-  /** Warnings about configuration that the policy engine limited or ignored. Default: none. */
-  readonly warnings?: readonly string[];
-  /** Structured explanation of the decisions, retained with the transition. */
-  readonly explanation: unknown;
-  /** Set when the engine refused the input; then the graph is empty. */
-  readonly error?: string;
-}
-
-/** A postponed move or restart of a healthy resource: its description, and the nodes to be fenced first. */
-export interface PostponedMove {
-  readonly plan: string;
-  readonly fencing: readonly string[];
 }
 
 /** Static settings of one node, from its local configuration. Times are in milliseconds. */

@@ -1,8 +1,8 @@
 import type { Message } from '@holdfast/consensus';
 import type { Message as MembershipMessage } from '@holdfast/membership';
 import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { LeaderApi } from './api/leader-api.ts';
-import { refusal } from './api/refusal.ts';
 import type { RequestForwarder } from './api/request-forwarder.ts';
 import type { LeaseGranter } from './authority/lease-granter.ts';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';

@@ -14,6 +14,7 @@ import type { LocalFenceRuns } from './member/local-fence-runs.ts';
 import type { Mesh } from './mesh.ts';
 import type { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
+import type { ReadOnlyNode } from './read-only-node.ts';
 import type { MaintenanceScope } from './replicated/maintenance-scope.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { StalledReports } from './stalled-reports.ts';
@@ -50,4 +51,9 @@ export interface NodeContext {
   nowMs: number;
   /** The cluster's time in epoch milliseconds; used for display, date rules, and everything that expires at a date. */
   wallMs: number;
+}
+
+/** Narrows the context for planning and status, so that they fail to compile if they ask for more. */
+export function readOnly(context: NodeContext): ReadOnlyNode {
+  return context;
 }

@@ -1,6 +1,6 @@
-import type { LogLevel } from '@holdfast/ports';
-import type { Envelope, FieldsOf, PeerMessage } from '@holdfast/protocol';
+import type { Envelope, PeerMessage } from '@holdfast/protocol';
 import type { NodeOutput } from './io.ts';
+import type { Log } from './read-only-node.ts';
 
 /** An envelope to which more messages may be added in this step. */
 interface Draft {
@@ -40,9 +40,9 @@ export class Outbox {
   }
 
   /** Emits a log record. Events that make up the cluster history have typed fields (`EventFields`). */
-  log<Name extends string>(level: LogLevel, event: Name, message: string, fields: FieldsOf<Name>): void {
+  readonly log: Log = (level, event, message, fields) => {
     this.#outputs.push({ kind: 'log', record: { level, event, message, fields } });
-  }
+  };
 
   /** Sends a message on the given link, or on the best one. A message to this node is delivered within the step. */
   send(to: string, part: PeerMessage, link?: number): void {

@@ -1,4 +1,6 @@
+import type { ActionGraph } from '@holdfast/model';
 import { HoldfastError } from '@holdfast/model';
+import type { InstanceState, NodeModes, TicketNeed } from '@holdfast/policy-engine';
 import {
   awaitedTickets,
   type Decision,
@@ -8,10 +10,51 @@ import {
   FENCING_OPERATIONS,
   type PolicyResult,
 } from '@holdfast/policy-engine';
+import type { ReasonParts } from '@holdfast/protocol';
 import { reasonsByNode } from '@holdfast/protocol';
 import { exhaustedResources } from './exhausted-resources.ts';
 import { fenceBans } from './fence-bans.ts';
-import type { PolicyAnswer, PostponedMove } from './io.ts';
+
+/** The part of a policy result that the node needs. */
+export interface PolicyAnswer {
+  readonly graph: ActionGraph;
+  /** One line per decision for logs and status. */
+  readonly summary: readonly string[];
+  /** Resource or instance id -> why it is stopped or blocked. */
+  readonly reasons: Readonly<Record<string, string>>;
+  /** For the `reasons` that list every node: their text split by node, and the closing `remedy`. Default: none. */
+  readonly unplaced?: Readonly<
+    Record<string, Required<Pick<ReasonParts, 'byNode'>> & { readonly remedy: string }>
+  >;
+  /** Primitives that depend on a ticket which is revoked or in standby. Default: none. */
+  readonly awaitedTickets?: Readonly<Record<string, TicketNeed>>;
+  /** Instances of globally-unique clones. Default: none. */
+  readonly uniqueInstances?: readonly string[];
+  /** Moves and restarts that are postponed until nodes have been fenced, by resource. Default: none. */
+  readonly postponed?: Readonly<Record<string, PostponedMove>>;
+  /** State of every instance of every primitive, as the policy engine determined it. */
+  readonly instances: readonly InstanceState[];
+  /** State of every node, as the policy engine determined it. */
+  readonly nodes: readonly NodeModes[];
+  /** Per fence device, the nodes from which location constraints ban it. Default: none. */
+  readonly fenceBans?: Readonly<Record<string, readonly string[]>>;
+  /** The reason for fencing, per node to be fenced. Default: none. */
+  readonly fenceReasons?: Readonly<Record<string, string>>;
+  /** Resources that should run but have failed on every eligible node, with those nodes. Default: none. */
+  readonly exhausted?: Readonly<Record<string, readonly string[]>>;
+  /** Warnings about configuration that the policy engine limited or ignored. Default: none. */
+  readonly warnings?: readonly string[];
+  /** Structured explanation of the decisions, retained with the transition. */
+  readonly explanation: unknown;
+  /** Set when the engine refused the input; then the graph is empty. */
+  readonly error?: string;
+}
+
+/** A postponed move or restart of a healthy resource: its description, and the nodes to be fenced first. */
+export interface PostponedMove {
+  readonly plan: string;
+  readonly fencing: readonly string[];
+}
 
 /** Reduces a policy result to what the node needs, with a reason for each resource that is blocked or unplaced. */
 export function policyAnswer(result: PolicyResult): PolicyAnswer {

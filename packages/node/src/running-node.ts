@@ -48,6 +48,7 @@ import { MembershipDriver } from './membership-driver.ts';
 import { Mesh } from './mesh.ts';
 import { MessageRouter } from './message-router.ts';
 import type { NodeContext } from './node-context.ts';
+import { readOnly } from './node-context.ts';
 import { NodeView } from './node-view.ts';
 import { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
@@ -184,11 +185,15 @@ export class RunningNode {
     const newest = new NewestReport();
     const leaderRole = new LeaderRole(context, { member, leases, tieBreak, newest });
     const requests = new RequestForwarder(context);
-    const statusPublisher = new StatusPublisher(context, {
-      leaderRole,
+    const statusPublisher = new StatusPublisher(readOnly(context), {
+      leaderRole: {
+        get leadership() {
+          return leaderRole.leadership?.view;
+        },
+      },
       own: member.operations,
       newest,
-      outbox,
+      progress: outbox as Pick<Outbox, 'step' | 'hasMessages'>,
       publish: (payload) => outbox.emit({ kind: 'gossip', topic: STATUS_TOPIC, payload }),
     });
     const suspicion = new LeaderSuspicion(context);
@@ -256,12 +261,14 @@ export class RunningNode {
       dlmViews,
       statusPublisher,
       lifecycleDriver,
-      new QuorumRecorder(context),
+      new QuorumRecorder(readOnly(context), outbox.log),
       shutdown,
       new StalledVoter(context, newest, shutdown),
       boundaries.around(
         'the warm-up of the policy engine',
-        new PolicyEngineWarmup(context, member.operations),
+        new PolicyEngineWarmup(readOnly(context), member.operations, (input) =>
+          outbox.emit({ kind: 'prepare', input }),
+        ),
       ),
     ];
     lifecycle.send('booted');

@@ -1,9 +1,9 @@
-import type { StatusView } from './status/status-view.ts';
+import type { ReadOnlyNode } from './read-only-node.ts';
 
 /** Time without a completed write after which a disk counts as stalled, in detection timeouts. */
 const STALLED_DETECTIONS = 5;
 
-type View = Pick<StatusView, 'replica' | 'membership' | 'options' | 'timing' | 'nowMs'>;
+type View = Pick<ReadOnlyNode, 'replica' | 'membership' | 'options' | 'timing' | 'nowMs'>;
 
 /** Returns when writes that have been waiting since `sinceMs` count as stalled. Infinity if none are waiting. */
 export function stalledAtMs({ timing }: Pick<View, 'timing'>, sinceMs = Number.POSITIVE_INFINITY): number {
@@ -27,7 +27,7 @@ export function isDiskStalled(context: View, name: string): boolean {
 
 /** Returns since when a node has answered heartbeats although entries or its reports do not get through. */
 export function linkStalledSinceMs(
-  context: View & Pick<StatusView, 'stalledReports'>,
+  context: View & Pick<ReadOnlyNode, 'stalledReports'>,
   name: string,
 ): number | undefined {
   const { replica, membership, stalledReports } = context;

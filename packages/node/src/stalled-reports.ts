@@ -1,8 +1,6 @@
 import type { LeaseAsk } from '@holdfast/protocol';
-import type { NodeContext } from './node-context.ts';
+import type { NodeClock } from './read-only-node.ts';
 import { stalledAtMs } from './stalled-disks.ts';
-
-type Clock = Pick<NodeContext, 'nowMs' | 'timing'>;
 
 /** How long a complaint counts, in detection timeouts. A node repeats it with every heartbeat. */
 const VALID_DETECTIONS = 2;
@@ -17,13 +15,13 @@ export class StalledReports {
   readonly #complaints = new Map<string, { readonly sinceMs: number; readonly receivedMs: number }>();
 
   /** Returns the fields for this node's next lease request. */
-  complaint(clock: Clock): Pick<LeaseAsk, 'reportStalledMs'> {
+  complaint(clock: NodeClock): Pick<LeaseAsk, 'reportStalledMs'> {
     const { ownSinceMs = clock.nowMs } = this;
     return clock.nowMs < stalledAtMs(clock, ownSinceMs) ? {} : { reportStalledMs: clock.nowMs - ownSinceMs };
   }
 
   /** Records the complaint in a lease request, if there is one. Returns whether it is a new one. */
-  note(clock: Clock, from: string, { reportStalledMs }: LeaseAsk): boolean {
+  note(clock: NodeClock, from: string, { reportStalledMs }: LeaseAsk): boolean {
     if (reportStalledMs === undefined) return false;
     const knownMs = this.sinceMs(clock, from);
     const sinceMs = knownMs ?? Math.max(0, clock.nowMs - reportStalledMs);
@@ -32,7 +30,7 @@ export class StalledReports {
   }
 
   /** Returns since when a node's report has not got through, if it has lately complained of that. */
-  sinceMs({ nowMs, timing }: Clock, name: string): number | undefined {
+  sinceMs({ nowMs, timing }: NodeClock, name: string): number | undefined {
     const complaint = this.#complaints.get(name);
     const isValid = complaint && nowMs - complaint.receivedMs < VALID_DETECTIONS * timing.detectionMs;
     return isValid ? complaint.sinceMs : undefined;

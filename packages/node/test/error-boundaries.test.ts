@@ -64,7 +64,7 @@ test('a leader that cannot build the input of the policy engine holds still, and
   const poison = (options: engineInput.ClusterViewOptions) => {
     if (options.facts.primitives.has('poison')) fail();
     build.mockReset();
-    const view = build(options);
+    const view = build(options, read);
     build.mockImplementation(poison);
     return view;
   };

@@ -162,9 +162,9 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression('node/src/api/unsupported-error.ts', '!Array.isArray(operations)', 'true'),
       expression(
-        'node/src/leader/engine-input/cluster-view.ts',
-        'withoutUnsupported(view, state.configuration.configuration)',
-        'view',
+        'node/src/leader/pipeline.ts',
+        'withoutUnsupported(input, state.configuration.configuration)',
+        'input',
       ),
       expression(
         'node/src/leader/fencing/transition-fencing.ts',
@@ -178,9 +178,9 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'start-retries': {
     patches: [
       expression(
-        'node/src/leader/transitions/start-retries.ts',
-        'clearFailures(this.#context, { resource, node })',
-        'clearFailures(this.#context, { resource })',
+        'node/src/leader/transitions/transition-planner.ts',
+        'clearFailures(context, { resource, node })',
+        'clearFailures(context, { resource })',
       ),
     ],
     finding: /^L6-stop-cause: .* stop of vip.* without a cause/,

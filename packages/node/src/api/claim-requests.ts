@@ -1,8 +1,8 @@
 import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import { isOwner, MAX_CLAIMS } from '../replicated/claims.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
-import { refusal } from './refusal.ts';
 
 /** Lowest feature level that supports claims. */
 const CLAIMS_LEVEL = 4;

@@ -1,6 +1,6 @@
 import type { ApiResponse } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { CommandOutcome } from '../replicated/command.ts';
-import { refusal } from './refusal.ts';
 
 /** Callback that receives the response to a request. Called once. */
 export type Respond = (response: ApiResponse) => void;

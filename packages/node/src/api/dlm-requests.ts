@@ -1,8 +1,8 @@
 import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
-import { refusal } from './refusal.ts';
 
 /** Lowest feature level that supports the DLM. */
 const DLM_LEVEL = 7;

@@ -1,10 +1,10 @@
 import { holdingSubject } from '@holdfast/model';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import { declarer } from '../member/declared-failure.ts';
-import { provesStopped } from '../member/operation-history.ts';
+import { provesStopped } from '../member/history-records.ts';
 import type { NodeContext } from '../node-context.ts';
-import { refusal } from './refusal.ts';
 
 /** A request to mark an instance on a node as failed. */
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;

@@ -1,9 +1,9 @@
 import type { ApiRequest } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
-import { refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 
 /** Fences a node at an operator's request. Responds once the fencing is confirmed or has failed. */

@@ -1,12 +1,12 @@
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { mayBeReplaced } from '../replicated/member-record.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
-import { refusal } from './refusal.ts';
 import { authorshipOf } from './request-author.ts';
 
 type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;

@@ -6,9 +6,11 @@ import type {
   ReadIndexRequest,
   SiteTicketChange,
 } from '@holdfast/protocol';
+import { orInternalError, refusal } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/resource-cleanup.ts';
 import type { NodeContext } from '../node-context.ts';
+import { readOnly } from '../node-context.ts';
 import { claimReport } from '../replicated/claims.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { statusReport } from '../status/status-report.ts';
@@ -20,7 +22,6 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
-import { orInternalError, refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
@@ -58,7 +59,7 @@ export class LeaderApi {
         this.#readIndex(respond);
         return;
       case 'status':
-        respond({ ok: true, value: statusReport(this.#context, leadership) });
+        respond({ ok: true, value: statusReport(readOnly(this.#context), leadership.view) });
         return;
       case 'change':
         if (request.dryRun)
@@ -155,14 +156,18 @@ export class LeaderApi {
         afterTicketCheck(leadership, respond, () =>
           respond(
             orInternalError(() =>
-              previewChange(leadership.planner, this.#context.replica.state.configuration, request.change),
+              previewChange(
+                leadership.view.planner,
+                this.#context.replica.state.configuration,
+                request.change,
+              ),
             ),
           ),
         );
         return;
       case 'explain':
       case 'transition':
-        respond(explainTransition(leadership.planner, request));
+        respond(explainTransition(leadership.view.planner, request));
         return;
       default:
         respond(

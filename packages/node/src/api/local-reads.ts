@@ -1,8 +1,8 @@
 import { StreamableConfiguration } from '@holdfast/model';
 import type { ApiResponse } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { isDiskStalled } from '../stalled-disks.ts';
-import { refusal } from './refusal.ts';
 
 interface WaitingRead {
   readonly requestId: number;

@@ -1,4 +1,5 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { TieBreak } from '../authority/tie-break.ts';
 import { timedMaintenanceProblem } from '../leader/maintenance-expiry.ts';
 import { declarer } from '../member/declared-failure.ts';
@@ -9,7 +10,6 @@ import type { StatusPublisher } from '../status/status-publisher.ts';
 import { claimProblem } from './claim-requests.ts';
 import { type DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
-import { refusal } from './refusal.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
 
 /** The components of a node that serve requests from local clients. */

@@ -1,10 +1,10 @@
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, RemoveMemberAnswer } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { Respond } from './commit-response.ts';
-import { refusal } from './refusal.ts';
 import type { Authorship } from './request-author.ts';
 
 type Request = Extract<ApiRequest, { kind: 'removeMember' | 'memberAddresses' }>;

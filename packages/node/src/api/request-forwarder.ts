@@ -1,7 +1,7 @@
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { LocalReads } from './local-reads.ts';
-import { refusal } from './refusal.ts';
 
 interface Forwarded {
   readonly requestId: number;

@@ -8,9 +8,9 @@ import {
   ticketExpiryMs,
 } from '@holdfast/model';
 import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
-import { refusal } from './refusal.ts';
 import type { Authorship } from './request-author.ts';
 
 /** Lowest feature level that supports tickets. */

@@ -7,10 +7,8 @@ import {
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import type { ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
-import type { Leadership } from '../leader/leadership.ts';
-import { refusal } from './refusal.ts';
-
-type Planner = Leadership['planner'];
+import { refusal } from '@holdfast/protocol';
+import type { PlannerView } from '../leader/planner-view.ts';
 
 /** Handles a dry run: returns the revision that the change would create. */
 export function dryRunChange(present: RevisionedConfiguration, change: unknown): ApiResponse {
@@ -19,7 +17,7 @@ export function dryRunChange(present: RevisionedConfiguration, change: unknown):
 
 /** Returns the current policy engine input and, if a change is given, the input after that change. */
 export function previewChange(
-  planner: Planner,
+  planner: PlannerView,
   present: RevisionedConfiguration,
   change: unknown,
 ): ApiResponse {
@@ -47,7 +45,7 @@ function withChangeApplied(
 
 /** Returns a transition that the leader has retained, or the explanation of the latest one. */
 export function explainTransition(
-  planner: Planner,
+  planner: PlannerView,
   request: Extract<ApiRequest, { kind: 'explain' | 'transition' }>,
 ): ApiResponse {
   const wanted = request.kind === 'transition' ? request.id : undefined;

@@ -1,12 +1,12 @@
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import { demotionProblem } from '../leader/members/voter-reconciler.ts';
 import { SPARSE_MESH_LEVEL } from '../mesh.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
-import { refusal } from './refusal.ts';
 import { authorshipOf } from './request-author.ts';
 
 type Request = Extract<ApiRequest, { kind: 'memberVote' }>;

@@ -1,5 +1,6 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
+import { campaignRank } from '../votes.ts';
 
 /** Delay between successive voters' campaigns, in milliseconds. Covers a few round trips and fsyncs. */
 const STAGGER_MS = 40;
@@ -39,15 +40,4 @@ export class LeaderSuspicion {
   nextDeadlineMs(): number {
     return this.#dueMs;
   }
-}
-
-/** Returns the number of reachable voters that campaign before this node when the leader fails. */
-export function campaignRank({ replica, membership, options }: NodeContext): number {
-  const { leader } = replica.consensus;
-  let rank = 0;
-  for (const { name, witness } of replica.consensus.members.members.voters) {
-    if (name === options.name) return rank;
-    if (name !== leader && !witness && membership.stateOf(name) === 'alive') rank++;
-  }
-  return rank;
 }

@@ -1,15 +1,11 @@
 import { findVoter } from '@holdfast/consensus';
-import { privateAttribute } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import { REACHED, STORE_ATTRIBUTE } from '../replicated/object-store-reports.ts';
 import type { TimedPart } from '../timed-part.ts';
 import { DEGRADED_POLL_MS, POLL_MS } from './witness-objects.ts';
 
-/** Node attribute in which a voter reports whether it reaches the object store: `REACHED`, or the error. */
-const STORE_ATTRIBUTE = privateAttribute('witness-object');
-const REACHED = 'reached';
 const VANISHED = 'the tiebreaker object was deleted from the object store and is being replaced';
 
 /**
@@ -45,15 +41,4 @@ export class ObjectStoreMonitor implements TimedPart {
   nextDeadlineMs(): number {
     return Math.min(this.#nextPollMs, this.#context.wonObjects.nextDeadlineMs());
   }
-}
-
-/** Returns the object store error that a voter has reported, or undefined if it has reported none. */
-export function objectStoreErrorOf({ attributes }: ReplicatedState, voter: string): string | undefined {
-  const reported = attributes.of(voter)[STORE_ATTRIBUTE];
-  return reported === REACHED ? undefined : reported;
-}
-
-/** Returns true if a voter has reported that it reaches the object store. */
-export function reachesObjectStore({ attributes }: ReplicatedState, voter: string): boolean {
-  return attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
 }

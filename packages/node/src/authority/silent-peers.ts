@@ -3,7 +3,7 @@ import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { TimedPart } from '../timed-part.ts';
-import { campaignRank } from './leader-suspicion.ts';
+import { campaignRank } from '../votes.ts';
 import { TieEvidence } from './tie-evidence.ts';
 import type { TieFencing } from './tie-fencing.ts';
 

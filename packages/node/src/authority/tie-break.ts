@@ -2,7 +2,7 @@ import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/c
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
-import { refusal } from '../api/refusal.ts';
+import { refusal } from '@holdfast/protocol';
 import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';

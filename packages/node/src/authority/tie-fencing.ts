@@ -7,12 +7,14 @@ import {
   FenceScheduler,
 } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
+import type { FenceBans } from '../fence-bans.ts';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
-import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
+import { ownFenceBans } from '../leader/engine-input/own-view.ts';
 import { logFenceRun } from '../member/fence-run-log.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import { type OwnRecords, ownFenceBans } from '../status/own-resources.ts';
+import { readOnly } from '../node-context.ts';
+import type { OwnRecords } from '../read-only-node.ts';
 import { TieEvidence } from './tie-evidence.ts';
 import { detectionSkewMs } from './tie-precedence.ts';
 import type { TieProblem } from './tie-state.ts';
@@ -101,7 +103,7 @@ export class TieFencing {
   #mayRun(device: FenceDevice, node: string): boolean {
     const { boundaries, replica } = this.#context;
     if (this.#bans?.index !== replica.appliedIndex) {
-      const compute = () => ownFenceBans(this.#context, this.#operations);
+      const compute = () => ownFenceBans(readOnly(this.#context), this.#operations);
       const value = boundaries.attempt('the bans of fence devices', compute) ?? {};
       this.#bans = { index: replica.appliedIndex, value };
     }

@@ -1,5 +1,5 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { refusal } from '../api/refusal.ts';
+import { refusal } from '@holdfast/protocol';
 import { recordRequest } from '../api/request-author.ts';
 import type { NodeContext } from '../node-context.ts';
 

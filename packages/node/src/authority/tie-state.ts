@@ -1,4 +1,14 @@
-import type { WitnessResponse } from '../io.ts';
+/** The result of a witness object request. Has either `owner` or `problem`, unless the object does not exist. */
+export interface WitnessResponse {
+  /** The node that created the witness object. */
+  readonly owner?: string;
+  /** Human-readable reason why the object store cannot be relied on. */
+  readonly problem?: string;
+  /** Set if the object store failed its test. A retry would not help. */
+  readonly unsafe?: true;
+  /** Set if the object store has lost the witness object or one of its markers. */
+  readonly vanished?: true;
+}
 
 /** The most recent failed attempt to fence the peer in a tie of two voters. */
 export interface TieProblem {

@@ -1,12 +1,9 @@
 import type { WitnessObject } from '@holdfast/consensus';
-import type { WitnessRequest, WitnessResponse } from '../io.ts';
+import type { WitnessRequest } from '../io.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
+import type { WitnessResponse } from './tie-state.ts';
 
-/** Lowest feature level that supports witness objects. */
-export const WITNESS_OBJECT_LEVEL = 6;
-/** Lowest feature level at which a witness object has a marker for each voter. */
-export const WITNESS_MARKER_LEVEL = 7;
 /** Timeout for a response, in milliseconds. The object store adapter times out earlier. */
 const RESPONSE_TIMEOUT_MS = 15_000;
 /** Delay before a failed create of a witness object is retried, in milliseconds. */

@@ -1,9 +1,10 @@
 import { NEVER } from '@holdfast/ports';
 import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
+import { refusal } from '@holdfast/protocol';
 import { commitResponse, type Respond } from '../api/commit-response.ts';
-import { refusal } from '../api/refusal.ts';
 import { authorshipOf } from '../api/request-author.ts';
 import type { NodeContext } from '../node-context.ts';
+import { readOnly } from '../node-context.ts';
 import type { LeaderView } from '../status/leader-view.ts';
 import type { ForecastSources } from '../status/loss-forecaster.ts';
 import { statusReport } from '../status/status-report.ts';
@@ -58,7 +59,7 @@ export class DrainCoordinator {
     this.#context = context;
     this.#sources = sources;
     this.#heardMs = context.nowMs;
-    this.forecast = new LeaveForecast(context, sources.leader, sources.forecast);
+    this.forecast = new LeaveForecast(readOnly(context), sources.leader, sources.forecast);
   }
 
   /** Handles one step, once a majority has confirmed that this leader's state is current. */
@@ -223,14 +224,14 @@ export class DrainCoordinator {
   }
 
   #view(node: string): DrainView {
-    return drainView(this.#context, this.#sources.leader, this.#currentStatus(), node);
+    return drainView(readOnly(this.#context), this.#sources.leader, this.#currentStatus(), node);
   }
 
   #currentStatus(): StatusReport {
     const { nowMs, replica } = this.#context;
     const known = this.#status;
     if (known && known.index === replica.appliedIndex && nowMs - known.atMs < STATUS_MS) return known.report;
-    const report = statusReport(this.#context, this.#sources.leader);
+    const report = statusReport(readOnly(this.#context), this.#sources.leader);
     this.#status = { report, atMs: nowMs, index: replica.appliedIndex };
     return report;
   }

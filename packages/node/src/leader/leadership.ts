@@ -13,11 +13,14 @@ import type { LeaseGranter } from '../authority/lease-granter.ts';
 import { DrainCoordinator } from '../drain/drain-coordinator.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import type { NodeContext } from '../node-context.ts';
+import { readOnly } from '../node-context.ts';
+import type { ReadOnlyLeader } from '../read-only-leader.ts';
 import { DegradedTracker } from '../status/degraded-tracker.ts';
+import type { LeaderView } from '../status/leader-view.ts';
 import { type ForecastSources, LossForecaster } from '../status/loss-forecaster.ts';
 import { ResourceStateCache } from '../status/resource-state-cache.ts';
-import { usesTicket } from '../tickets/ticket-reports.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
+import { usesTicket } from '../tickets/ticket-use.ts';
 import { soonestMs, type TimedPart } from '../timed-part.ts';
 import { DeviceHealth } from './fencing/device-health.ts';
 import { DeviceHealthChecks } from './fencing/device-health-checks.ts';
@@ -37,8 +40,10 @@ import { ClaimExpiry } from './ownership/claim-expiry.ts';
 import { DiscoveredInstances } from './ownership/discovered-instances.ts';
 import { OwnershipTracker } from './ownership/ownership-tracker.ts';
 import { RemoteConnectionCleanup } from './ownership/remote-connection-cleanup.ts';
+import type { PlannerView } from './planner-view.ts';
 import { StagedChangeExpiry } from './staged-change-expiry.ts';
 import { ActiveTransitions } from './transitions/active-transitions.ts';
+import type { RunningTransitions } from './transitions/computation-schedule.ts';
 import { TransitionSchedule } from './transitions/computation-schedule.ts';
 import { FailoverPreparation } from './transitions/failover-preparation.ts';
 import { hasSamePlacement } from './transitions/placement-attributes.ts';
@@ -53,17 +58,16 @@ export class Leadership {
   readonly reports = new ReportRegistry();
   readonly fencing: FenceCoordinator;
   readonly admissions: Admissions;
-  readonly reading: ResourceStateCache;
   readonly current: ActiveTransitions;
   readonly schedule: TransitionSchedule;
   readonly planner: TransitionPlanner;
-  /** Since when each node and resource has been degraded. */
-  readonly degradedSince: DegradedTracker;
-  readonly losses: LossForecaster;
+  /** What the status may read of this leader. */
+  readonly view: LeaderView;
   readonly drains: DrainCoordinator;
   /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
+  readonly #losses: LossForecaster;
   readonly #deviceChecks: DeviceHealthChecks;
   readonly #ownership: OwnershipTracker;
   readonly #found: DiscoveredInstances;
@@ -80,15 +84,14 @@ export class Leadership {
   /** @param earlier the newest status report that this node has from before this term */
   constructor(context: NodeContext, leases: LeaseGranter, earlier?: StatusReport) {
     this.#context = context;
-    this.degradedSince = new DegradedTracker(earlier);
     this.term = context.replica.consensus.term;
     const { reports } = this;
-    const { boundaries } = context;
+    const { boundaries, outbox } = context;
     this.hosts = new FenceHosts(context, reports, new DeviceHealth(earlier?.fencing.unreached));
     const { hosts } = this;
     this.fencing = new FenceCoordinator(context, { hosts, leases }, earlier?.fencing.history);
     this.current = new ActiveTransitions(context);
-    this.schedule = new TransitionSchedule(context, this.current);
+    this.schedule = new TransitionSchedule(readOnly(context), this.current as RunningTransitions, outbox.log);
     this.#ownership = new OwnershipTracker(context, reports, this.current);
     this.#found = new DiscoveredInstances(context, reports, this.#ownership);
     this.#levels = new FeatureLevels(context);
@@ -106,18 +109,32 @@ export class Leadership {
       planned,
     });
     const { planner } = this;
-    this.reading = new ResourceStateCache(context, reports, this.planner);
     this.admissions = new Admissions(context, { reports, leases, fencing, schedule, current, planner });
-    const forecast: ForecastSources = {
+    const { admissions } = this;
+    const kernel: ReadOnlyLeader = {
       reports,
       fencing,
       hosts,
-      planner,
-      foresee: (query) => context.outbox.emit({ kind: 'foresee', ...query }),
+      admissions,
+      current,
+      arrivals: ownership.arrivals,
     };
-    this.losses = new LossForecaster(context, forecast);
+    const plans: PlannerView = planner;
+    const forecast: ForecastSources = {
+      ...kernel,
+      planner: plans,
+      foresee: (query) => outbox.emit({ kind: 'foresee', ...query }),
+    };
+    this.#losses = new LossForecaster(readOnly(context), forecast);
+    this.view = {
+      ...kernel,
+      planner: plans,
+      reading: new ResourceStateCache(readOnly(context), reports, plans),
+      losses: this.#losses,
+      degradedSince: new DegradedTracker(earlier),
+    };
     const replan = (reason: string) => schedule.invalidateAndRetry(reason);
-    this.drains = new DrainCoordinator(context, { leader: this, forecast, replan });
+    this.drains = new DrainCoordinator(context, { leader: this.view, forecast, replan });
     this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
@@ -149,8 +166,13 @@ export class Leadership {
       ownership,
       boundaries.around(DRAINS, this.drains),
       this.planner,
-      boundaries.around('the preparation of failovers', new FailoverPreparation(context, reports, planner)),
-      boundaries.around(FORECAST, this.losses),
+      boundaries.around(
+        'the preparation of failovers',
+        new FailoverPreparation(readOnly(context), reports, plans, (input) =>
+          outbox.emit({ kind: 'prepare', input }),
+        ),
+      ),
+      boundaries.around(FORECAST, this.#losses),
       new ReportResync(context, reports, current),
     ];
   }
@@ -219,7 +241,7 @@ export class Leadership {
   /** Passes on the result of a forecast. */
   foreseen(token: number, idle: readonly LostService[]): void {
     const { boundaries } = this.#context;
-    boundaries.attempt(FORECAST, () => this.losses.handleResult(token, idle));
+    boundaries.attempt(FORECAST, () => this.#losses.handleResult(token, idle));
     boundaries.attempt(DRAINS, () => this.drains.forecast.handleResult(token, idle));
   }
 

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
-import { refusal } from '../api/refusal.ts';
+import { refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 
 /** Lowest feature level at which every leader ends a timed maintenance. */

@@ -1,21 +1,23 @@
 import { isMajority } from '@holdfast/consensus';
-import type { NodeContext } from '../node-context.ts';
-import { isVotePresent } from '../status/vote-warnings.ts';
+import type { Log, ReadOnlyNode } from '../read-only-node.ts';
+import { isVotePresent } from '../votes.ts';
 
 /**
  * Logs the loss of the leader and the loss and return of quorum, as this node sees them. No leader can record these
  * events. The class only logs: it has no deadline, and nothing depends on its state.
  */
 export class QuorumRecorder {
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
+  readonly #log: Log;
   #hasQuorum = false;
   /** When this incarnation lost quorum; undefined before its first quorum and while it has one. */
   #lostAtMs: number | undefined;
   /** The other node that this node last followed. It is remembered during the election of its successor. */
   #followed: { readonly leader: string; readonly term: number } | undefined;
 
-  constructor(context: NodeContext) {
+  constructor(context: ReadOnlyNode, log: Log) {
     this.#context = context;
+    this.#log = log;
   }
 
   advance(): void {
@@ -30,7 +32,7 @@ export class QuorumRecorder {
   }
 
   #checkLeader(): void {
-    const { replica, membership, options, outbox } = this.#context;
+    const { replica, membership, options } = this.#context;
     const { leader, term } = replica.consensus;
     const followed = this.#followed;
     if (followed !== undefined) {
@@ -39,7 +41,7 @@ export class QuorumRecorder {
       const isReplaced =
         (state === 'suspected' || state === 'silent') && leader !== undefined && leader !== followed.leader;
       if (isReplaced || (state === 'lost' && !this.#mayBeReachable(followed.leader))) {
-        outbox.log('warn', 'leader-lost', `the leader ${followed.leader} was lost`, followed);
+        this.#log('warn', 'leader-lost', `the leader ${followed.leader} was lost`, followed);
         this.#followed = undefined;
       }
     }
@@ -48,7 +50,7 @@ export class QuorumRecorder {
   }
 
   #checkLoss(): void {
-    const { replica, options, outbox, nowMs } = this.#context;
+    const { replica, options, nowMs } = this.#context;
     const { leader, term, members } = replica.consensus;
     const { voters } = members.members;
     // A leader implies a majority, even if this node reaches only the leader.
@@ -60,11 +62,11 @@ export class QuorumRecorder {
     const names = voters.map(({ name }) => name).sort();
     const missing = names.filter((name) => !isVotePresent(this.#context, name));
     const message = `${node} lost quorum: no contact with ${missing.join(', ')}`;
-    outbox.log('error', 'quorum-lost', message, { node, term, missing });
+    this.#log('error', 'quorum-lost', message, { node, term, missing });
   }
 
   #checkReturn(): void {
-    const { replica, options, outbox, nowMs } = this.#context;
+    const { replica, options, nowMs } = this.#context;
     const { leader, term, members } = replica.consensus;
     if (leader === undefined) return;
     if (!isMajority(members.members.voters, (name) => isVotePresent(this.#context, name))) return;
@@ -72,7 +74,7 @@ export class QuorumRecorder {
     const loss = this.#lostAtMs === undefined ? {} : { lostForMs: Math.round(nowMs - this.#lostAtMs) };
     this.#hasQuorum = true;
     this.#lostAtMs = undefined;
-    outbox.log('info', 'quorum-reached', `${node} has quorum`, { node, term, ...loss });
+    this.#log('info', 'quorum-reached', `${node} has quorum`, { node, term, ...loss });
   }
 
   /**

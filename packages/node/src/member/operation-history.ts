@@ -9,14 +9,12 @@ import {
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { AgentFacts } from './agent-metadata-cache.ts';
+import { isFailedMigration, MIGRATION_CHECK, provesStopped } from './history-records.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 
 /** A successful reload is recorded as a start with the new parameters, a failed one as a failed monitor. */
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
-
-/** Suffix of the id of the record that holds the source's probe after a failed `migrate_to`. */
-const MIGRATION_CHECK = '_migrate_check_0';
 
 /** Identifies one execution of an operation for its history record. */
 export interface ExecutedOperation {
@@ -241,70 +239,8 @@ function isConclusiveProbe(
   return found !== undefined && found.condition !== 'failed';
 }
 
-/** Returns true for a `migrate_to` or `migrate_from` that has failed. */
-export function isFailedMigration({ operation, opStatus, rcCode }: OperationRecord): boolean {
-  if (opStatus === OP_STATUS.pending || opStatus === OP_STATUS.cancelled) return false;
-  return operation.startsWith('migrate_') && hasFailed(opStatus, rcCode, OCF.ok);
-}
-
-/** Returns the source's probe after a failed `migrate_to`, if it showed the instance as running or as stopped. */
-export function migrationCheckOf(history: ResourceHistory | undefined): OperationRecord | undefined {
-  return history?.operations.find(({ id }) => id.endsWith(MIGRATION_CHECK));
-}
-
 function isRunning({ rcCode }: AgentResult): boolean {
   return stateOfExitCode(rcCode)?.active === true;
-}
-
-/**
- * Returns true if the newest record proves that the resource is stopped: a successful stop, or a monitor that found it
- * not running. A pending operation proves nothing, and neither does a missing agent.
- */
-export function provesStopped(history: ResourceHistory): boolean {
-  const newest = newestRecord(history);
-  if (newest?.opStatus !== OP_STATUS.done) return false;
-  if (newest.operation === 'stop') return newest.rcCode === OCF.ok;
-  return newest.operation === 'monitor' && newest.rcCode === OCF.notRunning;
-}
-
-/** Returns true if the newest record is a probe that found the agent or one of its dependencies missing. */
-export function isNotInstalled(history: ResourceHistory): boolean {
-  const newest = newestRecord(history);
-  return newest?.operation === 'monitor' && newest.intervalMs === 0 && newest.rcCode === OCF.notInstalled;
-}
-
-/** Returns true if the newest record is a failed probe, which shows the resource neither active nor stopped. */
-export function isFailedProbe(history: ResourceHistory): boolean {
-  const newest = newestRecord(history);
-  if (newest?.operation !== 'monitor' || newest.intervalMs > 0) return false;
-  return newest.opStatus !== OP_STATUS.done || stateOfExitCode(newest.rcCode) === undefined;
-}
-
-/** Returns true if the newest record shows the instance as promoted, or is an attempt to promote it. */
-export function isKnownPromoted(history: ResourceHistory): boolean {
-  const newest = newestRecord(history);
-  if (newest?.operation === 'promote') return true;
-  return newest?.opStatus === OP_STATUS.done && stateOfExitCode(newest.rcCode)?.promoted === true;
-}
-
-/** Returns true if the newest record proves that the instance is stopped or unpromoted. */
-export function provesNotPromoted(history: ResourceHistory): boolean {
-  if (provesStopped(history)) return true;
-  const newest = newestRecord(history);
-  if (newest?.opStatus !== OP_STATUS.done || newest.rcCode !== OCF.ok) return false;
-  return newest.operation === 'start' || newest.operation === 'demote' || newest.operation === 'monitor';
-}
-
-/** Returns the record that determines the current state: a pending one, or else the newest that was not cancelled. */
-export function newestRecord(history: ResourceHistory): OperationRecord | undefined {
-  let newest: OperationRecord | undefined;
-  for (const record of history.operations) {
-    if (record.operation === 'notify') continue;
-    if (record.opStatus === OP_STATUS.pending) return record;
-    if (record.opStatus === OP_STATUS.cancelled) continue;
-    if (!newest || record.callId >= newest.callId) newest = record;
-  }
-  return newest;
 }
 
 function makeRecord(

@@ -1,7 +1,7 @@
 import { OCF, type OperationRecord, type ResourceHistory, scoreOr } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
 import type { ReportedState } from '../leader/members/report-registry.ts';
-import { isFailedMigration } from '../member/operation-history.ts';
+import { isFailedMigration } from '../member/history-records.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { StatusView } from './status-view.ts';
 

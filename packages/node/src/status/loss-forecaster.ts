@@ -1,13 +1,10 @@
 import { levelSteps } from '@holdfast/fencing';
+import type { ClusterInformation } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { LossForecast, LostService } from '@holdfast/protocol';
-import { reachesObjectStore } from '../authority/object-store-monitor.ts';
-import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
-import type { NodeOutput } from '../io.ts';
-import type { FenceCoordinator } from '../leader/fencing/fence-coordinator.ts';
-import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
-import type { ReportRegistry } from '../leader/members/report-registry.ts';
-import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
+import type { PlannerView } from '../leader/planner-view.ts';
+import type { ReadOnlyLeader } from '../read-only-leader.ts';
+import { reachesObjectStore, WITNESS_OBJECT_LEVEL } from '../replicated/object-store-reports.ts';
 import { isDiskStalled } from '../stalled-disks.ts';
 import {
   afterFencing,
@@ -25,13 +22,10 @@ const QUIET_MS = 500;
 const IDLE_FACTOR = 4;
 
 /** The leader components that the forecast uses. */
-export interface ForecastSources {
-  readonly reports: Pick<ReportRegistry, 'planVersion'>;
-  readonly fencing: Pick<FenceCoordinator, 'levelsAgainst'>;
-  readonly hosts: Pick<FenceHosts, 'reaching' | 'health'>;
-  readonly planner: Pick<TransitionPlanner, 'isAtRest' | 'view' | 'viewWithout'>;
+export interface ForecastSources extends Pick<ReadOnlyLeader, 'reports' | 'fencing' | 'hosts'> {
+  readonly planner: Pick<PlannerView, 'isAtRest' | 'view' | 'viewWithout'>;
   /** Queries the policy engine. The response arrives through `handleResult` and is never executed. */
-  readonly foresee: (query: Omit<Extract<NodeOutput, { kind: 'foresee' }>, 'kind'>) => void;
+  readonly foresee: (query: { token: number; input: ClusterInformation; lost: string | null }) => void;
 }
 
 /** A sequence of simulations: first of the current cluster, then of the loss of each node. */

@@ -1,5 +1,5 @@
 import { isMajority, type Voter } from '@holdfast/consensus';
-import { witnessHasVeto } from '../leader/members/voter-reconciler.ts';
+import { witnessHasVeto } from '../votes.ts';
 
 /** The facts that determine whether the cluster keeps quorum when a node is lost. */
 export interface QuorumScenario {

@@ -2,14 +2,14 @@ import { bundleOfPart, type GraphAction, holdingSubject } from '@holdfast/model'
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { LostService, ResourceReport } from '@holdfast/protocol';
 import { executingNode } from '@holdfast/transition';
-import type { PolicyAnswer } from '../io.ts';
-import { heldBy } from '../leader/engine-input/cluster-view.ts';
+import { heldBy } from '../leader/engine-input/absent-nodes.ts';
 import { hasArrived, openMigrations } from '../leader/engine-input/interrupted-migrations.ts';
 import { whyUnusable } from '../leader/engine-input/never-ran.ts';
 import { blockedByFormerNames } from '../leader/engine-input/unattended-instances.ts';
 import { inertPrimitives } from '../leader/engine-input/without-unsupported.ts';
 import { assessOwnership } from '../leader/ownership/ownership-evidence.ts';
 import type { PlannedRetry } from '../leader/transitions/start-retries.ts';
+import type { PolicyAnswer } from '../policy-answer.ts';
 import { possiblyActiveOn } from '../replicated/possibly-active.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { LeaderView } from './leader-view.ts';

@@ -1,12 +1,13 @@
-import { bundleOfPart, type ClusterInformation, holdingSubject, primitivesOf } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import {
   type ClusterReading,
   type InstanceState,
   type NodeModes,
   readCluster,
 } from '@holdfast/policy-engine';
+import { partOf } from '../leader/engine-input/own-view.ts';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
-import type { KeptTransition, TransitionPlanner } from '../leader/transitions/transition-planner.ts';
+import type { KeptTransition, PlannerView } from '../leader/planner-view.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Up to this many primitives, each report reads them all. Above it, only the changes since the last transition. */
@@ -38,7 +39,7 @@ interface ChangesSinceTransition {
   reportsVersion: number;
 }
 
-type Planner = Pick<TransitionPlanner, 'problem' | 'kept' | 'view'>;
+type Planner = Pick<PlannerView, 'problem' | 'kept' | 'view'>;
 
 /**
  * Derives the current state of each primitive from the nodes' histories. The policy engine interprets them, as it does
@@ -144,24 +145,4 @@ export function byResource(instances: readonly InstanceState[]): Map<string, Ins
     else found.set(instance.resource, [instance]);
   }
   return found;
-}
-
-/** Returns the view restricted to these primitives and the resources that contain them. */
-export function partOf(view: ClusterInformation, ids: ReadonlySet<string>): ClusterInformation {
-  const { configuration, status } = view;
-  const bundles = new Set([...ids].map(bundleOfPart));
-  const resources = configuration.resources.filter(
-    (each) =>
-      (each.kind === 'bundle' && bundles.has(each.id)) || primitivesOf(each).some(({ id }) => ids.has(id)),
-  );
-  const inside = new Set([...ids, ...resources.flatMap(primitivesOf).map(({ id }) => id)]);
-  const nodes = status.nodes.map((node) => ({
-    ...node,
-    resources: node.resources.filter(({ id }) => inside.has(id) || inside.has(holdingSubject(id).resource)),
-  }));
-  return {
-    ...view,
-    configuration: { ...configuration, resources },
-    status: { ...status, nodes },
-  };
 }

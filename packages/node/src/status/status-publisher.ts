@@ -1,10 +1,10 @@
 import { NEVER } from '@holdfast/ports';
 import { isOutdated, lacksMajority, type StatusReport, warningFields, warningsOf } from '@holdfast/protocol';
-import type { Outbox } from '../outbox.ts';
+import type { OwnRecords } from '../read-only-node.ts';
 import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { NewestReport } from './newest-report.ts';
-import { type OwnRecords, ownResources, withLastSeen } from './own-resources.ts';
+import { ownResources, withLastSeen } from './own-resources.ts';
 import { statusReport, unknownResources } from './status-report.ts';
 import type { StatusView } from './status-view.ts';
 import { stalledStatusWarnings } from './vote-warnings.ts';
@@ -28,7 +28,8 @@ export interface StatusSources {
   readonly leaderRole: { readonly leadership: LeaderView | undefined };
   readonly own: OwnRecords;
   readonly newest: NewestReport;
-  readonly outbox: Pick<Outbox, 'step' | 'hasMessages'>;
+  /** The number of the current step, and whether it has a message for another node. */
+  readonly progress: { readonly step: number; readonly hasMessages: boolean };
   /** Gossips a report to the other nodes. */
   readonly publish: (report: StatusReport) => void;
 }
@@ -151,7 +152,7 @@ export class StatusPublisher {
       return;
     }
     const { nowMs, replica } = this.#context;
-    const { outbox, publish } = this.#sources;
+    const { progress, publish } = this.#sources;
     // The log does not record that a node has fallen silent, or is back.
     const { unreached } = this.#context.membership;
     if (replica.appliedIndex !== this.#index || unreached !== this.#unreached) {
@@ -159,11 +160,11 @@ export class StatusPublisher {
       this.#unreached = unreached;
       this.markChanged();
     }
-    const { step } = outbox;
+    const { step } = progress;
     if (this.#builtInStep !== undefined && this.#builtInStep !== step) this.#measure();
     if (nowMs < this.#dueMs) return;
     // Let heartbeats and leases go out first. The report is built in the next step, which follows at once.
-    if (outbox.hasMessages && (this.#deferredInStep ?? step) === step) {
+    if (progress.hasMessages && (this.#deferredInStep ?? step) === step) {
       this.#deferredInStep = step;
       return;
     }

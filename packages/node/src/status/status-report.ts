@@ -11,18 +11,19 @@ import {
   warningsOf,
 } from '@holdfast/protocol';
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
-import { FeatureLevels } from '../leader/members/feature-levels.ts';
-import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
+import { RUNNING_TWICE } from '../replicated/audit-trail.ts';
 import { isMerelyExpired } from '../replicated/member-record.ts';
 import { isDiskStalled, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from '../stalled-disks.ts';
 import { ticketReports, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from '../tickets/ticket-warnings.ts';
+import { isVotePresent } from '../votes.ts';
 import { clockWarnings } from './clock-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import { joinBundles } from './joined-bundles.ts';
+import { laggardsOf } from './laggards.ts';
 import type { LeaderView } from './leader-view.ts';
 import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
@@ -32,7 +33,6 @@ import type { StatusView } from './status-view.ts';
 import {
   fencingWarnings,
   isStoppingAll,
-  isVotePresent,
   pathWarnings,
   stalledLinkWarning,
   tieFencings,
@@ -402,7 +402,7 @@ function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): 
           'Join a third host as a witness (holdfast cluster token --witness).',
       ),
     );
-  const laggards = FeatureLevels.laggards(replica);
+  const laggards = laggardsOf(replica);
   if (leadership && laggards.length > 0)
     found.push(
       statusWarning(

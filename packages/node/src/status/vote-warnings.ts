@@ -1,5 +1,6 @@
 import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
 import { type FenceReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { isVotePresent } from '../votes.ts';
 import type { StatusView } from './status-view.ts';
 import { claimText } from './witness-object-warnings.ts';
 
@@ -17,23 +18,6 @@ const MAX_NAMED = 8;
 export function isStoppingAll({ replica, options, incarnation }: StatusView): boolean {
   const { stopAll, members } = replica.state;
   return stopAll && members.get(options.name)?.incarnation === incarnation;
-}
-
-/**
- * Returns true if a node's vote counts as present. After a partition the membership layer keeps a node on probation for
- * some seconds, although its vote already counts for the leader.
- */
-export function isVotePresent(
-  { options, membership, replica, timing, nowMs }: StatusView,
-  name: string,
-): boolean {
-  const state = membership.stateOf(name);
-  if (name === options.name || state === 'alive') return true;
-  const { leader, lastLeaderContactMs } = replica.consensus;
-  if (leader === undefined || state === 'suspected' || state === 'silent' || state === 'left') return false;
-  if (leader === options.name) return replica.consensus.isActiveFollower(name);
-  const receivedMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
-  return receivedMs !== undefined && nowMs - receivedMs < timing.leaseMs;
 }
 
 /** Returns warnings about missing votes, with their effect and what the operator can do. */

@@ -1,6 +1,5 @@
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { objectStoreErrorOf } from '../authority/object-store-monitor.ts';
-import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
+import { objectStoreErrorOf, WITNESS_OBJECT_LEVEL } from '../replicated/object-store-reports.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Describes a tie that a witness object decides. Returns undefined if there is none or no claim was made yet. */

@@ -1,22 +1,14 @@
 import { holdingSubject, isBoothTicket, isTrue, ticketExpiryMs, ticketLapse } from '@holdfast/model';
-import type { InstanceState, TicketNeed } from '@holdfast/policy-engine';
+import type { TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceReport, TicketReport } from '@holdfast/protocol';
-import type { PolicyAnswer } from '../io.ts';
+import type { PolicyAnswer } from '../policy-answer.ts';
 import { possiblyActiveOn } from '../replicated/possibly-active.ts';
 import type { InstancesByResource } from '../status/resource-state-cache.ts';
 import type { StatusView } from '../status/status-view.ts';
+import { isInRole } from './ticket-use.ts';
 
 type Replica = StatusView['replica'];
 type Awaited = PolicyAnswer['awaitedTickets'];
-
-/** True if the instance is active in a role that requires the ticket. */
-export function usesTicket(instance: InstanceState, ticket: string): boolean {
-  return (instance.tickets ?? []).some((need) => need.id === ticket && isInRole(instance, need));
-}
-
-function isInRole({ node, role, pending }: InstanceState, { promotedOnly }: TicketNeed): boolean {
-  return node !== null && (!promotedOnly || role === 'Promoted' || pending === 'promote');
-}
 
 /** Returns the tickets of the site, including those that only a constraint names. */
 export function ticketReports(

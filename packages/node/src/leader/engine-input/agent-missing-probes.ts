@@ -1,5 +1,5 @@
 import { holdingSubject, OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
-import { isNotInstalled } from '../../member/operation-history.ts';
+import { isNotInstalled } from '../../member/history-records.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState } from '../members/report-registry.ts';
 
@@ -13,11 +13,11 @@ const REASON = 'no longer installed, but the resource may still be running on th
  * so the resource is stopped on the node, and the node is fenced if the stop fails too.
  */
 export function withAgentMissingFailures(
+  histories: readonly ResourceHistory[],
   state: Pick<ReplicatedState, 'holders'>,
   node: string,
-  { histories: reported, bootSince }: ReportedState,
+  { bootSince }: ReportedState,
 ): readonly ResourceHistory[] {
-  const histories = [...reported.values()];
   if (!histories.some(isNotInstalled)) return histories;
   const held = new Set<string>();
   for (const [instance, holders] of state.holders)

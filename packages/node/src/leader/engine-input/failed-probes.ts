@@ -1,7 +1,7 @@
-import { type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { type GraphAction, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import { isFailedProbe, newestRecord } from '../../member/operation-history.ts';
-import type { NodeContext } from '../../node-context.ts';
+import { asStopped, isFailedProbe, newestRecord } from '../../member/history-records.ts';
+import type { ReadOnlyNode } from '../../read-only-node.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { neverRan, unusableAgentFailure } from './never-ran.ts';
@@ -28,13 +28,13 @@ const MAX_BACKOFF_MS = 15 * 60_000;
  * Also repeats the probe of a resource that is blocked because its secret is unavailable.
  */
 export class FailedProbes {
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
   readonly #reports: ReportRegistry;
   readonly #tracked: TrackedInstances;
   /** Pending retries, keyed by node, incarnation and resource. */
   readonly #retries = new Map<string, ProbeRetry>();
 
-  constructor(context: NodeContext, reports: ReportRegistry, tracked: TrackedInstances) {
+  constructor(context: ReadOnlyNode, reports: ReportRegistry, tracked: TrackedInstances) {
     this.#context = context;
     this.#reports = reports;
     this.#tracked = tracked;
@@ -79,18 +79,16 @@ export class FailedProbes {
     }
   }
 
-  advance(): void {
-    const { nowMs, replica, outbox } = this.#context;
-    if (this.nextDeadlineMs() > nowMs) return;
-    const { term } = replica.consensus;
-    for (const [key, retry] of this.#retries) {
-      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
+  /** Returns the probes to repeat now, and records them as in flight. */
+  takeDue(): { readonly node: string; readonly resource: string }[] {
+    const { nowMs } = this.#context;
+    if (this.nextDeadlineMs() > nowMs) return [];
+    return [...this.#retries].flatMap(([key, retry]) => {
+      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) return [];
       retry.dueAtMs = undefined;
-      const [name = '', , resource = ''] = key.split(' ');
-      this.#reports.forget(name, resource);
-      const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
-      outbox.send(name, { ...order, operation: null });
-    }
+      const [node = '', , resource = ''] = key.split(' ');
+      return { node, resource };
+    });
   }
 
   nextDeadlineMs(): number {
@@ -121,17 +119,4 @@ export class FailedProbes {
 
 function nameOf(member: string, incarnation: number, resource: string): string {
   return `${member} ${incarnation} ${resource}`;
-}
-
-/** Returns the history as if the probe had found the resource not running. */
-export function asStopped({ triedWith: _, ...history }: ResourceHistory): ResourceHistory {
-  const newest = newestRecord(history);
-  if (newest === undefined) return history;
-  const { exitReason: _reason, ...probe } = newest;
-  const [opStatus, rcCode] = [OP_STATUS.done, OCF.notRunning];
-  const transitionMagic = `${opStatus}:${rcCode};${probe.transitionKey}`;
-  return {
-    ...history,
-    operations: [{ ...probe, id: `${history.id}_last_0`, opStatus, rcCode, transitionMagic }],
-  };
 }

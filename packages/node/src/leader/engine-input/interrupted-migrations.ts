@@ -1,5 +1,5 @@
 import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
-import { isNotInstalled, newestRecord, provesStopped } from '../../member/operation-history.ts';
+import { isNotInstalled, newestRecord, provesStopped } from '../../member/history-records.ts';
 import type { Holder } from '../../replicated/command.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { progressOf } from './migration-progress.ts';

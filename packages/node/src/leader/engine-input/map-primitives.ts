@@ -1,4 +1,4 @@
-import type { Primitive, Resource } from '@holdfast/model';
+import type { AttributeBlock, Primitive, Resource } from '@holdfast/model';
 
 /** Returns the resource with `change` applied to every primitive in it. Bundles are returned unchanged. */
 export function mapPrimitives<T extends Resource>(
@@ -15,4 +15,11 @@ export function mapPrimitives<T extends Resource>(
     case 'bundle':
       return resource;
   }
+}
+
+/** Returns the resource with a meta attribute forced to a value, overriding the configuration. */
+export function override<T extends Resource>(resource: T, name: string, value = 'false'): T {
+  const id = `${resource.id}-holdfast-${name}`;
+  const block: AttributeBlock = { id, score: 'INFINITY', rules: [], pairs: [{ id, name, value }] };
+  return { ...resource, meta: [block, ...resource.meta] };
 }

@@ -4,7 +4,7 @@ import {
   migrationCheckOf,
   newestRecord,
   provesStopped,
-} from '../../member/operation-history.ts';
+} from '../../member/history-records.ts';
 import { readTransitionKey } from '../../transition-key.ts';
 
 /**

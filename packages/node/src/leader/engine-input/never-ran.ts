@@ -6,7 +6,7 @@ import {
   type OperationRecord,
   type ResourceHistory,
 } from '@holdfast/model';
-import { newestRecord } from '../../member/operation-history.ts';
+import { newestRecord } from '../../member/history-records.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState } from '../members/report-registry.ts';

@@ -8,7 +8,7 @@ import {
   type Resource,
   removalMarkerId,
 } from '@holdfast/model';
-import { provesStopped } from '../../member/operation-history.ts';
+import { provesStopped } from '../../member/history-records.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { idsOf, namesIn, type Retired, type Retirement, wasPeer } from '../../replicated/retirement.ts';

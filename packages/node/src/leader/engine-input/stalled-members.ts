@@ -7,19 +7,20 @@ import {
   primitivesOf,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../../node-context.ts';
+import type { ReadOnlyNode } from '../../read-only-node.ts';
 import { isDiskStalled, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from '../../stalled-disks.ts';
+import { ban } from './with-constraints.ts';
 
 /**
  * Tracks the nodes whose disks or links have stalled. Such a node cannot record a new grant or report a result, so it
  * would fail every start or promotion except of what it already owns. The policy engine must place those elsewhere.
  */
 export class StalledMembers {
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
   #names: readonly string[] = [];
   #dueMs = NEVER;
 
-  constructor(context: NodeContext) {
+  constructor(context: ReadOnlyNode) {
     this.#context = context;
   }
 
@@ -44,18 +45,12 @@ export class StalledMembers {
     return this.#dueMs;
   }
 
-  /** Returns the policy engine input with those nodes closed to whatever they do not own. */
-  restrict(input: ClusterInformation): ClusterInformation {
-    if (this.#names.length === 0) return input;
-    const { configuration } = input;
-    const bans = this.#names.flatMap((node) => this.#bans(input, node));
-    return {
-      ...input,
-      configuration: { ...configuration, constraints: [...configuration.constraints, ...bans] },
-    };
+  /** Returns the constraints that close those nodes to whatever they do not own. */
+  bans(input: ClusterInformation): Constraint[] {
+    return this.#names.flatMap((node) => this.#bansFrom(input, node));
   }
 
-  #bans({ configuration }: ClusterInformation, node: string): Constraint[] {
+  #bansFrom({ configuration }: ClusterInformation, node: string): Constraint[] {
     const { state, facts } = this.#context.replica;
     const held = [...state.holdings.heldAt(node)].map(holdingSubject);
     const idsOf = (subjects: typeof held) =>
@@ -67,20 +62,11 @@ export class StalledMembers {
     return configuration.resources.flatMap((top): Constraint[] => {
       const primitives = primitivesOf(top);
       const ids = [top.id, ...primitives.map(({ id }) => id)];
-      const id = `holdfast-${node}-cannot-write-${top.id}`;
-      const ban: Constraint = {
-        kind: 'location',
-        id,
-        resource: top.id,
-        node,
-        score: '-INFINITY',
-        sets: [],
-        rules: [],
-      };
+      const banned = ban(`holdfast-${node}-cannot-write-${top.id}`, top.id, node);
       if (!ids.some((each) => owned.has(each)))
-        return top.kind === 'bundle' || primitives.some(needsGrant) ? [ban] : [];
+        return top.kind === 'bundle' || primitives.some(needsGrant) ? [banned] : [];
       const isPromotable = ids.some((each) => facts.promotedRole(each) !== undefined);
-      return isPromotable && !ids.some((each) => promoted.has(each)) ? [{ ...ban, role: 'Promoted' }] : [];
+      return isPromotable && !ids.some((each) => promoted.has(each)) ? [{ ...banned, role: 'Promoted' }] : [];
     });
   }
 }

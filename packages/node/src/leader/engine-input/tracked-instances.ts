@@ -1,4 +1,4 @@
-import type { NodeContext } from '../../node-context.ts';
+import type { ReadOnlyNode } from '../../read-only-node.ts';
 
 /**
  * Tracks which exclusive instances had an owner while another node was already admitted. According to the log, that
@@ -7,7 +7,7 @@ import type { NodeContext } from '../../node-context.ts';
  * nothing worse.
  */
 export class TrackedInstances {
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
   /** Per instance, the last scan in which an admitted node owned it. */
   readonly #lastSeen = new Map<string, number>();
   /** Per node incarnation, the first scan in which it was admitted. */
@@ -15,7 +15,7 @@ export class TrackedInstances {
   #scans = 0;
 
   /** Must be constructed before any node is declared lost, so that a node that died with the last leader counts. */
-  constructor(context: NodeContext) {
+  constructor(context: ReadOnlyNode) {
     this.#context = context;
     this.scan();
   }

@@ -1,12 +1,6 @@
-import {
-  type ActionGraph,
-  type ClusterInformation,
-  type Constraint,
-  type GraphAction,
-  holdingSubject,
-} from '@holdfast/model';
+import { type ActionGraph, type Constraint, type GraphAction, holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import type { NodeContext } from '../../node-context.ts';
+import type { ReadOnlyNode } from '../../read-only-node.ts';
 import { isLimited } from '../../replicated/possibly-active.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import type { TrackedInstances } from './tracked-instances.ts';
@@ -16,7 +10,7 @@ import type { TrackedInstances } from './tracked-instances.ts';
  * ready. A probe may be slow or hang, and nothing starts on a node until all its probes have finished (rule 6).
  * Meanwhile, resources being recovered or moved must go elsewhere or stay where they are.
  */
-export function nodesBeingProbed({ replica }: NodeContext, reports: ReportRegistry): readonly string[] {
+export function nodesBeingProbed({ replica }: ReadOnlyNode, reports: ReportRegistry): readonly string[] {
   const all = [...replica.state.members.values()].filter(
     ({ status, witness }) => status === 'admitted' && !witness,
   );
@@ -32,25 +26,10 @@ export function nodesBeingProbed({ replica }: NodeContext, reports: ReportRegist
     .map(({ name }) => name);
 }
 
-/** Returns the policy engine input with all resources banned from these nodes. The nodes are still probed. */
-export function withNodesBanned(input: ClusterInformation, members: readonly string[]): ClusterInformation {
-  if (members.length === 0) return input;
-  const { configuration } = input;
-  const bans = members.map(
-    (node): Constraint => ({
-      kind: 'location',
-      id: `holdfast-${node}-is-being-probed`,
-      pattern: '.*',
-      node,
-      score: '-INFINITY',
-      sets: [],
-      rules: [],
-    }),
-  );
-  return {
-    ...input,
-    configuration: { ...configuration, constraints: [...configuration.constraints, ...bans] },
-  };
+/** Returns a constraint that bans all resources from a node. The node is still probed. */
+export function banWhileProbed(node: string): Constraint {
+  const id = `holdfast-${node}-is-being-probed`;
+  return { kind: 'location', id, pattern: '.*', node, score: '-INFINITY', sets: [], rules: [] };
 }
 
 /**
@@ -58,7 +37,7 @@ export function withNodesBanned(input: ClusterInformation, members: readonly str
  * that the probe finds was already running alongside the managed one, or is one of many.
  */
 export function isNonBlockingProbe(
-  { replica }: NodeContext,
+  { replica }: ReadOnlyNode,
   { tracked, reports }: { tracked: TrackedInstances; reports: ReportRegistry },
   action: GraphAction,
 ): boolean {

@@ -1,11 +1,9 @@
 import { type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
 import { OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import type { FenceBans } from '../../fence-bans.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import type { DeviceHealth } from './device-health.ts';
-
-/** Per fence device, the nodes from which location constraints ban it, as of the last transition. */
-export type FenceBans = Readonly<Record<string, readonly string[]>>;
 
 /** Selects the nodes that can run a fence agent: any node that reaches the device, not only the leader. */
 export class FenceHosts {

@@ -1,6 +1,6 @@
 import type { GraphAction } from '@holdfast/model';
-import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
+import type { PolicyAnswer } from '../../policy-answer.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
 import type { TransitionSchedule } from '../transitions/computation-schedule.ts';

@@ -48,12 +48,4 @@ export class FeatureLevels {
         outbox.log('info', 'feature-level', `the cluster is now at feature level ${level}`, { level });
     });
   }
-
-  /** Returns the nodes that keep the cluster below the leader's feature level. The status report lists them. */
-  static laggards({ state, featureLevel }: Pick<NodeContext['replica'], 'state' | 'featureLevel'>): string[] {
-    if (state.featureLevel >= featureLevel) return [];
-    return [...state.members.values()]
-      .filter(({ status, featureLevel: level }) => status !== 'new' && level < featureLevel)
-      .map(({ name }) => name);
-  }
 }

@@ -2,6 +2,7 @@ import { findVoter, isMajority, type Voter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
+import { witnessHasVeto } from '../../votes.ts';
 
 /** Timeout for removing the previous identity of a node name, in milliseconds. */
 const REPLACE_MS = 10_000;
@@ -9,15 +10,6 @@ const REPLACE_MS = 10_000;
 /** Returns true if a node is admitted and reachable. */
 export function isPresent({ replica, membership }: NodeContext, name: string): boolean {
   return replica.state.members.get(name)?.status === 'admitted' && membership.stateOf(name) === 'alive';
-}
-
-/**
- * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13). With
- * two nodes and a witness, any two of the three have quorum, so it does not matter which node comes back first.
- */
-export function witnessHasVeto(voters: readonly Voter[]): boolean {
-  const witnesses = voters.filter(({ witness }) => witness).length;
-  return witnesses > 0 && witnesses * 2 >= voters.length;
 }
 
 /** Returns the voters that remain after a node's vote, and all others that an operator has taken, are gone. */

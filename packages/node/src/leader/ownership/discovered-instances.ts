@@ -1,15 +1,13 @@
 import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
-import { isFailedProbe, isKnownPromoted } from '../../member/operation-history.ts';
+import { isFailedProbe, isKnownPromoted } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
+import { RUNNING_TWICE } from '../../replicated/audit-trail.ts';
 import type { Holder, Holding } from '../../replicated/command.ts';
 import { neverRan } from '../engine-input/never-ran.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { holdingName } from './migration-targets.ts';
 import { assessOwnership } from './ownership-evidence.ts';
 import type { OwnershipTracker } from './ownership-tracker.ts';
-
-/** Prefix of the audit record for a resource that was found active on two nodes. */
-export const RUNNING_TWICE = 'running-twice';
 
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by

@@ -1,5 +1,5 @@
 import { holdingSubject, promotedHolding } from '@holdfast/model';
-import { isKnownPromoted, isNotInstalled, provesStopped } from '../../member/operation-history.ts';
+import { isKnownPromoted, isNotInstalled, provesStopped } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import { neverRan } from '../engine-input/never-ran.ts';

@@ -1,10 +1,9 @@
 import type { ResourceHistory } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import { migrationCheckOf, newestRecord, provesStopped } from '../../member/operation-history.ts';
+import { asStopped, migrationCheckOf, newestRecord, provesStopped } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding } from '../../replicated/command.ts';
 import { readTransitionKey } from '../../transition-key.ts';
-import { asStopped } from '../engine-input/failed-probes.ts';
 import {
   hasArrived,
   isFoundActive,

@@ -1,5 +1,5 @@
 import { holdingSubject, type ResourceHistory } from '@holdfast/model';
-import { isNotInstalled, provesNotPromoted, provesStopped } from '../../member/operation-history.ts';
+import { isNotInstalled, provesNotPromoted, provesStopped } from '../../member/history-records.ts';
 import type { ReportedState } from '../members/report-registry.ts';
 
 /**

@@ -1,8 +1,16 @@
 import { NEVER } from '@holdfast/ports';
+import type { GraphWalker } from '@holdfast/transition';
 import { isProbe } from '@holdfast/transition';
-import type { PolicyAnswer } from '../../io.ts';
-import type { NodeContext } from '../../node-context.ts';
-import type { ActiveTransitions } from './active-transitions.ts';
+import type { PolicyAnswer } from '../../policy-answer.ts';
+import type { Log, ReadOnlyNode } from '../../read-only-node.ts';
+
+/** The transitions in progress, which the schedule may abort. */
+export interface RunningTransitions {
+  readonly id: string;
+  readonly walks: readonly { readonly walker: Pick<GraphWalker, 'abort' | 'abortExcept' | 'hasOpen'> }[];
+  /** The starts that the start gate has refused. */
+  readonly refused: { clear(): void };
+}
 
 const MAX_CAUSES = 8;
 
@@ -53,8 +61,9 @@ const LOOKAHEAD_DELAY_MAX_MS = 5000;
  */
 export class TransitionSchedule {
   readonly causes = new TransitionCauses();
-  readonly #context: NodeContext;
-  readonly #current: ActiveTransitions;
+  readonly #context: ReadOnlyNode;
+  readonly #current: RunningTransitions;
+  readonly #log: Log;
   #outdated = true;
   /** Whether a pending change must be acted on at once. */
   #urgent = true;
@@ -69,7 +78,8 @@ export class TransitionSchedule {
   #lookaheadAtMs = NEVER;
   #lookaheadDelayMs = LOOKAHEAD_DELAY_MS;
 
-  constructor(context: NodeContext, current: ActiveTransitions) {
+  constructor(context: ReadOnlyNode, current: RunningTransitions, log: Log) {
+    this.#log = log;
     this.#context = context;
     this.#current = current;
   }
@@ -96,7 +106,7 @@ export class TransitionSchedule {
   #note(reason: string): void {
     const { walks, id } = this.#current;
     if (!this.#outdated && walks.length > 0)
-      this.#context.outbox.log('debug', 'transition-aborted', reason, { transition: id });
+      this.#log('debug', 'transition-aborted', reason, { transition: id });
     this.#outdated = true;
     this.#urgent = true;
     this.causes.note(reason);

@@ -1,7 +1,11 @@
-import type { NodeContext } from '../../node-context.ts';
+import type { ClusterInformation } from '@holdfast/model';
+import type { ReadOnlyNode } from '../../read-only-node.ts';
 import type { TimedPart } from '../../timed-part.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
-import type { TransitionPlanner } from './transition-planner.ts';
+import type { PlannerView } from '../planner-view.ts';
+
+/** Has the policy engine compute ahead. There is no response. */
+export type Prepare = (input: ClusterInformation) => void;
 
 /** Minimum interval between preparations, in detection timeouts. It bounds the work that a flaky link can cause. */
 const INTERVAL_FACTOR = 2;
@@ -11,20 +15,22 @@ const INTERVAL_FACTOR = 2;
  * keeps the result and uses it only if the real input turns out to be the same, so a wrong guess costs only time.
  */
 export class FailoverPreparation implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
   readonly #reports: ReportRegistry;
-  readonly #planner: TransitionPlanner;
+  readonly #planner: PlannerView;
+  readonly #prepare: Prepare;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #preparedFor: string | undefined;
 
-  constructor(context: NodeContext, reports: ReportRegistry, planner: TransitionPlanner) {
+  constructor(context: ReadOnlyNode, reports: ReportRegistry, planner: PlannerView, prepare: Prepare) {
+    this.#prepare = prepare;
     this.#context = context;
     this.#reports = reports;
     this.#planner = planner;
   }
 
   advance(): void {
-    const { replica, membership, outbox, nowMs, timing } = this.#context;
+    const { replica, membership, nowMs, timing } = this.#context;
     const { state } = this.#planner;
     if (nowMs < this.#notBeforeMs || state === 'computing' || state === 'running') return;
     let suspect: string | undefined;
@@ -40,6 +46,6 @@ export class FailoverPreparation implements TimedPart {
     this.#preparedFor = suspect;
     if (suspect === undefined || !isNew) return;
     this.#notBeforeMs = nowMs + INTERVAL_FACTOR * timing.detectionMs;
-    outbox.emit({ kind: 'prepare', input: this.#planner.viewWithout(suspect, false) });
+    this.#prepare(this.#planner.viewWithout(suspect, false));
   }
 }

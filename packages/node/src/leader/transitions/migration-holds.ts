@@ -1,9 +1,9 @@
 import type { ActionGraph, ClusterInformation, Constraint, Primitive } from '@holdfast/model';
-import type { NodeContext } from '../../node-context.ts';
-import { override } from '../engine-input/cluster-view.ts';
+import type { ReadOnlyNode } from '../../read-only-node.ts';
 import { openMigrations } from '../engine-input/interrupted-migrations.ts';
-import { mapPrimitives } from '../engine-input/map-primitives.ts';
+import { mapPrimitives, override } from '../engine-input/map-primitives.ts';
 import { migrateToOf, progressOf } from '../engine-input/migration-progress.ts';
+import { ban } from '../engine-input/with-constraints.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import { migrateToIn, stopsAfter, withoutStops } from './migration-graph.ts';
 
@@ -29,7 +29,7 @@ export interface FailedMigration {
 export class MigrationHolds {
   /** The instances that the newest transition leaves on their source. */
   held: ReadonlyMap<string, FailedMigration> = new Map();
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
   readonly #reports: ReportRegistry;
   /** The failures, the migrations in progress and the restrictions of the newest computation. */
   #failures: readonly FailedMigration[] = [];
@@ -40,30 +40,32 @@ export class MigrationHolds {
   /** Failed attempts whose migration was no longer wanted at some point, so that another one is a new request. */
   #withdrawn = new Set<string>();
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: ReadOnlyNode, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }
 
-  /** Starts a computation. Returns its input, with each instance that is being migrated confined to its target. */
-  begin(input: ClusterInformation): ClusterInformation {
+  /** Starts a computation. */
+  begin(): void {
     this.#failures = this.#findFailures();
     this.#withdrawn = new Set(this.#failures.map(({ key }) => key).filter((key) => this.#withdrawn.has(key)));
     this.#restricted = new Map();
     this.#deferredStops = new Set();
     this.#pinned = this.#inProgress();
-    if (this.#pinned.size === 0) return input;
-    const { configuration } = input;
-    const nodes = configuration.nodes.map(({ name }) => name);
-    const bans = [...this.#pinned].flatMap(([instance, target]) =>
-      nodes.filter((node) => node !== target).map((node) => ban(instance, node)),
-    );
-    const constraints = [...configuration.constraints, ...bans];
-    return { ...input, configuration: { ...configuration, constraints } };
   }
 
-  /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
-  revise(input: ClusterInformation, graph: ActionGraph): ClusterInformation | undefined {
+  /** Returns the constraints that confine each instance that is being migrated to its target. */
+  bans({ configuration }: ClusterInformation): Constraint[] {
+    if (this.#pinned.size === 0) return [];
+    return [...this.#pinned].flatMap(([instance, target]) =>
+      configuration.nodes
+        .filter(({ name }) => name !== target)
+        .map(({ name }) => ban(`holdfast-${instance}-is-migrating-not-to-${name}`, instance, name)),
+    );
+  }
+
+  /** Returns the failed migrations that the graph repeats, or undefined if it may run. */
+  repeatedBy(graph: ActionGraph): ReadonlyMap<string, FailedMigration> | undefined {
     const isFirst = this.#restricted.size === 0;
     const repeated = new Map<string, FailedMigration>();
     for (const failure of this.#failures) {
@@ -82,12 +84,7 @@ export class MigrationHolds {
       this.#restricted.set(instance, failure);
       if (!movesCold(failure)) for (const stop of stopsAfter(graph, instance)) this.#deferredStops.add(stop);
     }
-    const restrict = (primitive: Primitive): Primitive => {
-      const failure = repeated.get(primitive.id);
-      return failure ? override(primitive, movesCold(failure) ? 'allow-migrate' : 'is-managed') : primitive;
-    };
-    const resources = input.configuration.resources.map((each) => mapPrimitives(each, restrict));
-    return { ...input, configuration: { ...input.configuration, resources } };
+    return repeated;
   }
 
   /**
@@ -157,12 +154,20 @@ export class MigrationHolds {
   }
 }
 
+/** Returns the input with these failed migrations prevented. */
+export function withMigrationsHeld(
+  input: ClusterInformation,
+  repeated: ReadonlyMap<string, FailedMigration>,
+): ClusterInformation {
+  const restrict = (primitive: Primitive): Primitive => {
+    const failure = repeated.get(primitive.id);
+    return failure ? override(primitive, movesCold(failure) ? 'allow-migrate' : 'is-managed') : primitive;
+  };
+  const resources = input.configuration.resources.map((each) => mapPrimitives(each, restrict));
+  return { ...input, configuration: { ...input.configuration, resources } };
+}
+
 /** A host that shuts down would take the instance with it, so the instance is stopped and started elsewhere. */
 function movesCold({ isDecided, isSourceLeaving }: FailedMigration): boolean {
   return isDecided && isSourceLeaving;
-}
-
-function ban(resource: string, node: string): Constraint {
-  const id = `holdfast-${resource}-is-migrating-not-to-${node}`;
-  return { kind: 'location', id, resource, node, score: '-INFINITY', sets: [], rules: [] };
 }

@@ -1,6 +1,6 @@
 import type { ActionGraph } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
-import { provesStopped } from '../../member/operation-history.ts';
+import { provesStopped } from '../../member/history-records.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 
 /**

@@ -1,6 +1,7 @@
-import { type ActionGraph, type Configuration, holdingSubject } from '@holdfast/model';
+import { type ActionGraph, holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import type { Holdings } from '../../replicated/ownership-records.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
 import { ResourceFamilies } from './independent-part.ts';
 import { dependsOn } from './renamed-probed-last.ts';
 
@@ -14,9 +15,8 @@ import { dependsOn } from './renamed-probed-last.ts';
  */
 export function withOwnedProbedFirst(
   graph: ActionGraph,
-  holdings: Holdings,
-  configuration: Configuration,
-  hasRestarted: (node: string) => boolean,
+  { holdings, members, configuration }: ReplicatedState,
+  reports: ReportRegistry,
 ): ActionGraph {
   const probes = graph.synapses.filter(
     ({ action }) =>
@@ -25,9 +25,13 @@ export function withOwnedProbedFirst(
       holdings.wasGranted(holdingSubject(action.resource.id).resource, executingNode(action), 0),
   );
   if (probes.length === 0) return graph;
-  const families = new ResourceFamilies(configuration);
+  const families = new ResourceFamilies(configuration.configuration);
   const byFamily = Map.groupBy(probes, ({ action }) => families.of(action.resource?.id ?? ''));
   byFamily.delete(undefined);
+  const hasRestarted = (node: string) => {
+    const entry = reports.get(node);
+    return members.get(node)?.probed === false && entry?.bootSince !== entry?.incarnation;
+  };
   const early = probes.filter(
     ({ action, inputs }) => inputs.length === 0 && hasRestarted(executingNode(action)),
   );

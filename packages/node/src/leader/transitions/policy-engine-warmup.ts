@@ -1,11 +1,11 @@
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import { campaignRank } from '../../authority/leader-suspicion.ts';
-import type { OperationExecutor } from '../../member/operation-executor.ts';
-import type { NodeContext } from '../../node-context.ts';
-import { ownView } from '../../status/own-resources.ts';
+import type { OwnRecords, ReadOnlyNode } from '../../read-only-node.ts';
 import type { TimedPart } from '../../timed-part.ts';
+import { campaignRank } from '../../votes.ts';
 import type { ViewedState } from '../engine-input/cluster-view.ts';
+import { ownView } from '../engine-input/own-view.ts';
+import type { Prepare } from './failover-preparation.ts';
 
 /** Time from the first warm-up, or from the latest configuration change, to the next warm-up, in milliseconds. */
 const QUIET_MS = 1000;
@@ -16,19 +16,21 @@ const QUIET_MS = 1000;
  * that has had no warm-up has it while the nodes report.
  */
 export class PolicyEngineWarmup implements TimedPart {
-  readonly #context: NodeContext;
-  readonly #operations: OperationExecutor;
+  readonly #context: ReadOnlyNode;
+  readonly #operations: OwnRecords;
+  readonly #prepare: Prepare;
   /** Log index of the configuration that this node has seen last; undefined before the first warm-up. */
   #configIndex: number | undefined;
   #dueMs = NEVER;
 
-  constructor(context: NodeContext, operations: OperationExecutor) {
+  constructor(context: ReadOnlyNode, operations: OwnRecords, prepare: Prepare) {
+    this.#prepare = prepare;
     this.#context = context;
     this.#operations = operations;
   }
 
   advance(): void {
-    const { replica, outbox, nowMs } = this.#context;
+    const { replica, nowMs } = this.#context;
     const { configIndex } = replica.state;
     if (this.#configIndex === undefined) {
       if (replica.facts.primitives.size === 0 || !(replica.isLeader || this.#isSuccessor())) return;
@@ -42,7 +44,7 @@ export class PolicyEngineWarmup implements TimedPart {
       if (!this.#isSuccessor()) return;
     }
     this.#configIndex = configIndex;
-    outbox.emit({ kind: 'prepare', input: ownView(this.#context, this.#operations, this.#withoutLeader()) });
+    this.#prepare(ownView(this.#context, this.#operations, this.#withoutLeader()));
   }
 
   /** Returns the state after the loss of the leader, so that the warm-up also runs the code for recovery. */

@@ -1,5 +1,5 @@
 import { holdingSubject, OP_STATUS, type ResourceHistory } from '@holdfast/model';
-import { provesStopped } from '../../member/operation-history.ts';
+import { provesStopped } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 
@@ -50,8 +50,7 @@ export function clearFailures(context: NodeContext, { resource, operation, node 
  * monitor and has an ownership record. That record keeps its dependents running until the probe result is known.
  */
 export function orderReprobe(context: NodeContext, reports: ReportRegistry, choice: CleanupScope): void {
-  const { replica, outbox } = context;
-  const { term } = replica.consensus;
+  const { replica } = context;
   for (const { name, status } of replica.state.members.values()) {
     if (status !== 'admitted' || (choice.node !== undefined && choice.node !== name)) continue;
     const histories = reports.get(name)?.histories ?? new Map<string, ResourceHistory>();
@@ -61,10 +60,23 @@ export function orderReprobe(context: NodeContext, reports: ReportRegistry, choi
       const { id: resource } = history;
       if (provesStopped(history)) reports.forget(name, resource);
       else if (!replica.facts.isExclusive(resource) || !isUnmonitored(history)) continue;
-      const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
-      outbox.send(name, { ...order, operation: null });
+      sendReprobe(context, name, resource);
     }
   }
+}
+
+/** Orders a node to probe a resource again. */
+export function sendReprobe({ replica, outbox }: NodeContext, node: string, resource: string): void {
+  const { term } = replica.consensus;
+  outbox.send(node, {
+    kind: 'records',
+    term,
+    order: 'reprobe',
+    resource,
+    name: null,
+    value: null,
+    operation: null,
+  });
 }
 
 function isUnmonitored({ copy, operations }: ResourceHistory): boolean {

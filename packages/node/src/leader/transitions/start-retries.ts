@@ -1,9 +1,9 @@
 import { type ClusterInformation, holdingSubject, parseDurationMs } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { PolicyAnswer } from '../../io.ts';
-import type { NodeContext } from '../../node-context.ts';
-import { clearFailures } from './resource-cleanup.ts';
-import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
+import type { PolicyAnswer } from '../../policy-answer.ts';
+import type { Log, ReadOnlyNode } from '../../read-only-node.ts';
+import { revisedInput } from '../pipeline.ts';
+import { disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
 
 interface Retry {
   pauseMs: number;
@@ -43,6 +43,8 @@ export interface RetryPlanner {
   view(): ClusterInformation;
   /** Starts a policy engine run whose transition is not executed, and returns its token. */
   compute(input: ClusterInformation): number;
+  clearFailures(resource: string, node: string): void;
+  readonly log: Log;
 }
 
 const MAX_PAUSE_MS = 15 * 60_000;
@@ -56,12 +58,12 @@ const STABLE_MS = 60_000;
  * resource. A new leader restarts the backoff.
  */
 export class StartRetries {
-  readonly #context: NodeContext;
+  readonly #context: ReadOnlyNode;
   readonly #planner: RetryPlanner;
   readonly #retries = new Map<string, Retry>();
   #simulation: RetrySimulation | undefined;
 
-  constructor(context: NodeContext, planner: RetryPlanner) {
+  constructor(context: ReadOnlyNode, planner: RetryPlanner) {
     this.#context = context;
     this.#planner = planner;
   }
@@ -151,12 +153,12 @@ export class StartRetries {
   #simulateNext(simulation: RetrySimulation): void {
     const { input, resource, nodes } = simulation;
     simulation.token = this.#planner.compute(
-      afterCleanup(input, resource, nodesToClear(input, resource, nodes[0] ?? '')),
+      revisedInput(input, { cleanup: { resource, nodes: nodesToClear(input, resource, nodes[0] ?? '') } }),
     );
   }
 
   #conclude({ resource, input, harmless, disrupted }: RetrySimulation): boolean {
-    const { nowMs, outbox } = this.#context;
+    const { nowMs } = this.#context;
     const retry = this.#retries.get(resource);
     if (retry === undefined) return false;
     if (harmless.length === 0) {
@@ -166,16 +168,21 @@ export class StartRetries {
           : 'another condition prevents it from starting';
       retry.pauseMs = this.#doubled(resource, retry);
       retry.dueAtMs = nowMs + retry.pauseMs;
-      outbox.log('info', 'start-not-retried', `the start of ${resource} was not retried: ${retry.obstacle}`, {
-        resource,
-      });
+      this.#planner.log(
+        'info',
+        'start-not-retried',
+        `the start of ${resource} was not retried: ${retry.obstacle}`,
+        {
+          resource,
+        },
+      );
       return false;
     }
     Object.assign(retry, { dueAtMs: undefined, tried: true, obstacle: undefined });
     const text = `${resource} failed on all eligible nodes; retrying on ${harmless.join(', ')}`;
-    outbox.log('info', 'start-retried', text, { resource });
+    this.#planner.log('info', 'start-retried', text, { resource });
     for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))
-      clearFailures(this.#context, { resource, node });
+      this.#planner.clearFailures(resource, node);
     return true;
   }
 

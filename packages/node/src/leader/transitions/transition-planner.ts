@@ -1,46 +1,20 @@
-import {
-  type ActionGraph,
-  type ClusterInformation,
-  ConfigurationFacts,
-  type GraphAction,
-  type RevisionedConfiguration,
-} from '@holdfast/model';
-import type { PolicyAnswer } from '../../io.ts';
-import { utcOffsetOf } from '../../local-time.ts';
+import type { ClusterInformation } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import { readOnly } from '../../node-context.ts';
+import type { PolicyAnswer } from '../../policy-answer.ts';
 import type { TimedPart } from '../../timed-part.ts';
-import { clusterView } from '../engine-input/cluster-view.ts';
-import { FailedProbes } from '../engine-input/failed-probes.ts';
 import { sentByLostNodes } from '../engine-input/interrupted-migrations.ts';
 import { activeRetired } from '../engine-input/removed-resources.ts';
-import { StalledMembers } from '../engine-input/stalled-members.ts';
-import { TrackedInstances } from '../engine-input/tracked-instances.ts';
-import {
-  isNonBlockingProbe,
-  nodesBeingProbed,
-  withNodesBanned,
-  withoutProbeWaits,
-} from '../engine-input/unprobed-members.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 import { ProbeTracker } from '../ownership/probe-tracker.ts';
-import { independentPart, ResourceFamilies } from './independent-part.ts';
-import { MigrationHolds } from './migration-holds.ts';
+import type { KeptTransition, PlannerView } from '../planner-view.ts';
+import { Planning, type PlanningSources } from '../planning.ts';
+import type { MigrationHolds } from './migration-holds.ts';
 import { plannedSteps } from './planned-steps.ts';
+import { clearFailures, sendReprobe } from './resource-cleanup.ts';
 import { StartRetries } from './start-retries.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
-
-/** A computed transition with its input, retained so that it can be explained. */
-export interface KeptTransition {
-  readonly id: string;
-  readonly input: ClusterInformation;
-  readonly answer: PolicyAnswer;
-  /** Version of the report registry from which the transition was computed. */
-  readonly reportsVersion: number;
-  readonly atMs: number;
-}
 
 interface Computing {
   readonly token: number;
@@ -65,22 +39,19 @@ const CONCURRENT_TRANSITIONS_LEVEL = 2;
  * dropping its actions that have not started. The next transition waits for the actions in flight, except for its part
  * that is independent of them.
  */
-export class TransitionPlanner {
+export class TransitionPlanner implements PlannerView {
   readonly kept: KeptTransition[] = [];
-  /** The error of the last policy engine run for a transition; undefined if it succeeded. */
   problem: string | undefined;
   readonly retries: StartRetries;
   readonly migrations: MigrationHolds;
+  readonly view: PlannerView['view'];
+  readonly viewWithout: PlannerView['viewWithout'];
   readonly #context: NodeContext;
   readonly #parts: PlannerParts;
   readonly #probes: ProbeTracker;
   readonly #awaited: AwaitedReports;
-  readonly #tracked: TrackedInstances;
-  readonly #failedProbes: FailedProbes;
-  readonly #stalled: StalledMembers;
+  readonly #planning: Planning;
   readonly #guardedRetries: Required<TimedPart>;
-  /** Nodes on which the newest transition places nothing because they are still being probed. */
-  #beingProbed: readonly string[] = [];
   #walks: readonly TransitionWalk[] = [];
   #computing: Computing | undefined;
   #nextToken = 1;
@@ -92,27 +63,31 @@ export class TransitionPlanner {
   constructor(context: NodeContext, parts: PlannerParts) {
     this.#context = context;
     this.#parts = parts;
-    this.retries = new StartRetries(context, {
-      view: () => this.#placementView(),
+    const { reports, fencing, ownership } = parts;
+    const sources: PlanningSources = { reports, fencing, arrivals: ownership.arrivals };
+    const planning = new Planning(readOnly(context), sources);
+    this.#planning = planning;
+    this.migrations = planning.migrations;
+    this.view = planning.view.bind(planning);
+    this.viewWithout = planning.viewWithout.bind(planning);
+    this.retries = new StartRetries(readOnly(context), {
+      view: () => planning.placementView(),
       compute: (input) => this.#emit(input),
+      clearFailures: (resource, node) => clearFailures(context, { resource, node }),
+      log: context.outbox.log,
     });
     this.#guardedRetries = context.boundaries.around('the retry of failed starts', this.retries);
-    this.#stalled = new StalledMembers(context);
-    this.migrations = new MigrationHolds(context, parts.reports);
-    this.#probes = new ProbeTracker(context, parts.reports);
-    this.#awaited = new AwaitedReports(context, parts.reports);
-    this.#tracked = new TrackedInstances(context);
-    this.#failedProbes = new FailedProbes(context, parts.reports, this.#tracked);
+    this.#probes = new ProbeTracker(context, reports);
+    this.#awaited = new AwaitedReports(context, reports);
   }
 
-  get state(): 'idle' | 'computing' | 'running' | 'blocked' {
+  get state(): PlannerView['state'] {
     const { current, schedule } = this.#parts;
     if (this.#computing) return 'computing';
     if (this.#walks.length > 0) return 'running';
     return current.refused.size > 0 || schedule.isOutdated ? 'blocked' : 'idle';
   }
 
-  /** Whether no transition is in progress and none needs to be computed. */
   get isAtRest(): boolean {
     return this.#walks.length === 0 && !this.#computing && !this.#parts.schedule.isOutdated;
   }
@@ -124,10 +99,13 @@ export class TransitionPlanner {
   }
 
   advance(): void {
-    const { schedule, planned } = this.#parts;
+    const { schedule, planned, reports } = this.#parts;
     schedule.advance();
-    this.#failedProbes.advance();
-    if (this.#stalled.update()) schedule.invalidateAndRetry('a disk has stalled or recovered');
+    for (const { node, resource } of this.#planning.failedProbes.takeDue()) {
+      reports.forget(node, resource);
+      sendReprobe(this.#context, node, resource);
+    }
+    if (this.#planning.stalled.update()) schedule.invalidateAndRetry('a disk has stalled or recovered');
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
@@ -153,8 +131,8 @@ export class TransitionPlanner {
       this.#parts.schedule.nextDeadlineMs(this.#walks.length === 0 && !this.#computing),
       ...this.#walks.map((walk) => walk.nextDeadlineMs()),
       this.#guardedRetries.nextDeadlineMs(),
-      this.#stalled.nextDeadlineMs(),
-      this.#failedProbes.nextDeadlineMs(),
+      this.#planning.stalled.nextDeadlineMs(),
+      this.#planning.failedProbes.nextDeadlineMs(),
       this.#awaited.nextDeadlineMs(),
     );
   }
@@ -164,7 +142,7 @@ export class TransitionPlanner {
       this.#parts.schedule.invalidateAndRetry('retrying a resource that failed on all eligible nodes');
     const computing = this.#computing;
     if (computing?.token !== token) return;
-    const input = answer.error === undefined && this.migrations.revise(computing.input, answer.graph);
+    const input = answer.error === undefined && this.#planning.revise(computing.input, answer.graph);
     this.#computing = input ? { ...computing, input, token: this.#emit(input) } : undefined;
     if (input) return;
     const { schedule, planned } = this.#parts;
@@ -182,7 +160,7 @@ export class TransitionPlanner {
     }
     this.problem = undefined;
     if (schedule.discards()) return;
-    this.#start(computing, answer, this.#withoutWaits(answer.graph));
+    this.#start(computing, answer, this.#planning.executable(computing.input, answer.graph));
     schedule.started(answer);
   }
 
@@ -201,9 +179,9 @@ export class TransitionPlanner {
   /** Requests a transition once nodes that were being probed can accept resources. */
   #noteProbed(): void {
     const { members } = this.#context.replica.state;
-    const probed = this.#beingProbed.filter((name) => members.get(name)?.probed !== false);
+    const probed = this.#planning.beingProbed.filter((name) => members.get(name)?.probed !== false);
     if (probed.length === 0) return;
-    this.#beingProbed = this.#beingProbed.filter((name) => !probed.includes(name));
+    this.#planning.beingProbed = this.#planning.beingProbed.filter((name) => !probed.includes(name));
     this.#parts.schedule.invalidate(`${probed.join(', ')} can now run resources`);
   }
 
@@ -224,15 +202,8 @@ export class TransitionPlanner {
       !schedule.hasPendingChanges &&
       this.#walks.length < MAX_WALKS &&
       state.featureLevel >= CONCURRENT_TRANSITIONS_LEVEL;
-    const part = mayBegin
-      ? independentPart(this.#withoutWaits(answer.graph), {
-          families: new ResourceFamilies(computing.input.configuration),
-          underWay: current.inFlight(),
-          isProbed: (member) => state.members.get(member)?.probed === true,
-          isNonBlocking: this.#isNonBlocking,
-        })
-      : undefined;
-    if (part) this.#start(computing, answer, part);
+    const part = mayBegin && this.#planning.executable(computing.input, answer.graph, current.inFlight());
+    if (part && part.synapses.length > 0) this.#start(computing, answer, part);
     else if (fences) this.#keep(++current.newest, computing, answer);
   }
 
@@ -261,17 +232,8 @@ export class TransitionPlanner {
     this.#setWalks(this.#walks.filter((walk) => walk !== ended));
     this.#parts.schedule.finished(conclusion, this.#isRemoving);
     // The log is about to record these nodes as probed, so another transition is needed.
-    if (this.#walks.length === 0 && this.#beingProbed.length > 0)
+    if (this.#walks.length === 0 && this.#planning.beingProbed.length > 0)
       this.#parts.schedule.invalidate('nodes were probed');
-  }
-
-  readonly #isNonBlocking = (action: GraphAction): boolean =>
-    isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports: this.#parts.reports }, action) ||
-    this.#failedProbes.isRetry(action);
-
-  /** Removes the waits for probes of a rejoined node, which would delay recovery, and the stops under a held guest. */
-  #withoutWaits(graph: ActionGraph): ActionGraph {
-    return withoutProbeWaits(this.migrations.protect(graph), this.#isNonBlocking);
   }
 
   #setWalks(walks: readonly TransitionWalk[]): void {
@@ -295,12 +257,9 @@ export class TransitionPlanner {
   #runEngine(isLookahead: boolean): void {
     const { reports } = this.#parts;
     const { replica } = this.#context;
-    this.#tracked.scan();
-    this.#failedProbes.scan();
-    this.#beingProbed = nodesBeingProbed(this.#context, reports);
     let input: ClusterInformation;
     try {
-      input = this.migrations.begin(this.#placementView());
+      input = this.#planning.begin();
     } catch (error) {
       this.#failed(error instanceof Error ? error.message : String(error));
       return;
@@ -317,80 +276,9 @@ export class TransitionPlanner {
     this.#parts.schedule.failed();
   }
 
-  /** Returns the current input, without the nodes that cannot take resources at present. */
-  #placementView(): ClusterInformation {
-    return this.#stalled.restrict(withNodesBanned(this.view(), this.#beingProbed));
-  }
-
   #emit(input: ClusterInformation): number {
     const token = this.#nextToken++;
     this.#context.outbox.emit({ kind: 'compute', token, input });
     return token;
-  }
-
-  /**
-   * Returns the policy engine input as it would be after a node has failed.
-   * @param proof true to assume that the node was fenced, false to assume that fencing failed
-   */
-  viewWithout(member: string, proof: boolean): ClusterInformation {
-    const members = new Map(this.#context.replica.state.members);
-    const record = members.get(member);
-    if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
-    return this.#stalled.restrict(
-      this.view(undefined, { members, reports: this.#parts.reports.without(member) }),
-    );
-  }
-
-  /**
-   * Returns the current policy engine input or, given a configuration, the input if that were committed.
-   * @param hypothetical node records and reports to use instead of the real ones
-   */
-  view(
-    configuration?: RevisionedConfiguration,
-    hypothetical?: { readonly members: ReplicatedState['members']; readonly reports: ReportRegistry },
-  ): ClusterInformation {
-    const { fencing } = this.#parts;
-    const { replica, wallMs } = this.#context;
-    const { state } = replica;
-    const { members, reports } = hypothetical ?? { members: state.members, reports: this.#parts.reports };
-    const facts = configuration
-      ? new ConfigurationFacts(configuration.configuration, undefined, replica.ruleTime)
-      : replica.facts;
-    const hasDevices = configuration
-      ? fencing.enabledBy(configuration.configuration, facts)
-      : fencing.enabled;
-    const haveWatchdog = !hasDevices && fencing.watchdogs.replacesDevices(facts, members);
-    const isFencing = hasDevices || haveWatchdog;
-    const { holders, holdings, stopAll, siteTickets } = state;
-    const retired = configuration
-      ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
-      : state.retired;
-    return clusterView({
-      state: {
-        members,
-        holders,
-        holdings,
-        stopAll,
-        retired,
-        siteTickets,
-        configuration: configuration ?? state.configuration,
-      },
-      facts,
-      reports,
-      leader: replica.consensus.self,
-      drained: state.drain.standbyNode,
-      wallMs,
-      fencing: isFencing,
-      haveWatchdog,
-      liveMigration: isFencing || !facts.value('unsafe-recovery'),
-      read: (member, entry, history) =>
-        this.#parts.ownership.arrivals.read(
-          member.name,
-          entry,
-          this.#failedProbes.read(member, entry, history),
-        ),
-      unfences: (agent) => this.#context.fenceAgents.traitsOf(agent).unfences,
-      utcOffsetSeconds: utcOffsetOf(this.#context),
-    });
   }
 }

@@ -1,17 +1,12 @@
 import type { GraphAction } from '@holdfast/model';
 import type { CommandResult } from '@holdfast/protocol';
 import { executingNode, GraphWalker, isProbe } from '@holdfast/transition';
-import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
+import type { PolicyAnswer } from '../../policy-answer.ts';
 import type { TransitionFencing } from '../fencing/transition-fencing.ts';
 import { ActionDispatcher, type DispatchParts } from '../ownership/action-dispatcher.ts';
 import type { ActiveTransition } from './active-transitions.ts';
 import type { TransitionOutcome } from './computation-schedule.ts';
-import { withMigrationsCompleted } from './migration-graph.ts';
-import { withNumberedStops } from './numbered-instances.ts';
-import { withOriginalTimeouts } from './original-timeouts.ts';
-import { withOwnedProbedFirst } from './owned-probed-first.ts';
-import { withRenamedProbedLast } from './renamed-probed-last.ts';
 
 /** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {
@@ -47,15 +42,8 @@ export class TransitionWalk implements ActiveTransition {
     this.#startedAtMs = context.nowMs;
     this.#dispatcher = new ActionDispatcher(context, number, parts);
     parts.ownership.previous.observe(graph);
-    const { holdings, configuration } = replica.state;
-    const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
-    const ordered = withRenamedProbedLast(withMigrationsCompleted(withTimeouts), replica.state, facts);
-    const hasRestarted = (node: string) => {
-      const entry = parts.reports.get(node);
-      return replica.state.members.get(node)?.probed === false && entry?.bootSince !== entry?.incarnation;
-    };
     this.walker = new GraphWalker({
-      graph: withOwnedProbedFirst(ordered, holdings, configuration.configuration, hasRestarted),
+      graph,
       limits: {
         batchLimit: Number(graph.header['batch-limit'] ?? 0) || 0,
         migrationLimit: Number(graph.header['migration-limit'] ?? 0) || 0,

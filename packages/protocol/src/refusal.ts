@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import type { ApiResponse } from '@holdfast/protocol';
+import type { ApiResponse } from './control.ts';
 
 /** Builds an error response from a code in the error catalogue. */
 export function refusal(code: HoldfastError['code'], details: HoldfastError['details'] = {}): ApiResponse {

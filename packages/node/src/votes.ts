@@ -1,0 +1,39 @@
+import type { Voter } from '@holdfast/consensus';
+import type { ReadOnlyNode } from './read-only-node.ts';
+
+/**
+ * Returns true if a node's vote counts as present. After a partition the membership layer keeps a node on probation for
+ * some seconds, although its vote already counts for the leader.
+ */
+export function isVotePresent(
+  { options, membership, replica, timing, nowMs }: ReadOnlyNode,
+  name: string,
+): boolean {
+  const state = membership.stateOf(name);
+  if (name === options.name || state === 'alive') return true;
+  const { leader, lastLeaderContactMs } = replica.consensus;
+  if (leader === undefined || state === 'suspected' || state === 'silent' || state === 'left') return false;
+  if (leader === options.name) return replica.consensus.isActiveFollower(name);
+  const receivedMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
+  return receivedMs !== undefined && nowMs - receivedMs < timing.leaseMs;
+}
+
+/**
+ * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13). With
+ * two nodes and a witness, any two of the three have quorum, so it does not matter which node comes back first.
+ */
+export function witnessHasVeto(voters: readonly Voter[]): boolean {
+  const witnesses = voters.filter(({ witness }) => witness).length;
+  return witnesses > 0 && witnesses * 2 >= voters.length;
+}
+
+/** Returns the number of reachable voters that campaign before this node when the leader fails. */
+export function campaignRank({ replica, membership, options }: ReadOnlyNode): number {
+  const { leader } = replica.consensus;
+  let rank = 0;
+  for (const { name, witness } of replica.consensus.members.members.voters) {
+    if (name === options.name) return rank;
+    if (name !== leader && !witness && membership.stateOf(name) === 'alive') rank++;
+  }
+  return rank;
+}
