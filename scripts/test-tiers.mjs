@@ -13,6 +13,7 @@ export const TIERS = ['quick', 'system', 'soak', 'kernel'];
 
 /** Packages that use no clock, environment or socket. */
 const PURE = [
+  'cluster-state',
   'consensus',
   'dlm',
   'fencing',
@@ -21,9 +22,11 @@ const PURE = [
   'membership',
   'model',
   'node',
+  'planning',
   'policy-engine',
   'protocol',
   'simulate',
+  'status',
   'transition',
 ].map((name) => `packages/${name}/`);
 

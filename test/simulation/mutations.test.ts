@@ -11,6 +11,7 @@ import {
   WriteQueue,
 } from '@holdfast/simulator';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { ReplicatedState } from '../../packages/cluster-state/src/replicated/replicated-state.ts';
 import { DlmController } from '../../packages/dlm/src/dlm-controller.ts';
 import { PosixLocks } from '../../packages/dlm/src/posix-locks.ts';
 import { FenceScheduler } from '../../packages/fencing/src/fence-scheduler.ts';
@@ -29,11 +30,10 @@ import { LocalMember } from '../../packages/node/src/member/local-member.ts';
 import { MonitorScheduler } from '../../packages/node/src/member/monitor-scheduler.ts';
 import { QuorumLoss } from '../../packages/node/src/member/quorum-loss.ts';
 import { WatchdogController } from '../../packages/node/src/member/watchdog-controller.ts';
-import { ReplicatedState } from '../../packages/node/src/replicated/replicated-state.ts';
-import { StatusPublisher } from '../../packages/node/src/status/status-publisher.ts';
 import { FenceDevice } from '../../packages/simulator/src/world/fence-device.ts';
 import { SimulatedNetwork } from '../../packages/simulator/src/world/network.ts';
 import { SimulatedWatchdog } from '../../packages/simulator/src/world/simulated-watchdog.ts';
+import { StatusPublisher } from '../../packages/status/src/status-publisher.ts';
 import { computePolicy } from './compute-policy.ts';
 import { commandsForEarlierIncarnation, overtakenCommands } from './delayed-commands.ts';
 import { electByForgottenVote } from './forgotten-vote.ts';

@@ -1,7 +1,13 @@
+import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot } from '@holdfast/cluster-state';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
-import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import {
+  type AuditRecord,
+  type PageAuthority,
+  type PageToken,
+  refusal,
+  type StatusReport,
+} from '@holdfast/protocol';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
 import { BOOT_KEY, type BootRecord, bootRecord } from './incarnations/boot-record.ts';
 import {
@@ -13,8 +19,6 @@ import {
 import { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
 import { Outbox } from './outbox.ts';
-import { AT_ONCE_CHARS } from './replicated/apply-queue.ts';
-import { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
 import { readConsensus } from './replicated/stored-consensus.ts';
 import { RunningNode } from './running-node.ts';
 

@@ -1,6 +1,6 @@
+import type { TimedPart } from '@holdfast/cluster-state';
 import { type LogRecord, NEVER } from '@holdfast/ports';
 import { partFailedWarning, type StatusWarning } from '@holdfast/protocol';
-import type { TimedPart } from './timed-part.ts';
 
 /** How long a part stays disabled after an exception, in milliseconds. */
 const RETRY_MS = 5000;

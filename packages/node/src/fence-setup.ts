@@ -1,3 +1,4 @@
+import { POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import {
   type FenceAttempt,
   type FenceDevice,
@@ -11,7 +12,6 @@ import { type Configuration, optionValue, unconditionalBlocks } from '@holdfast/
 import type { FenceRun } from '@holdfast/ports';
 import type { FenceCommand } from '@holdfast/protocol';
 import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
-import { POWER_ON_LEVEL } from './replicated/member-record.ts';
 import type { Replica } from './replicated/replica.ts';
 
 /**

@@ -1,5 +1,7 @@
+import type { WitnessResponse } from '@holdfast/cluster-state';
 import type { Pledge, WitnessObject } from '@holdfast/consensus';
 import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
+import type { PolicyAnswer } from '@holdfast/planning';
 import type {
   AgentResult,
   AgentRun,
@@ -11,9 +13,7 @@ import type {
   TransportPeer,
 } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse, AuditRecord, LostService } from '@holdfast/protocol';
-import type { WitnessResponse } from './authority/tie-state.ts';
 import type { RememberedPeer } from './incarnations/peer-memory.ts';
-import type { PolicyAnswer } from './policy-answer.ts';
 
 /**
  * An input to a cluster node. `ClusterNode.step(input)` returns outputs in the order in which they must be carried out.

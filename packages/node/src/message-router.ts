@@ -1,7 +1,7 @@
 import type { Message } from '@holdfast/consensus';
 import type { Message as MembershipMessage } from '@holdfast/membership';
-import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiResponse, type Envelope, type PeerMessage, refusal } from '@holdfast/protocol';
+import type { StatusPublisher } from '@holdfast/status';
 import type { LeaderApi } from './api/leader-api.ts';
 import type { RequestForwarder } from './api/request-forwarder.ts';
 import type { LeaseGranter } from './authority/lease-granter.ts';
@@ -11,7 +11,6 @@ import type { LocalMember } from './member/local-member.ts';
 import type { MemberList } from './member-list.ts';
 import type { NodeContext } from './node-context.ts';
 import type { ShutdownController } from './shutdown-controller.ts';
-import type { StatusPublisher } from './status/status-publisher.ts';
 
 /** Raft replies that count towards the recipient's majority. */
 const SUPPORT: ReadonlySet<Message['type']> = new Set([

@@ -1,6 +1,6 @@
+import type { MaintenanceScope, ReadOnlyNode, TieState } from '@holdfast/cluster-state';
 import type { Membership } from '@holdfast/membership';
 import type { Autonomy } from './authority/autonomy.ts';
-import type { TieState } from './authority/tie-state.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
 import type { WonWitnessObjects } from './authority/won-witness-objects.ts';
 import type { ClusterClock } from './cluster-clock.ts';
@@ -14,8 +14,6 @@ import type { LocalFenceRuns } from './member/local-fence-runs.ts';
 import type { Mesh } from './mesh.ts';
 import type { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
-import type { ReadOnlyNode } from './read-only-node.ts';
-import type { MaintenanceScope } from './replicated/maintenance-scope.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { StalledReports } from './stalled-reports.ts';
 import type { Timing } from './timing.ts';

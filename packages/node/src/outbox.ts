@@ -1,6 +1,6 @@
+import type { Log } from '@holdfast/cluster-state';
 import type { Envelope, PeerMessage } from '@holdfast/protocol';
 import type { NodeOutput } from './io.ts';
-import type { Log } from './read-only-node.ts';
 
 /** An envelope to which more messages may be added in this step. */
 interface Draft {

@@ -1,5 +1,13 @@
+import {
+  MaintenanceScope,
+  type ReadSnapshot,
+  soonestMs,
+  type TimedPart,
+  utcOffsetOf,
+} from '@holdfast/cluster-state';
 import { Membership } from '@holdfast/membership';
 import type { RevisionedConfiguration } from '@holdfast/model';
+import { PolicyEngineWarmup } from '@holdfast/planning';
 import { NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
 import {
   type AuditRecord,
@@ -10,6 +18,7 @@ import {
   type PeerMessage,
   type StatusReport,
 } from '@holdfast/protocol';
+import { NewestReport, QuorumRecorder, STATUS_TOPIC, StatusPublisher } from '@holdfast/status';
 import { DlmViews } from './api/dlm-requests.ts';
 import { LeaderApi } from './api/leader-api.ts';
 import { LocalRequests } from './api/local-requests.ts';
@@ -33,11 +42,8 @@ import type { NodeInput, NodeInspection, NodeOptions } from './io.ts';
 import { LeaderPlacement } from './leader/leader-placement.ts';
 import { LeaderRole } from './leader/leader-role.ts';
 import { Founder } from './leader/members/founder.ts';
-import { PolicyEngineWarmup } from './leader/transitions/policy-engine-warmup.ts';
 import { LifecycleDriver } from './lifecycle/lifecycle-driver.ts';
 import { Lifecycle } from './lifecycle/lifecycle-machine.ts';
-import { QuorumRecorder } from './lifecycle/quorum-recorder.ts';
-import { utcOffsetOf } from './local-time.ts';
 import { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import { LocalFenceRuns } from './member/local-fence-runs.ts';
 import { LocalMember } from './member/local-member.ts';
@@ -47,21 +53,15 @@ import { MemberList } from './member-list.ts';
 import { MembershipDriver } from './membership-driver.ts';
 import { Mesh } from './mesh.ts';
 import { MessageRouter } from './message-router.ts';
-import type { NodeContext } from './node-context.ts';
-import { readOnly } from './node-context.ts';
+import { type NodeContext, readOnly } from './node-context.ts';
 import { NodeView } from './node-view.ts';
 import { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
 import { seededRandom } from './random.ts';
-import { MaintenanceScope } from './replicated/maintenance-scope.ts';
 import { Replica } from './replicated/replica.ts';
-import type { ReadSnapshot } from './replicated/snapshot-data.ts';
 import { ShutdownController } from './shutdown-controller.ts';
 import { StalledReports } from './stalled-reports.ts';
-import { NewestReport } from './status/newest-report.ts';
-import { STATUS_TOPIC, StatusPublisher } from './status/status-publisher.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
-import { soonestMs, type TimedPart } from './timed-part.ts';
 import { deriveTiming } from './timing.ts';
 import { TimingFollower } from './timing-follower.ts';
 

@@ -1,10 +1,9 @@
+import { type MemberRecord, unconfirmedNodes } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { LocalMember } from './member/local-member.ts';
 import { stopOrDemoteTimeoutMs } from './member/stop-timeout.ts';
 import type { NodeContext } from './node-context.ts';
-import type { MemberRecord } from './replicated/member-record.ts';
-import { unconfirmedNodes } from './replicated/possibly-active.ts';
 
 /** Minimum time that a node is given to leave when the whole cluster stops, in milliseconds. */
 const STOP_ALL_MS = 60_000;

@@ -1,6 +1,5 @@
+import { type NodeClock, stalledAtMs } from '@holdfast/cluster-state';
 import type { LeaseAsk } from '@holdfast/protocol';
-import type { NodeClock } from './read-only-node.ts';
-import { stalledAtMs } from './stalled-disks.ts';
 
 /** How long a complaint counts, in detection timeouts. A node repeats it with every heartbeat. */
 const VALID_DETECTIONS = 2;

@@ -1,9 +1,9 @@
+import type { TimedPart } from '@holdfast/cluster-state';
 import { isSameTiming, timingFor } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
-import type { TimedPart } from './timed-part.ts';
 import { consensusOptions, deriveTiming, toleranceOf } from './timing.ts';
 
 /**

@@ -1,7 +1,7 @@
+import type { ReplicatedState } from '@holdfast/cluster-state';
 import type { ConsensusOptions } from '@holdfast/consensus';
 import { type ConfigurationFacts, DETECTION_TIMEOUT_MS } from '@holdfast/model';
 import type { MemberTiming } from '@holdfast/protocol';
-import type { ReplicatedState } from './replicated/replicated-state.ts';
 
 /** Lowest feature level at which the log records the timing of the cluster and of each node. */
 export const RECORDED_TIMING_LEVEL = 8;

@@ -1,8 +1,8 @@
 import { applyChange, type ChangeOperation, changeToJson, type RawElement } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { AuditTrail } from '../src/replicated/audit-trail.ts';
-import type { ReplicatedCommand } from '../src/replicated/command.ts';
-import { ReplicatedState } from '../src/replicated/replicated-state.ts';
+import { AuditTrail } from '../../cluster-state/src/replicated/audit-trail.ts';
+import type { ReplicatedCommand } from '../../cluster-state/src/replicated/command.ts';
+import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { primitive } from './cluster-fixtures.ts';
 
 const BY = { user: 'alice', host: 'n1', command: 'holdfast configure' };

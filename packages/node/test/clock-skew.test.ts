@@ -2,8 +2,8 @@ import { setClusterMaintenance } from '@holdfast/formats';
 import { clockSkews } from '@holdfast/model';
 import { warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
+import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { ClusterClock } from '../src/cluster-clock.ts';
-import { ReplicatedState } from '../src/replicated/replicated-state.ts';
 import { joinMember } from './cluster-fixtures.ts';
 import { CrmCluster, FENCING, NODES } from './crm-cluster.ts';
 

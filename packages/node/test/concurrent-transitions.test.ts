@@ -1,6 +1,6 @@
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION, type Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { ResourceFamilies } from '../src/leader/transitions/independent-part.ts';
+import { ResourceFamilies } from '../../planning/src/graph/independent-part.ts';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 

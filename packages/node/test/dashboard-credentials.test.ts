@@ -1,9 +1,9 @@
 import type { ApiRequest, PageAuthority, PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
+import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
+import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
 import { dashboardTokenCommand } from '../src/api/dashboard-token-changes.ts';
 import type { NodeContext } from '../src/node-context.ts';
-import { ReplicatedState } from '../src/replicated/replicated-state.ts';
-import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { bootCluster } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 

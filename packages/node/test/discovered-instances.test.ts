@@ -7,9 +7,9 @@ import {
   type Resource,
 } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { newMember } from '../src/replicated/member-record.ts';
-import { ReplicatedState } from '../src/replicated/replicated-state.ts';
-import { guardUnrecordedInstances } from '../src/replicated/unrecorded-instances.ts';
+import { newMember } from '../../cluster-state/src/replicated/member-record.ts';
+import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
+import { guardUnrecordedInstances } from '../../cluster-state/src/replicated/unrecorded-instances.ts';
 import { bootCluster, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 

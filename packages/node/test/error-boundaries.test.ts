@@ -1,23 +1,23 @@
 import { warningsOf } from '@holdfast/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
+import * as engineInput from '../../planning/src/engine-input/cluster-view.ts';
+import { FailoverPreparation } from '../../planning/src/schedule/failover-preparation.ts';
+import { StartRetries } from '../../planning/src/schedule/start-retries.ts';
+import * as databases from '../../status/src/database-health.ts';
+import * as dlm from '../../status/src/dlm-warnings.ts';
+import * as drbd from '../../status/src/drbd-health.ts';
+import { LossForecaster } from '../../status/src/loss-forecaster.ts';
+import * as resources from '../../status/src/resource-reports.ts';
 import * as unsupported from '../src/api/unsupported-error.ts';
 import { DrainCoordinator } from '../src/drain/drain-coordinator.ts';
-import * as engineInput from '../src/leader/engine-input/cluster-view.ts';
-import { FailoverPreparation } from '../src/leader/transitions/failover-preparation.ts';
-import { StartRetries } from '../src/leader/transitions/start-retries.ts';
-import * as databases from '../src/status/database-health.ts';
-import * as dlm from '../src/status/dlm-warnings.ts';
-import * as drbd from '../src/status/drbd-health.ts';
-import { LossForecaster } from '../src/status/loss-forecaster.ts';
-import * as resources from '../src/status/resource-reports.ts';
 import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
 
 vi.mock('../src/api/unsupported-error.ts', { spy: true });
-vi.mock('../src/leader/engine-input/cluster-view.ts', { spy: true });
-vi.mock('../src/status/database-health.ts', { spy: true });
-vi.mock('../src/status/dlm-warnings.ts', { spy: true });
-vi.mock('../src/status/drbd-health.ts', { spy: true });
-vi.mock('../src/status/resource-reports.ts', { spy: true });
+vi.mock('../../planning/src/engine-input/cluster-view.ts', { spy: true });
+vi.mock('../../status/src/database-health.ts', { spy: true });
+vi.mock('../../status/src/dlm-warnings.ts', { spy: true });
+vi.mock('../../status/src/drbd-health.ts', { spy: true });
+vi.mock('../../status/src/resource-reports.ts', { spy: true });
 
 afterEach(() => {
   vi.resetAllMocks();
@@ -61,7 +61,7 @@ test.each([
 test('a leader that cannot build the input of the policy engine holds still, and accepts the change that repairs it', () => {
   const cluster = new CrmCluster(`${FENCING}\n${service('web')}`);
   const build = vi.mocked(engineInput.clusterView);
-  const poison = (options: engineInput.ClusterViewOptions) => {
+  const poison = (...[options, read]: Parameters<typeof engineInput.clusterView>) => {
     if (options.facts.primitives.has('poison')) fail();
     build.mockReset();
     const view = build(options, read);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ReplicatedCommand } from '../src/replicated/command.ts';
+import type { ReplicatedCommand } from '../../cluster-state/src/replicated/command.ts';
 import { ProposalQueue } from '../src/replicated/proposal-queue.ts';
 
 const change: ReplicatedCommand = { kind: 'configure', change: {}, origin: 'test', atMs: 0 };

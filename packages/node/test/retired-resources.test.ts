@@ -1,8 +1,8 @@
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { withRemoved } from '../src/leader/engine-input/removed-resources.ts';
-import { Holdings } from '../src/replicated/ownership-records.ts';
-import { RetiredResources } from '../src/replicated/retired-resources.ts';
+import { Holdings } from '../../cluster-state/src/replicated/ownership-records.ts';
+import { RetiredResources } from '../../cluster-state/src/replicated/retired-resources.ts';
+import { withRemoved } from '../../planning/src/engine-input/removed-resources.ts';
 import { primitive } from './cluster-fixtures.ts';
 
 function address(id: string, values: Record<string, string>): Primitive {

@@ -1,9 +1,9 @@
 import type { ApiRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
+import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
+import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
 import { siteTicketCommand } from '../src/api/site-ticket-changes.ts';
 import type { NodeContext } from '../src/node-context.ts';
-import { ReplicatedState } from '../src/replicated/replicated-state.ts';
-import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 

@@ -1,9 +1,9 @@
 import { Session } from 'node:inspector';
 import { runToCompletion } from '@holdfast/model';
 import { expect, test } from 'vitest';
+import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
+import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
 import { ConfigurationFacts } from '../../model/src/configuration/configuration-facts.ts';
-import { ReplicatedState } from '../src/replicated/replicated-state.ts';
-import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { rivalsOf } from '../src/replicated/start-gate.ts';
 import { INSTANCES, NODES, RandomLog } from './random-log.ts';
 

@@ -16,7 +16,11 @@ const FACTS = 'model/src/configuration/configuration-facts.ts';
 const QUORUM_LOSS = 'node/src/member/quorum-loss.ts';
 const WATCHDOG_FENCING = 'node/src/leader/fencing/watchdog-fencing.ts';
 const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
-const NO_RETIRED_IN_SNAPSHOT = expression('node/src/replicated/replicated-state.ts', 'data.retired', '[]');
+const NO_RETIRED_IN_SNAPSHOT = expression(
+  'cluster-state/src/replicated/replicated-state.ts',
+  'data.retired',
+  '[]',
+);
 
 export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'tie-topology': {
@@ -31,7 +35,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 8,
   },
   'maintenance-dependents': {
-    patches: [expression('node/src/leader/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
+    patches: [expression('planning/src/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
     seed: 23,
   },
@@ -74,7 +78,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'rename-promoted': {
     patches: [
       expression(
-        'node/src/replicated/retired-resources.ts',
+        'cluster-state/src/replicated/retired-resources.ts',
         'holdingsOf(retired, holdings)',
         "retired.top.kind === 'clone' ? [] : holdingsOf(retired, holdings)",
       ),
@@ -162,7 +166,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression('node/src/api/unsupported-error.ts', '!Array.isArray(operations)', 'true'),
       expression(
-        'node/src/leader/pipeline.ts',
+        'planning/src/pipeline.ts',
         'withoutUnsupported(input, state.configuration.configuration)',
         'input',
       ),
@@ -188,7 +192,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'interrupted-migration': {
     patches: [
-      expression('node/src/leader/engine-input/interrupted-migrations.ts', 'from === undefined', 'true'),
+      expression('cluster-state/src/reports/interrupted-migrations.ts', 'from === undefined', 'true'),
     ],
     finding: /^L7-status-truth: .* vm runs nowhere/,
     seed: 49,
@@ -200,14 +204,14 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'unfinished-migration': {
     patches: [
-      expression('node/src/leader/transitions/migration-graph.ts', 'sources.size === 0', 'true'),
-      expression('node/src/leader/transitions/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
+      expression('planning/src/graph/migration-graph.ts', 'sources.size === 0', 'true'),
+      expression('planning/src/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
     ],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
     seed: 294,
   },
   'refused-advice': {
-    patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],
+    patches: [expression('status/src/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
     seed: 30,
   },
@@ -267,7 +271,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'rename-template': {
     patches: [
       expression(
-        'node/src/replicated/service-identity.ts',
+        'cluster-state/src/replicated/service-identity.ts',
         'readKeys(ResolvedResources.of(configuration), id)',
         'readKeys(ResolvedResources.of({ ...configuration, templates: [] }), id)',
       ),
@@ -283,7 +287,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'revoke-lost-node': {
     patches: [
       expression(
-        'node/src/tickets/ticket-reports.ts',
+        'status/src/tickets/ticket-reports.ts',
         'possiblyActiveOn(state, facts, name)',
         'possiblyActiveOn(state, facts, name).filter((each) => facts.isExclusive(each))',
       ),

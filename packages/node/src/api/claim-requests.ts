@@ -1,8 +1,5 @@
-import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
-import { isOwner, MAX_CLAIMS } from '../replicated/claims.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import type { ReplicatedState } from '../replicated/replicated-state.ts';
+import { isOwner, MAX_CLAIMS, type ReplicatedCommand, type ReplicatedState } from '@holdfast/cluster-state';
+import { type ApiResponse, type ClaimRequest, refusal } from '@holdfast/protocol';
 
 /** Lowest feature level that supports claims. */
 const CLAIMS_LEVEL = 4;

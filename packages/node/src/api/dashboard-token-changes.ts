@@ -1,8 +1,6 @@
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { MAX_TOKENS, type ReplicatedCommand } from '@holdfast/cluster-state';
+import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import { MAX_TOKENS } from '../replicated/dashboard-credentials.ts';
 import type { Authorship } from './request-author.ts';
 
 type DashboardChange = Extract<

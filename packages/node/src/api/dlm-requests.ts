@@ -1,8 +1,6 @@
-import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import type { ReplicatedCommand, ReplicatedState } from '@holdfast/cluster-state';
+import { type ApiResponse, type DlmRequest, type DlmView, refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
 /** Lowest feature level that supports the DLM. */
 const DLM_LEVEL = 7;

@@ -1,9 +1,7 @@
+import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
 import { holdingSubject } from '@holdfast/model';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
-import type { ReportRegistry } from '../leader/members/report-registry.ts';
+import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
 import { declarer } from '../member/declared-failure.ts';
-import { provesStopped } from '../member/history-records.ts';
 import type { NodeContext } from '../node-context.ts';
 
 /** A request to mark an instance on a node as failed. */

@@ -1,8 +1,7 @@
-import type { ApiRequest } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/cluster-state';
+import { type ApiRequest, refusal } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 

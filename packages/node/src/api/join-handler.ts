@@ -1,11 +1,9 @@
+import { mayBeReplaced, type ReplicatedCommand } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
-import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, type JoinGrant, refusal, type TokenGrant } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import { mayBeReplaced } from '../replicated/member-record.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { authorshipOf } from './request-author.ts';
 

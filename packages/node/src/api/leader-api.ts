@@ -1,19 +1,18 @@
+import { claimReport, type ReplicatedCommand } from '@holdfast/cluster-state';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
-import type {
-  ApiRequest,
-  ApiResponse,
-  ReadIndexAnswer,
-  ReadIndexRequest,
-  SiteTicketChange,
+import {
+  type ApiRequest,
+  type ApiResponse,
+  orInternalError,
+  type ReadIndexAnswer,
+  type ReadIndexRequest,
+  refusal,
+  type SiteTicketChange,
 } from '@holdfast/protocol';
-import { orInternalError, refusal } from '@holdfast/protocol';
+import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
 import type { Leadership } from '../leader/leadership.ts';
 import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/resource-cleanup.ts';
-import type { NodeContext } from '../node-context.ts';
-import { readOnly } from '../node-context.ts';
-import { claimReport } from '../replicated/claims.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import { statusReport } from '../status/status-report.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 import { changesNothing, claimCommand } from './claim-requests.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { dashboardTokenCommand } from './dashboard-token-changes.ts';
@@ -27,7 +26,6 @@ import { operationsOf, secretReferenceError } from './secret-reference-error.ts'
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
-import { dryRunChange, explainTransition, previewChange } from './transition-queries.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 import { VoteRequests } from './vote-requests.ts';

@@ -1,8 +1,7 @@
+import { isDiskStalled } from '@holdfast/cluster-state';
 import { StreamableConfiguration } from '@holdfast/model';
-import type { ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiResponse, refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import { isDiskStalled } from '../stalled-disks.ts';
 
 interface WaitingRead {
   readonly requestId: number;

@@ -1,12 +1,11 @@
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
+import type { StatusPublisher } from '@holdfast/status';
 import type { TieBreak } from '../authority/tie-break.ts';
 import { timedMaintenanceProblem } from '../leader/maintenance-expiry.ts';
 import { declarer } from '../member/declared-failure.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ShutdownController } from '../shutdown-controller.ts';
-import type { StatusPublisher } from '../status/status-publisher.ts';
 import { claimProblem } from './claim-requests.ts';
 import { type DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';

@@ -1,9 +1,8 @@
+import type { ReplicatedCommand } from '@holdfast/cluster-state';
 import { matchNodeName } from '@holdfast/model';
-import type { ApiRequest, RemoveMemberAnswer } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, type RemoveMemberAnswer, refusal } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { Respond } from './commit-response.ts';
 import type { Authorship } from './request-author.ts';
 

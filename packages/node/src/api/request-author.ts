@@ -1,6 +1,6 @@
+import { AUDITED_LEVEL } from '@holdfast/cluster-state';
 import type { ApiRequest, Author } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import { AUDITED_LEVEL } from '../replicated/audit-trail.ts';
 
 const MAX_CHARS = 400;
 

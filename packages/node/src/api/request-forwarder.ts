@@ -1,5 +1,4 @@
-import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, type ApiResponse, type ReadIndexRequest, refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { LocalReads } from './local-reads.ts';
 

@@ -1,3 +1,4 @@
+import type { ReplicatedCommand } from '@holdfast/cluster-state';
 import {
   changeTicket,
   isTrue,
@@ -7,10 +8,8 @@ import {
   type TicketState,
   ticketExpiryMs,
 } from '@holdfast/model';
-import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiResponse, refusal, type SiteTicketChange } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { Authorship } from './request-author.ts';
 
 /** Lowest feature level that supports tickets. */

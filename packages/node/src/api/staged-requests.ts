@@ -1,6 +1,6 @@
+import type { ReplicatedCommand } from '@holdfast/cluster-state';
 import { LIMITS } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
-import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { Authorship } from './request-author.ts';
 
 const MAX_ID_CHARS = 64;

@@ -1,11 +1,8 @@
+import { isDiskStalled, isVotePresent, nodesWithOtherTiming } from '@holdfast/cluster-state';
 import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
-import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, refusal, type TimingAnswer } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import { nodesWithOtherTiming } from '../replicated/cluster-timing.ts';
-import { isDiskStalled } from '../stalled-disks.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
-import { isVotePresent } from '../votes.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { authorshipOf } from './request-author.ts';
 

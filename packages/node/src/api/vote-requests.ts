@@ -1,11 +1,10 @@
+import type { MemberRecord } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
-import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, type MemberVoteAnswer, refusal } from '@holdfast/protocol';
 import { demotionProblem } from '../leader/members/voter-reconciler.ts';
 import { SPARSE_MESH_LEVEL } from '../mesh.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { MemberRecord } from '../replicated/member-record.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { authorshipOf } from './request-author.ts';
 

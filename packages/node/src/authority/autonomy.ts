@@ -1,5 +1,5 @@
+import type { MaintenanceScope } from '@holdfast/cluster-state';
 import type { Lifecycle } from '../lifecycle/lifecycle-machine.ts';
-import type { MaintenanceScope } from '../replicated/maintenance-scope.ts';
 import type { Replica } from '../replicated/replica.ts';
 
 /**

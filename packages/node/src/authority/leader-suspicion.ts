@@ -1,6 +1,6 @@
+import { campaignRank } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import { campaignRank } from '../votes.ts';
 
 /** Delay between successive voters' campaigns, in milliseconds. Covers a few round trips and fsyncs. */
 const STAGGER_MS = 40;

@@ -1,9 +1,8 @@
+import { REACHED, STORE_ATTRIBUTE, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
 import type { NodeContext } from '../node-context.ts';
-import { REACHED, STORE_ATTRIBUTE } from '../replicated/object-store-reports.ts';
-import type { TimedPart } from '../timed-part.ts';
 import { DEGRADED_POLL_MS, POLL_MS } from './witness-objects.ts';
 
 const VANISHED = 'the tiebreaker object was deleted from the object store and is being replaced';

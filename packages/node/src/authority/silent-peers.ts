@@ -1,9 +1,8 @@
+import { campaignRank, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter, isMajority } from '@holdfast/consensus';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { TimedPart } from '../timed-part.ts';
-import { campaignRank } from '../votes.ts';
 import { TieEvidence } from './tie-evidence.ts';
 import type { TieFencing } from './tie-fencing.ts';
 

@@ -1,10 +1,9 @@
+import { isDiskStalled, type TimedPart } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import { warningsOf } from '@holdfast/protocol';
+import type { NewestReport } from '@holdfast/status';
 import type { NodeContext } from '../node-context.ts';
 import type { ShutdownController } from '../shutdown-controller.ts';
-import { isDiskStalled } from '../stalled-disks.ts';
-import type { NewestReport } from '../status/newest-report.ts';
-import type { TimedPart } from '../timed-part.ts';
 
 /** How long a failed resource waits for this node's disk. It outlasts a multipath failover. Milliseconds. */
 const PATIENCE_MS = 30_000;

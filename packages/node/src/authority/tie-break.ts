@@ -1,13 +1,12 @@
+import type { ReplicatedCommand } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
-import type { ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiResponse, refusal } from '@holdfast/protocol';
 import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
 import { PeerWatcher } from './peer-watcher.ts';
 import { SettledCommits } from './settled-commits.ts';
 import { SilentPeers, toleranceEndingMs } from './silent-peers.ts';

@@ -1,9 +1,9 @@
+import type { TieProblem } from '@holdfast/cluster-state';
 import { type DeviceLevel, type FenceDevice, targetName } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { TieProblem } from './tie-state.ts';
 
 /** Exit codes of a fence agent's `status` action. */
 const STATUS = { on: 0, off: 2 };

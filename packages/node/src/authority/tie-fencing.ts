@@ -1,3 +1,4 @@
+import type { OwnRecords, TieProblem } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
   type FenceAttempt,
@@ -6,18 +7,14 @@ import {
   type FenceOutcome,
   FenceScheduler,
 } from '@holdfast/fencing';
+import { type FenceBans, ownFenceBans } from '@holdfast/planning';
 import { type FenceResult, NEVER } from '@holdfast/ports';
-import type { FenceBans } from '../fence-bans.ts';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
-import { ownFenceBans } from '../leader/engine-input/own-view.ts';
 import { logFenceRun } from '../member/fence-run-log.ts';
 import type { RunIds } from '../member/run-ids.ts';
-import type { NodeContext } from '../node-context.ts';
-import { readOnly } from '../node-context.ts';
-import type { OwnRecords } from '../read-only-node.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 import { TieEvidence } from './tie-evidence.ts';
 import { detectionSkewMs } from './tie-precedence.ts';
-import type { TieProblem } from './tie-state.ts';
 
 /** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
 const CHECK_INTERVAL_MS = 1000;

@@ -1,3 +1,4 @@
+import { ALL_OWNERS_LEVEL, isLimited } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
   type FenceDevice,
@@ -9,7 +10,6 @@ import {
 import { FENCE_SBD, holdingSubject, isTrue, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import { ALL_OWNERS_LEVEL, isLimited } from '../replicated/possibly-active.ts';
 import { detectionTimeouts } from '../timing.ts';
 
 /** A device may carry out an accepted order after its agent has timed out, and a failed run is repeated. */

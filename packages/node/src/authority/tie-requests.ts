@@ -1,5 +1,4 @@
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
 import { recordRequest } from '../api/request-author.ts';
 import type { NodeContext } from '../node-context.ts';
 

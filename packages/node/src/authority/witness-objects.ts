@@ -1,8 +1,8 @@
+import type { WitnessResponse } from '@holdfast/cluster-state';
 import type { WitnessObject } from '@holdfast/consensus';
 import type { WitnessRequest } from '../io.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
-import type { WitnessResponse } from './tie-state.ts';
 
 /** Timeout for a response, in milliseconds. The object store adapter times out earlier. */
 const RESPONSE_TIMEOUT_MS = 15_000;

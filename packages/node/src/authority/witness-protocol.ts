@@ -1,6 +1,6 @@
+import type { WitnessResponse } from '@holdfast/cluster-state';
 import type { WitnessObject } from '@holdfast/consensus';
 import type { WitnessRequest } from '../io.ts';
-import type { WitnessResponse } from './tie-state.ts';
 
 /**
  * The requests to an object store by which two voters break a tie (rule 19). The daemon sends them over HTTP, the

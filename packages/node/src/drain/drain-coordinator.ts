@@ -1,24 +1,28 @@
+import { type Drain, type DrainEvent, dueEvent, nextDrain } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
-import { commitResponse, type Respond } from '../api/commit-response.ts';
-import { authorshipOf } from '../api/request-author.ts';
-import type { NodeContext } from '../node-context.ts';
-import { readOnly } from '../node-context.ts';
-import type { LeaderView } from '../status/leader-view.ts';
-import type { ForecastSources } from '../status/loss-forecaster.ts';
-import { statusReport } from '../status/status-report.ts';
-import { type Drain, type DrainEvent, dueEvent, nextDrain } from './drain-machine.ts';
+import {
+  type ApiRequest,
+  type DrainAnswer,
+  type DrainRequest,
+  refusal,
+  type StatusReport,
+} from '@holdfast/protocol';
 import {
   type DrainView,
+  drainView,
+  type ForecastSources,
   heldGuest,
+  type LeaderView,
+  LeaveForecast,
   obstacleToBegin,
   obstacleToComplete,
   obstacleToStart,
   servicesOn,
-} from './drain-obstacles.ts';
-import { drainView } from './drain-view.ts';
-import { LeaveForecast } from './leave-forecast.ts';
+  statusReport,
+} from '@holdfast/status';
+import { commitResponse, type Respond } from '../api/commit-response.ts';
+import { authorshipOf } from '../api/request-author.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 
 /** Lowest feature level that supports drains. */
 const DRAIN_LEVEL = 7;

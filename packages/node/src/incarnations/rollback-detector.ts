@@ -1,3 +1,4 @@
+import { isDiskStalled } from '@holdfast/cluster-state';
 import type { Message, Pledge } from '@holdfast/consensus';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfast/protocol';
@@ -5,7 +6,6 @@ import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { LeaderRole } from '../leader/leader-role.ts';
 import type { MemberList } from '../member-list.ts';
 import type { NodeContext } from '../node-context.ts';
-import { isDiskStalled } from '../stalled-disks.ts';
 import type { IncarnationHistory } from './incarnation-history.ts';
 import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
 

@@ -1,8 +1,7 @@
+import { isDiskStalled, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import { isDiskStalled } from '../stalled-disks.ts';
-import type { TimedPart } from '../timed-part.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { isPresent } from './members/voter-reconciler.ts';
 

@@ -1,8 +1,8 @@
+import type { NewestReport } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { TieBreak } from '../authority/tie-break.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { NewestReport } from '../status/newest-report.ts';
 import { Leadership } from './leadership.ts';
 
 /** The node components that the leader role uses. */

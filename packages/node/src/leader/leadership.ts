@@ -1,4 +1,18 @@
+import {
+  type ReadOnlyLeader,
+  ReportRegistry,
+  soonestMs,
+  type TimedPart,
+  usesTicket,
+} from '@holdfast/cluster-state';
 import type { Configuration } from '@holdfast/model';
+import {
+  FailoverPreparation,
+  hasSamePlacement,
+  type PlannerView,
+  type RunningTransitions,
+  TransitionSchedule,
+} from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
 import type {
@@ -9,19 +23,18 @@ import type {
   MemberReport,
   StatusReport,
 } from '@holdfast/protocol';
+import {
+  DegradedTracker,
+  type ForecastSources,
+  type LeaderView,
+  LossForecaster,
+  ResourceStateCache,
+} from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import { DrainCoordinator } from '../drain/drain-coordinator.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
-import type { NodeContext } from '../node-context.ts';
-import { readOnly } from '../node-context.ts';
-import type { ReadOnlyLeader } from '../read-only-leader.ts';
-import { DegradedTracker } from '../status/degraded-tracker.ts';
-import type { LeaderView } from '../status/leader-view.ts';
-import { type ForecastSources, LossForecaster } from '../status/loss-forecaster.ts';
-import { ResourceStateCache } from '../status/resource-state-cache.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
-import { usesTicket } from '../tickets/ticket-use.ts';
-import { soonestMs, type TimedPart } from '../timed-part.ts';
 import { DeviceHealth } from './fencing/device-health.ts';
 import { DeviceHealthChecks } from './fencing/device-health-checks.ts';
 import { FenceCoordinator } from './fencing/fence-coordinator.ts';
@@ -32,7 +45,6 @@ import { Admissions } from './members/admissions.ts';
 import { AttributeCoordinator } from './members/attribute-coordinator.ts';
 import { FeatureLevels } from './members/feature-levels.ts';
 import { RebootedDlmMembers } from './members/rebooted-dlm-members.ts';
-import { ReportRegistry } from './members/report-registry.ts';
 import { ReportResync } from './members/report-resync.ts';
 import { UnsafeRecoveryAcks } from './members/unsafe-recovery-acks.ts';
 import { WitnessObjectRotation } from './members/witness-object-rotation.ts';
@@ -40,13 +52,8 @@ import { ClaimExpiry } from './ownership/claim-expiry.ts';
 import { DiscoveredInstances } from './ownership/discovered-instances.ts';
 import { OwnershipTracker } from './ownership/ownership-tracker.ts';
 import { RemoteConnectionCleanup } from './ownership/remote-connection-cleanup.ts';
-import type { PlannerView } from './planner-view.ts';
 import { StagedChangeExpiry } from './staged-change-expiry.ts';
 import { ActiveTransitions } from './transitions/active-transitions.ts';
-import type { RunningTransitions } from './transitions/computation-schedule.ts';
-import { TransitionSchedule } from './transitions/computation-schedule.ts';
-import { FailoverPreparation } from './transitions/failover-preparation.ts';
-import { hasSamePlacement } from './transitions/placement-attributes.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
 
 const FORECAST = 'the forecast';

@@ -7,8 +7,7 @@ import {
   withMaintenanceEnded,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { ApiResponse } from '@holdfast/protocol';
-import { refusal } from '@holdfast/protocol';
+import { type ApiResponse, refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 
 /** Lowest feature level at which every leader ends a timed maintenance. */

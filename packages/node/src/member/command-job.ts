@@ -1,6 +1,6 @@
+import { transitionKey } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { Command } from '@holdfast/protocol';
-import { transitionKey } from '../transition-key.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;

@@ -1,8 +1,8 @@
+import type { ReplicatedState } from '@holdfast/cluster-state';
 import type { ProofMethod } from '@holdfast/fencing';
 import type { StoreOperation } from '@holdfast/ports';
 import type { FencingNote } from '@holdfast/protocol';
 import type { ClusterClock } from '../cluster-clock.ts';
-import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
 interface Run {
   readonly target: string;

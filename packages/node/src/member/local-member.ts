@@ -1,3 +1,4 @@
+import { ALL_OWNERS_LEVEL, type MemberRecord } from '@holdfast/cluster-state';
 import { type GraphAction, holdingSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
@@ -5,8 +6,6 @@ import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { MemberRecord } from '../replicated/member-record.ts';
-import { ALL_OWNERS_LEVEL } from '../replicated/possibly-active.ts';
 import { requiredHolding } from '../replicated/start-gate.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';

@@ -1,6 +1,6 @@
+import { transitionKey } from '@holdfast/cluster-state';
 import { type GraphAction, hasFailed, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
-import { transitionKey } from '../transition-key.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 
 /*

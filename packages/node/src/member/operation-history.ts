@@ -1,3 +1,4 @@
+import { isFailedMigration, MIGRATION_CHECK, provesStopped } from '@holdfast/cluster-state';
 import {
   type GraphAction,
   hasFailed,
@@ -9,7 +10,6 @@ import {
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { AgentFacts } from './agent-metadata-cache.ts';
-import { isFailedMigration, MIGRATION_CHECK, provesStopped } from './history-records.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 

@@ -1,7 +1,7 @@
+import { isLimited } from '@holdfast/cluster-state';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
-import { isLimited } from '../replicated/possibly-active.ts';
 import { overdueTicket, ticketTimeMs, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';

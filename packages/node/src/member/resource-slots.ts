@@ -1,9 +1,8 @@
+import { mayBeOneService, provesNotPromoted } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import { mayBeOneService } from '../replicated/service-identity.ts';
 import { type AgentMetadataCache, isSameAgent } from './agent-metadata-cache.ts';
 import type { ChangeLog } from './change-log.ts';
-import { provesNotPromoted } from './history-records.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { type PersistedResource, probeOf } from './persisted-resource.ts';

@@ -1,6 +1,6 @@
+import { utcOffsetOf } from '@holdfast/cluster-state';
 import { holdingSubject } from '@holdfast/model';
 import { endingTimeoutMs } from '@holdfast/policy-engine';
-import { utcOffsetOf } from '../local-time.ts';
 import type { NodeContext } from '../node-context.ts';
 
 /** Returns the timeout that a transition would give a stop or demote of the instance, in milliseconds. */

@@ -1,6 +1,6 @@
+import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import type { MemberRecord } from '../replicated/member-record.ts';
 import { toleranceOf } from '../timing.ts';
 
 /** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */

@@ -1,9 +1,9 @@
+import type { ReplicatedCommand } from '@holdfast/cluster-state';
 import { forceRecovery, newestMembers } from '@holdfast/consensus';
 import { HoldfastError } from '@holdfast/model';
 import type { StoredEntry, StoredState, StoreOperation } from '@holdfast/ports';
 import { epochOf, raiseEpoch } from '@holdfast/protocol';
 import { FIRST_RECORD_KEY, type FirstRecord } from '../first-record.ts';
-import type { ReplicatedCommand } from './command.ts';
 import { readConsensus, VOTE_KEY } from './stored-consensus.ts';
 
 /** An operator's decision to recover by force: who made it, and why. */

@@ -1,4 +1,15 @@
 import {
+  ApplyQueue,
+  type CommandOutcome,
+  commandText,
+  MAX_STAGED_TOGETHER_CHARS,
+  type PreparedChange,
+  type ReadSnapshot,
+  type ReplicatedCommand,
+  ReplicatedState,
+  readSnapshot,
+} from '@holdfast/cluster-state';
+import {
   bootstrapState,
   Consensus,
   type ConsensusEvent,
@@ -26,13 +37,7 @@ import type { AuditRecord } from '@holdfast/protocol';
 import type { FirstRecord } from '../first-record.ts';
 import type { Outbox } from '../outbox.ts';
 import { consensusOptions } from '../timing.ts';
-import { ApplyQueue, type PreparedChange } from './apply-queue.ts';
-import type { CommandOutcome, ReplicatedCommand } from './command.ts';
-import { commandText } from './command-text.ts';
 import { type Decided, isDeferrable, ProposalQueue } from './proposal-queue.ts';
-import { ReplicatedState } from './replicated-state.ts';
-import { type ReadSnapshot, readSnapshot } from './snapshot-data.ts';
-import { MAX_STAGED_TOGETHER_CHARS } from './staged-changes.ts';
 import { putSnapshot, readConsensus, snapshotRecords, VOTE_KEY } from './stored-consensus.ts';
 
 /**

@@ -1,10 +1,12 @@
+import {
+  type Holding,
+  instanceLimit,
+  isAbsent,
+  mayBeRenamedTo,
+  type ReplicatedState,
+  serviceKeys,
+} from '@holdfast/cluster-state';
 import { type ConfigurationFacts, type GraphAction, holdingSubject, promotedHolding } from '@holdfast/model';
-import type { Holding } from './command.ts';
-import { isAbsent } from './member-record.ts';
-import { instanceLimit } from './possibly-active.ts';
-import type { ReplicatedState } from './replicated-state.ts';
-import { mayBeRenamedTo } from './retirement.ts';
-import { serviceKeys } from './service-identity.ts';
 
 /** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */
 export function requiredHolding({ operation, resource }: GraphAction): string | undefined {

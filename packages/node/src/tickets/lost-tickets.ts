@@ -1,8 +1,8 @@
+import type { ReplicatedState } from '@holdfast/cluster-state';
 import { type Configuration, holdingSubject, isGrantOverdue, isTrue, promotedHolding } from '@holdfast/model';
 import { readCluster, type TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceSlots } from '../member/resource-slots.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedState } from '../replicated/replicated-state.ts';
 
 /**
  * Returns the time by which tickets expire. Unless a majority decides, it is the later of the cluster's time and this

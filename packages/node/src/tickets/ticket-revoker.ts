@@ -1,3 +1,4 @@
+import type { MemberRecord, ReplicatedCommand } from '@holdfast/cluster-state';
 import {
   isGrantOverdue,
   isTrue,
@@ -9,8 +10,6 @@ import {
 import { NEVER } from '@holdfast/ports';
 import type { Hello, MemberReport } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import type { MemberRecord } from '../replicated/member-record.ts';
 import { ticketTimeMs } from './lost-tickets.ts';
 
 /** The parts of the leader that the revoker needs. */

@@ -1,8 +1,8 @@
+import type { TimedPart } from '@holdfast/cluster-state';
 import { type FenceDevice, levelSteps } from '@holdfast/fencing';
 import { redactOutput, secretParameterValues } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import type { TimedPart } from '../../timed-part.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 import {
   cancelDeviceCheck,

@@ -1,3 +1,4 @@
+import { isMerelyExpired, type ReplicatedCommand } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
   FenceLifecycle,
@@ -10,8 +11,6 @@ import { type Configuration, type ConfigurationFacts, holdingSubject, optionValu
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReplicatedCommand } from '../../replicated/command.ts';
-import { isMerelyExpired } from '../../replicated/member-record.ts';
 import { mayCheckDevices } from './device-check-request.ts';
 import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';

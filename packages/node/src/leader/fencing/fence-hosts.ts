@@ -1,8 +1,8 @@
+import type { ReportRegistry } from '@holdfast/cluster-state';
 import { type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
 import { OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
-import type { FenceBans } from '../../fence-bans.ts';
+import type { FenceBans } from '@holdfast/planning';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 import type { DeviceHealth } from './device-health.ts';
 
 /** Selects the nodes that can run a fence agent: any node that reaches the device, not only the leader. */

@@ -1,7 +1,7 @@
+import { POWER_ON_LEVEL, type ProofRecord } from '@holdfast/cluster-state';
 import { type FenceDevice, HostRotation, targetName } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import { POWER_ON_LEVEL, type ProofRecord } from '../../replicated/member-record.ts';
 import { RESPONSE_GRACE_MS } from './device-check-request.ts';
 import type { FenceCommands } from './fence-commands.ts';
 import type { FenceHosts } from './fence-hosts.ts';

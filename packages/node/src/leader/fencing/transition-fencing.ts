@@ -1,9 +1,8 @@
+import type { ReportRegistry } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
+import type { PolicyAnswer, TransitionSchedule } from '@holdfast/planning';
 import type { NodeContext } from '../../node-context.ts';
-import type { PolicyAnswer } from '../../policy-answer.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
-import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
 /**

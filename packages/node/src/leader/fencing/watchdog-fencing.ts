@@ -1,11 +1,10 @@
+import type { MemberRecord, ReplicatedCommand } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReplicatedCommand } from '../../replicated/command.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
 import { leaseOf } from '../../timing.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
 import type { FenceDone } from './fence-coordinator.ts';

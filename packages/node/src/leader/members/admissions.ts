@@ -1,19 +1,24 @@
+import {
+  ALL_OWNERS_LEVEL,
+  awaitsReset,
+  isLimited,
+  type MemberRecord,
+  type ReplicatedCommand,
+  type ReportRegistry,
+  unconfirmedNodes,
+  witnessHasVeto,
+} from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
+import type { TransitionSchedule } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReplicatedCommand } from '../../replicated/command.ts';
-import { awaitsReset, type MemberRecord } from '../../replicated/member-record.ts';
-import { ALL_OWNERS_LEVEL, isLimited, unconfirmedNodes } from '../../replicated/possibly-active.ts';
 import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
-import { witnessHasVeto } from '../../votes.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { RepeatedResets } from '../fencing/repeated-resets.ts';
 import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
-import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import { NodeLossPolicy } from './node-loss-policy.ts';
-import type { ReportRegistry } from './report-registry.ts';
 import { isPresent, VoterReconciler } from './voter-reconciler.ts';
 
 /** The leader components that `Admissions` uses. */

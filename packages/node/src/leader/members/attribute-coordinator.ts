@@ -1,9 +1,7 @@
+import { attributeChanges, type OwnAttributes, type ReportRegistry } from '@holdfast/cluster-state';
+import { mattersForPlacement, type TransitionSchedule } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import { attributeChanges, type OwnAttributes } from '../../replicated/replicated-attributes.ts';
-import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
-import { mattersForPlacement } from '../transitions/placement-attributes.ts';
-import type { ReportRegistry } from './report-registry.ts';
 
 /** Lowest feature level at which transient node attributes are replicated in the log. */
 const LEVEL = 2;

@@ -1,7 +1,6 @@
+import { isLimited, type ReportRegistry } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import { isLimited } from '../../replicated/possibly-active.ts';
-import type { ReportRegistry } from './report-registry.ts';
 
 /** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
 export class AwaitedReports {

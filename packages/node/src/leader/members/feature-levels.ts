@@ -1,6 +1,6 @@
+import { commonFeatureLevel } from '@holdfast/cluster-state';
 import type { Hello } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
-import { commonFeatureLevel } from '../../replicated/member-record.ts';
 
 /** Raises the cluster's feature level once every node supports a newer one (S14). */
 export class FeatureLevels {

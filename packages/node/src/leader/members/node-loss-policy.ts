@@ -1,8 +1,8 @@
+import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import { majoritySinceMs } from '../../authority/majority-contact.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
 import { detectionTimeouts, leaseOf } from '../../timing.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';

@@ -1,5 +1,5 @@
+import type { MemberRecord } from '@holdfast/cluster-state';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 
 /** After this many early losses in a row, a node counts as being in a reboot loop even without a sign of overload. */

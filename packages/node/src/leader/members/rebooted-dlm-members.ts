@@ -1,5 +1,5 @@
+import type { ReportRegistry } from '@holdfast/cluster-state';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReportRegistry } from './report-registry.ts';
 
 /**
  * Removes the DLM controller of a node that has rebooted without being fenced (rule 26). The other members of its

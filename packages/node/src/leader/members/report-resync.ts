@@ -1,7 +1,6 @@
+import type { ReportRegistry, TimedPart } from '@holdfast/cluster-state';
 import type { NodeContext } from '../../node-context.ts';
-import type { TimedPart } from '../../timed-part.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
-import type { ReportRegistry } from './report-registry.ts';
 
 /** Each node is resynchronized once per round. A longer round hides a missed update for longer. Milliseconds. */
 const ROUND_MS = 5 * 60_000;

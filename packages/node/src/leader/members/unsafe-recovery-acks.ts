@@ -1,5 +1,5 @@
+import type { ReportRegistry } from '@holdfast/cluster-state';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReportRegistry } from './report-registry.ts';
 
 /**
  * Commits an entry once every admitted node has applied a change to `unsafe-recovery` or its delay. The option (rule

@@ -1,8 +1,7 @@
+import { type MemberRecord, witnessHasVeto } from '@holdfast/cluster-state';
 import { findVoter, isMajority, type Voter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
-import { witnessHasVeto } from '../../votes.ts';
 
 /** Timeout for removing the previous identity of a node name, in milliseconds. */
 const REPLACE_MS = 10_000;

@@ -1,9 +1,8 @@
+import { type TimedPart, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '@holdfast/cluster-state';
 import type { WitnessObject } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import { POLL_MS } from '../../authority/witness-objects.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../../replicated/object-store-reports.ts';
-import type { TimedPart } from '../../timed-part.ts';
 
 /** How long the result of an `If-None-Match` test of the object store stays valid, in milliseconds. */
 const TEST_VALID_MS = 3_600_000;

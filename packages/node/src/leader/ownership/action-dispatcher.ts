@@ -1,10 +1,9 @@
+import type { Holding, ReplicatedCommand, ReportRegistry } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
+import type { TransitionSchedule } from '@holdfast/planning';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
-import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
-import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import { CommandSender } from './command-sender.ts';
 import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
 import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';

@@ -1,7 +1,5 @@
+import { assessOwnership, type Claim, type ReportRegistry } from '@holdfast/cluster-state';
 import type { NodeContext } from '../../node-context.ts';
-import type { Claim } from '../../replicated/claims.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
-import { assessOwnership } from './ownership-evidence.ts';
 
 /** Releases a claim once the node's reports prove that the instance that made it has stopped. */
 export class ClaimExpiry {

@@ -1,7 +1,7 @@
+import { isDiskStalled } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { Command } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
-import { isDiskStalled } from '../../stalled-disks.ts';
 
 interface Outstanding {
   readonly to: string;

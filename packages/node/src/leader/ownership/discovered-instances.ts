@@ -1,12 +1,17 @@
+import {
+  assessOwnership,
+  type Holder,
+  type Holding,
+  isFailedProbe,
+  isKnownPromoted,
+  neverRan,
+  type ReportedState,
+  type ReportRegistry,
+  RUNNING_TWICE,
+} from '@holdfast/cluster-state';
 import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
-import { isFailedProbe, isKnownPromoted } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { RUNNING_TWICE } from '../../replicated/audit-trail.ts';
-import type { Holder, Holding } from '../../replicated/command.ts';
-import { neverRan } from '../engine-input/never-ran.ts';
-import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { holdingName } from './migration-targets.ts';
-import { assessOwnership } from './ownership-evidence.ts';
 import type { OwnershipTracker } from './ownership-tracker.ts';
 
 /**

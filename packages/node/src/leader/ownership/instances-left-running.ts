@@ -1,9 +1,13 @@
+import {
+  isKnownPromoted,
+  isNotInstalled,
+  type MemberRecord,
+  neverRan,
+  provesStopped,
+  type ReportRegistry,
+} from '@holdfast/cluster-state';
 import { holdingSubject, promotedHolding } from '@holdfast/model';
-import { isKnownPromoted, isNotInstalled, provesStopped } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
-import { neverRan } from '../engine-input/never-ran.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 

@@ -1,29 +1,31 @@
-import type { ResourceHistory } from '@holdfast/model';
-import { NEVER } from '@holdfast/ports';
-import { asStopped, migrationCheckOf, newestRecord, provesStopped } from '../../member/history-records.ts';
-import type { NodeContext } from '../../node-context.ts';
-import type { Holding } from '../../replicated/command.ts';
-import { readTransitionKey } from '../../transition-key.ts';
-import {
-  hasArrived,
-  isFoundActive,
-  isInterrupted,
-  withFailedMigration,
-} from '../engine-input/interrupted-migrations.ts';
 import {
   asHandedOver,
+  asStopped,
+  assessOwnership,
   endsWithProbe,
+  type Holding,
+  hasArrived,
   hasLeft,
+  isFoundActive,
+  isInterrupted,
   type MigrationProgress,
   migrateToOf,
+  migrationCheckOf,
+  newestRecord,
   predatesMigration,
   progressOf,
+  provesStopped,
+  type ReportedState,
+  type ReportRegistry,
+  readTransitionKey,
+  withFailedMigration,
   withoutFailedMigration,
   withoutTimes,
-} from '../engine-input/migration-progress.ts';
-import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
+} from '@holdfast/cluster-state';
+import type { ResourceHistory } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { NodeContext } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
-import { assessOwnership } from './ownership-evidence.ts';
 
 /**
  * Tracks what may have arrived on the targets of live migrations. `migrate_to` runs on the source, so a virtual machine

@@ -1,16 +1,23 @@
+import {
+  ALL_OWNERS_LEVEL,
+  assessOwnership,
+  type Holding,
+  hasArrived,
+  hasRecord,
+  isLimited,
+  type MemberRecord,
+  mayBeRenamedTo,
+  type ReplicatedCommand,
+  type ReportedState,
+  type ReportRegistry,
+  serviceKeys,
+  withAgentOf,
+} from '@holdfast/cluster-state';
 import { type GraphAction, holdingSubject, type ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
-import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
-import type { MemberRecord } from '../../replicated/member-record.ts';
-import { ALL_OWNERS_LEVEL, isLimited } from '../../replicated/possibly-active.ts';
-import { mayBeRenamedTo } from '../../replicated/retirement.ts';
-import { serviceKeys, withAgentOf } from '../../replicated/service-identity.ts';
 import { requiredHolding, rivalsOf } from '../../replicated/start-gate.ts';
-import { hasArrived } from '../engine-input/interrupted-migrations.ts';
-import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { holdingName, MigrationTargets } from './migration-targets.ts';
-import { assessOwnership, hasRecord } from './ownership-evidence.ts';
 import { PreviousOwners } from './previous-owners.ts';
 
 /** Operations that make a resource active somewhere and so need a grant in the log first (S2). */

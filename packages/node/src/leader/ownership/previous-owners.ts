@@ -1,9 +1,9 @@
+import type { ReportRegistry } from '@holdfast/cluster-state';
 import { breaksTie } from '@holdfast/fencing';
 import { type ActionGraph, type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
 import { operationDigests } from '../../member/operation-digests.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 
 /** How long an instance may have been stopped, in milliseconds. A move of a database takes several transitions. */
 const RECENT_MS = 10_000;

@@ -1,7 +1,6 @@
+import type { ReplicatedCommand, ReportRegistry } from '@holdfast/cluster-state';
 import { executingNode, type GraphWalker, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReplicatedCommand } from '../../replicated/command.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 
 /** Commits `probed` once all probes of an incarnation are recorded. Only then may it start resources (rule 6). */
 export class ProbeTracker {

@@ -1,7 +1,6 @@
+import type { Holding, TimedPart } from '@holdfast/cluster-state';
 import { findUnsupported } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
-import type { Holding } from '../../replicated/command.ts';
-import type { TimedPart } from '../../timed-part.ts';
 
 /**
  * Releases the ownership records that an earlier version granted for connections to remote nodes. A connection is not a

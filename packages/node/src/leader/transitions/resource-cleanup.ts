@@ -1,7 +1,6 @@
+import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
 import { holdingSubject, OP_STATUS, type ResourceHistory } from '@holdfast/model';
-import { provesStopped } from '../../member/history-records.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReportRegistry } from '../members/report-registry.ts';
 
 /** Selects the failures to clear. */
 export interface CleanupScope {

@@ -1,19 +1,21 @@
+import { sentByLostNodes, type TimedPart } from '@holdfast/cluster-state';
 import type { ClusterInformation } from '@holdfast/model';
-import type { NodeContext } from '../../node-context.ts';
-import { readOnly } from '../../node-context.ts';
-import type { PolicyAnswer } from '../../policy-answer.ts';
-import type { TimedPart } from '../../timed-part.ts';
-import { sentByLostNodes } from '../engine-input/interrupted-migrations.ts';
-import { activeRetired } from '../engine-input/removed-resources.ts';
+import {
+  activeRetired,
+  type KeptTransition,
+  type MigrationHolds,
+  type PlannerView,
+  Planning,
+  type PlanningSources,
+  type PolicyAnswer,
+  StartRetries,
+} from '@holdfast/planning';
+import { plannedSteps } from '@holdfast/status';
+import { type NodeContext, readOnly } from '../../node-context.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
 import { ProbeTracker } from '../ownership/probe-tracker.ts';
-import type { KeptTransition, PlannerView } from '../planner-view.ts';
-import { Planning, type PlanningSources } from '../planning.ts';
-import type { MigrationHolds } from './migration-holds.ts';
-import { plannedSteps } from './planned-steps.ts';
 import { clearFailures, sendReprobe } from './resource-cleanup.ts';
-import { StartRetries } from './start-retries.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
 
 interface Computing {

@@ -1,12 +1,11 @@
 import type { GraphAction } from '@holdfast/model';
+import type { PolicyAnswer, TransitionOutcome } from '@holdfast/planning';
 import type { CommandResult } from '@holdfast/protocol';
 import { executingNode, GraphWalker, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
-import type { PolicyAnswer } from '../../policy-answer.ts';
 import type { TransitionFencing } from '../fencing/transition-fencing.ts';
 import { ActionDispatcher, type DispatchParts } from '../ownership/action-dispatcher.ts';
 import type { ActiveTransition } from './active-transitions.ts';
-import type { TransitionOutcome } from './computation-schedule.ts';
 
 /** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {

@@ -1,0 +1,93 @@
+/** @holdfast/cluster-state: the replicated state, the nodes' reports, and read-only views of a node. See README.md. */
+
+export { utcOffsetOf } from './local-time.ts';
+export type { ReadOnlyLeader } from './read-only-leader.ts';
+export type { Log, NodeClock, OwnRecords, ReadOnlyNode } from './read-only-node.ts';
+export { ApplyQueue, AT_ONCE_CHARS, type PreparedChange } from './replicated/apply-queue.ts';
+export { AUDITED_LEVEL, RUNNING_TWICE } from './replicated/audit-trail.ts';
+export { type Claim, claimReport, isOwner, MAX_CLAIMS } from './replicated/claims.ts';
+export { nodesWithOtherTiming } from './replicated/cluster-timing.ts';
+export type { CommandOutcome, Holder, Holding, ReplicatedCommand } from './replicated/command.ts';
+export { commandText } from './replicated/command-text.ts';
+export { MAX_TOKENS } from './replicated/dashboard-credentials.ts';
+export { type Drain, type DrainEvent, dueEvent, nextDrain } from './replicated/drain-machine.ts';
+export { MaintenanceScope } from './replicated/maintenance-scope.ts';
+export {
+  awaitsReset,
+  commonFeatureLevel,
+  isAbsent,
+  isMerelyExpired,
+  type MemberRecord,
+  mayBeReplaced,
+  POWER_ON_LEVEL,
+  type ProofRecord,
+} from './replicated/member-record.ts';
+export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
+export {
+  objectStoreErrorOf,
+  REACHED,
+  reachesObjectStore,
+  STORE_ATTRIBUTE,
+  WITNESS_MARKER_LEVEL,
+  WITNESS_OBJECT_LEVEL,
+} from './replicated/object-store-reports.ts';
+export {
+  ALL_OWNERS_LEVEL,
+  instanceLimit,
+  isLimited,
+  possiblyActiveOn,
+  unconfirmedNodes,
+} from './replicated/possibly-active.ts';
+export { attributeChanges, type OwnAttributes } from './replicated/replicated-attributes.ts';
+export { ReplicatedState } from './replicated/replicated-state.ts';
+export {
+  idsOf,
+  mayBeRenamedTo,
+  namesIn,
+  type Retired,
+  type Retirement,
+  wasPeer,
+} from './replicated/retirement.ts';
+export { definitionsOf, mayBeOneService, serviceKeys, withAgentOf } from './replicated/service-identity.ts';
+export { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
+export { MAX_STAGED_TOGETHER_CHARS } from './replicated/staged-changes.ts';
+export {
+  asStopped,
+  isFailedMigration,
+  isFailedProbe,
+  isKnownPromoted,
+  isNotInstalled,
+  MIGRATION_CHECK,
+  migrationCheckOf,
+  newestRecord,
+  provesNotPromoted,
+  provesStopped,
+} from './reports/history-records.ts';
+export {
+  hasArrived,
+  isFoundActive,
+  isInterrupted,
+  openMigrations,
+  sentByLostNodes,
+  withFailedMigration,
+} from './reports/interrupted-migrations.ts';
+export {
+  asHandedOver,
+  endsWithProbe,
+  hasLeft,
+  type MigrationProgress,
+  migrateToOf,
+  predatesMigration,
+  progressOf,
+  withoutFailedMigration,
+  withoutTimes,
+} from './reports/migration-progress.ts';
+export { asNeverRan, neverRan, unusableAgentFailure, whyUnusable } from './reports/never-ran.ts';
+export { assessOwnership, hasRecord } from './reports/ownership-evidence.ts';
+export { type ReportedState, ReportRegistry } from './reports/report-registry.ts';
+export { isInRole, usesTicket } from './reports/ticket-use.ts';
+export { readTransitionKey, transitionKey } from './reports/transition-key.ts';
+export { isDiskStalled, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from './stalled-disks.ts';
+export type { TieProblem, TieState, WitnessResponse } from './tie-state.ts';
+export { soonestMs, type TimedPart } from './timed-part.ts';
+export { campaignRank, isVotePresent, witnessHasVeto } from './votes.ts';

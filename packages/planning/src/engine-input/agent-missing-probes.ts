@@ -1,0 +1,36 @@
+import { isNotInstalled, type ReplicatedState, type ReportedState } from '@holdfast/cluster-state';
+import { holdingSubject, OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+
+const REASON = 'no longer installed, but the resource may still be running on this node';
+
+/**
+ * Turns "not installed" probe results into failures where the resource may still be running. An agent that is missing,
+ * or lacks a dependency, cannot determine whether the service runs. If the resource was never granted to the node, or
+ * the host has booted since, it is not running, and the policy engine rightly treats it as stopped. But if the log
+ * shows a grant during this boot, the software may have been removed after the start. The probe then counts as failed,
+ * so the resource is stopped on the node, and the node is fenced if the stop fails too.
+ */
+export function withAgentMissingFailures(
+  histories: readonly ResourceHistory[],
+  state: Pick<ReplicatedState, 'holders'>,
+  node: string,
+  { bootSince }: ReportedState,
+): readonly ResourceHistory[] {
+  if (!histories.some(isNotInstalled)) return histories;
+  const held = new Set<string>();
+  for (const [instance, holders] of state.holders)
+    if (holders.some((each) => each.node === node && each.incarnation >= bootSince))
+      held.add(holdingSubject(instance).resource);
+  return histories.map((history) => {
+    const mayBeRunning = isNotInstalled(history) && held.has(holdingSubject(history.id).resource);
+    return mayBeRunning ? { ...history, operations: history.operations.map(failed) } : history;
+  });
+}
+
+function failed(record: OperationRecord): OperationRecord {
+  if (record.operation !== 'monitor' || record.rcCode !== OCF.notInstalled) return record;
+  const rcCode = OCF.error;
+  const opStatus = OP_STATUS.error;
+  const transitionMagic = `${opStatus}:${rcCode};${record.transitionKey}`;
+  return { ...record, rcCode, opStatus, transitionMagic, exitReason: REASON };
+}

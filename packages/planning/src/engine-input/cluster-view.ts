@@ -1,0 +1,140 @@
+import type { MemberRecord, ReplicatedState, ReportedState, ReportRegistry } from '@holdfast/cluster-state';
+import {
+  type AttributeBlock,
+  type ClusterInformation,
+  type ConfigurationFacts,
+  isDrbdState,
+  isPoolState,
+  isPrivateAttribute,
+  isReinitRequest,
+  isReplicationReport,
+  type NodeState,
+  type ResourceHistory,
+} from '@holdfast/model';
+import { unattendedHistories } from './unattended-instances.ts';
+
+/** The parts of the replicated state from which the policy engine's input is built. */
+export type ViewedState = Pick<
+  ReplicatedState,
+  'configuration' | 'members' | 'holders' | 'holdings' | 'stopAll' | 'retired' | 'siteTickets'
+>;
+
+export interface ClusterViewOptions {
+  readonly state: ViewedState;
+  readonly facts: ConfigurationFacts;
+  readonly reports: ReportRegistry;
+  readonly leader: string;
+  /** The node that a drain keeps in standby. */
+  readonly drained?: string | undefined;
+  readonly wallMs: number;
+  /** Whether fencing is enabled, with fence devices or with watchdogs. */
+  readonly fencing: boolean;
+  /** Whether watchdogs take the place of fence devices. */
+  readonly haveWatchdog: boolean;
+  /** Whether live migration is allowed. It is only if recovery requires fencing; see `withoutLiveMigration`. */
+  readonly liveMigration: boolean;
+  /** Returns true if nodes must be unfenced with this fence agent. */
+  readonly unfences: (agent: string) => boolean;
+  /** UTC offset of this host. As in Pacemaker, dates in rules are in local time. */
+  readonly utcOffsetSeconds: number;
+}
+
+type ReadHistories = (member: MemberRecord, entry: ReportedState) => readonly ResourceHistory[];
+
+/** Translates the replicated configuration and the nodes' reports into CIB terms. `engineInput` adjusts the result. */
+export function clusterView(options: ClusterViewOptions, read: ReadHistories): ClusterInformation {
+  const { state, leader, wallMs } = options;
+  return {
+    header: {
+      'have-quorum': '1',
+      'dc-uuid': leader,
+      epoch: String(state.configuration.counter),
+      'execution-date': String(Math.floor(wallMs / 1000)),
+      'have-watchdog': String(options.haveWatchdog),
+    },
+    utcOffsetSeconds: options.utcOffsetSeconds,
+    configuration: state.configuration.configuration,
+    status: {
+      nodes: [
+        ...[...state.members.values()]
+          .filter(({ witness }) => !witness)
+          .map((each) => nodeState(options, each, read)),
+        ...neverJoined(state).map(offlineState),
+      ],
+      tickets: state.siteTickets.list,
+    },
+  };
+}
+
+function nodeState(options: ClusterViewOptions, member: MemberRecord, read: ReadHistories): NodeState {
+  const { state, reports, wallMs } = options;
+  const { name, status, incarnation } = member;
+  const base = { id: name, name };
+  const entry = reports.current(name, incarnation);
+  if (status === 'admitted') {
+    const transient = { ...(entry?.attributes ?? {}) };
+    if (member.leaving) transient.shutdown = String(Math.floor(wallMs / 1000));
+    if (name === options.drained) transient.standby = 'on';
+    return {
+      ...base,
+      inCcm: member.sinceMs === undefined ? 'true' : String(Math.floor(member.sinceMs / 1000)),
+      crmd: 'online',
+      join: entry ? 'member' : 'pending',
+      expected: 'member',
+      transientAttributes: transientBlock(name, transient),
+      resources: entry ? read(member, entry) : [],
+      hasHistory: entry !== undefined,
+    };
+  }
+  const running = status === 'left' ? unattendedHistories(state, options.facts, name) : [];
+  if (running.length > 0)
+    return { ...offlineState(name), unattended: true, resources: running, hasHistory: true };
+  const unclean = status === 'lost';
+  return {
+    ...base,
+    inCcm: 'false',
+    crmd: 'offline',
+    join: unclean ? 'member' : 'down',
+    expected: unclean ? 'member' : 'down',
+    transientAttributes: [],
+    resources: unclean ? [...(entry?.histories.values() ?? [])] : [],
+    hasHistory: unclean,
+  };
+}
+
+/**
+ * Returns the configured nodes that have never joined. They need no fencing although their state is unknown, because
+ * only a node that has joined can be granted a resource (rule 6).
+ */
+export function neverJoined(state: ViewedState): string[] {
+  return state.configuration.configuration.nodes
+    .filter(({ name, type }) => (type === undefined || type === 'member') && !state.members.has(name))
+    .map(({ name }) => name);
+}
+
+function offlineState(name: string): NodeState {
+  return {
+    id: name,
+    name,
+    inCcm: 'false',
+    crmd: 'offline',
+    join: 'down',
+    expected: 'down',
+    transientAttributes: [],
+    resources: [],
+    hasHistory: false,
+  };
+}
+
+function transientBlock(node: string, attributes: Readonly<Record<string, string>>): AttributeBlock[] {
+  const isShown = (name: string) =>
+    !isPrivateAttribute(name) ||
+    [isReplicationReport, isReinitRequest, isPoolState, isDrbdState].some((matches) => matches(name));
+  const shown = Object.entries(attributes).filter(([name]) => isShown(name));
+  const pairs = shown.map(([name, value]) => ({
+    id: `status-${node}-${name}`,
+    name,
+    value,
+  }));
+  return pairs.length === 0 ? [] : [{ id: `status-${node}`, rules: [], pairs }];
+}

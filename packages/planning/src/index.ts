@@ -1,0 +1,27 @@
+/** @holdfast/planning: builds the policy engine's input and adjusts its output. See README.md. */
+
+export type { FenceBans } from './answer/fence-bans.ts';
+export {
+  emptyPolicyAnswer,
+  failedPolicyAnswer,
+  type PolicyAnswer,
+  policyAnswer,
+} from './answer/policy-answer.ts';
+export { heldBy } from './engine-input/absent-nodes.ts';
+export { neverJoined } from './engine-input/cluster-view.ts';
+export { ownFenceBans, ownView, partOf } from './engine-input/own-view.ts';
+export { activeRetired } from './engine-input/removed-resources.ts';
+export { blockedByFormerNames } from './engine-input/unattended-instances.ts';
+export { inertPrimitives } from './engine-input/without-unsupported.ts';
+export { MigrationHolds } from './migration-holds.ts';
+export type { KeptTransition, PlannerView } from './planner-view.ts';
+export { Planning, type PlanningSources } from './planning.ts';
+export {
+  type RunningTransitions,
+  type TransitionOutcome,
+  TransitionSchedule,
+} from './schedule/computation-schedule.ts';
+export { FailoverPreparation } from './schedule/failover-preparation.ts';
+export { hasSamePlacement, mattersForPlacement } from './schedule/placement-attributes.ts';
+export { PolicyEngineWarmup } from './schedule/policy-engine-warmup.ts';
+export { type PlannedRetry, StartRetries } from './schedule/start-retries.ts';

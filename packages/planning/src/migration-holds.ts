@@ -1,0 +1,176 @@
+import {
+  migrateToOf,
+  openMigrations,
+  progressOf,
+  type ReadOnlyNode,
+  type ReportRegistry,
+} from '@holdfast/cluster-state';
+import type { ActionGraph, ClusterInformation, Constraint, Primitive } from '@holdfast/model';
+import { mapPrimitives, override } from './engine-input/map-primitives.ts';
+import { ban } from './engine-input/with-constraints.ts';
+import { migrateToIn, stopsAfter, withoutStops } from './graph/migration-graph.ts';
+
+/** A live migration that has failed and has left its instance running on the source. */
+export interface FailedMigration {
+  readonly instance: string;
+  readonly target: string;
+  /** Identifies the attempt. */
+  readonly key: string;
+  /** Whether the log shows that no target has anything of the instance. */
+  readonly isDecided: boolean;
+  readonly isSourceLeaving: boolean;
+}
+
+/**
+ * Restricts the policy engine where it would restart a healthy instance or repeat a failed migration.
+ *
+ * An instance that is being migrated stays assigned to its target until its source has stopped it. After a failed
+ * migration, a transition that would repeat it is computed again with that instance unmanaged. Every computation starts
+ * without this restriction, so it never prevents a stop or a recovery. It ends once the migration is no longer wanted,
+ * and on cleanup.
+ */
+export class MigrationHolds {
+  /** The instances that the newest transition leaves on their source. */
+  held: ReadonlyMap<string, FailedMigration> = new Map();
+  readonly #context: ReadOnlyNode;
+  readonly #reports: ReportRegistry;
+  /** The failures, the migrations in progress and the restrictions of the newest computation. */
+  #failures: readonly FailedMigration[] = [];
+  #pinned: ReadonlyMap<string, string> = new Map();
+  #restricted = new Map<string, FailedMigration>();
+  /** The stops on a source that had to wait for a migration which is now held back. */
+  #deferredStops = new Set<string>();
+  /** Failed attempts whose migration was no longer wanted at some point, so that another one is a new request. */
+  #withdrawn = new Set<string>();
+
+  constructor(context: ReadOnlyNode, reports: ReportRegistry) {
+    this.#context = context;
+    this.#reports = reports;
+  }
+
+  /** Starts a computation. */
+  begin(): void {
+    this.#failures = this.#findFailures();
+    this.#withdrawn = new Set(this.#failures.map(({ key }) => key).filter((key) => this.#withdrawn.has(key)));
+    this.#restricted = new Map();
+    this.#deferredStops = new Set();
+    this.#pinned = this.#inProgress();
+  }
+
+  /** Returns the constraints that confine each instance that is being migrated to its target. */
+  bans({ configuration }: ClusterInformation): Constraint[] {
+    if (this.#pinned.size === 0) return [];
+    return [...this.#pinned].flatMap(([instance, target]) =>
+      configuration.nodes
+        .filter(({ name }) => name !== target)
+        .map(({ name }) => ban(`holdfast-${instance}-is-migrating-not-to-${name}`, instance, name)),
+    );
+  }
+
+  /** Returns the failed migrations that the graph repeats, or undefined if it may run. */
+  repeatedBy(graph: ActionGraph): ReadonlyMap<string, FailedMigration> | undefined {
+    const isFirst = this.#restricted.size === 0;
+    const repeated = new Map<string, FailedMigration>();
+    for (const failure of this.#failures) {
+      const { instance, key, isDecided } = failure;
+      if (this.#withdrawn.has(key) || this.#restricted.has(instance)) continue;
+      const target = migrateToIn(graph, instance)?.attributes.CRM_meta_migrate_target;
+      if (target === undefined) {
+        if (isFirst && isDecided) this.#withdrawn.add(key);
+      } else if (!isDecided || target === failure.target) repeated.set(instance, failure);
+    }
+    if (repeated.size === 0) {
+      this.held = new Map([...this.#restricted].filter(([, failure]) => !movesCold(failure)));
+      return undefined;
+    }
+    for (const [instance, failure] of repeated) {
+      this.#restricted.set(instance, failure);
+      if (!movesCold(failure)) for (const stop of stopsAfter(graph, instance)) this.#deferredStops.add(stop);
+    }
+    return repeated;
+  }
+
+  /**
+   * Returns the graph without the stops of what the held instances need on their sources, such as storage. The policy
+   * engine stops a clone instance in standby even under an unmanaged dependent.
+   */
+  protect(graph: ActionGraph): ActionGraph {
+    return this.#deferredStops.size === 0 ? graph : withoutStops(graph, this.#deferredStops);
+  }
+
+  /** Whether the newest computation assumed a migration to be open that has ended since. */
+  get hasEnded(): boolean {
+    const undecided = this.#failures.filter(({ isDecided }) => !isDecided);
+    if (this.#pinned.size + undecided.length === 0) return false;
+    const inProgress = this.#inProgress();
+    const open = new Map(openMigrations(this.#context.replica.state));
+    return (
+      [...this.#pinned.keys()].some((instance) => !inProgress.has(instance)) ||
+      undecided.some(({ instance }) => !open.has(instance))
+    );
+  }
+
+  /** Returns the target of each instance that is being sent, or has been sent and awaits the stop on its source. */
+  #inProgress(): Map<string, string> {
+    const { state, facts } = this.#context.replica;
+    const found = new Map<string, string>();
+    for (const { instance, target, progress } of this.#attempts(state.holdings.arriving)) {
+      const isExpected = state.holders.get(instance)?.some(({ node }) => node === target);
+      const isPresent = state.members.get(target)?.status === 'admitted' && this.#reports.get(target);
+      if (
+        isExpected &&
+        isPresent &&
+        (progress === 'sending' || progress === 'sent') &&
+        facts.primitives.get(instance)?.exclusive
+      )
+        found.set(instance, target);
+    }
+    return found;
+  }
+
+  #findFailures(): FailedMigration[] {
+    const { state } = this.#context.replica;
+    const open = new Map(openMigrations(state));
+    return [...this.#attempts(state.holders.keys())]
+      .filter(({ progress }) => progress === 'stayed')
+      .map(({ instance, source, target, key }) => ({
+        instance,
+        target,
+        key,
+        isDecided: !open.has(instance),
+        isSourceLeaving: state.members.get(source)?.leaving === true,
+      }));
+  }
+
+  /** Yields the migrations of these instances that their owners have on record. */
+  *#attempts(instances: Iterable<string>) {
+    for (const instance of instances) {
+      if (!this.#context.replica.facts.isExclusive(instance)) continue;
+      for (const { node: source, incarnation } of this.#context.replica.state.holders.get(instance) ?? []) {
+        const history = this.#reports.current(source, incarnation)?.histories.get(instance);
+        const { migrateTarget: target, callId } = migrateToOf(history) ?? {};
+        if (target === undefined) continue;
+        const key = `${instance} ${source} ${incarnation} ${callId}`;
+        yield { instance, source, target, key, progress: progressOf(history, target) };
+      }
+    }
+  }
+}
+
+/** Returns the input with these failed migrations prevented. */
+export function withMigrationsHeld(
+  input: ClusterInformation,
+  repeated: ReadonlyMap<string, FailedMigration>,
+): ClusterInformation {
+  const restrict = (primitive: Primitive): Primitive => {
+    const failure = repeated.get(primitive.id);
+    return failure ? override(primitive, movesCold(failure) ? 'allow-migrate' : 'is-managed') : primitive;
+  };
+  const resources = input.configuration.resources.map((each) => mapPrimitives(each, restrict));
+  return { ...input, configuration: { ...input.configuration, resources } };
+}
+
+/** A host that shuts down would take the instance with it, so the instance is stopped and started elsewhere. */
+function movesCold({ isDecided, isSourceLeaving }: FailedMigration): boolean {
+  return isDecided && isSourceLeaving;
+}

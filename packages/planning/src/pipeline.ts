@@ -1,0 +1,177 @@
+import {
+  asNeverRan,
+  type MemberRecord,
+  neverRan,
+  type ReadOnlyLeader,
+  type ReplicatedState,
+  type ReportedState,
+  type ReportRegistry,
+} from '@holdfast/cluster-state';
+import type {
+  ActionGraph,
+  ClusterInformation,
+  Configuration,
+  ConfigurationFacts,
+  GraphAction,
+  ResourceHistory,
+} from '@holdfast/model';
+import { withBlockedUnmanaged, withoutLostInstances } from './engine-input/absent-nodes.ts';
+import { withAgentMissingFailures } from './engine-input/agent-missing-probes.ts';
+import { type ClusterViewOptions, clusterView } from './engine-input/cluster-view.ts';
+import {
+  withDerivedOptions,
+  withMembers,
+  withoutLiveMigration,
+} from './engine-input/derived-configuration.ts';
+import type { FailedProbes } from './engine-input/failed-probes.ts';
+import {
+  type ActiveRetired,
+  activeRetired,
+  withoutProbesOfRenamed,
+  withRemoved,
+} from './engine-input/removed-resources.ts';
+import type { StalledMembers } from './engine-input/stalled-members.ts';
+import { banWhileProbed, withoutProbeWaits } from './engine-input/unprobed-members.ts';
+import { withConstraints } from './engine-input/with-constraints.ts';
+import { withUnfencing } from './engine-input/with-unfencing.ts';
+import { withoutUnsupported } from './engine-input/without-unsupported.ts';
+import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
+import { withMigrationsCompleted } from './graph/migration-graph.ts';
+import { withNumberedStops } from './graph/numbered-instances.ts';
+import { withOriginalTimeouts } from './graph/original-timeouts.ts';
+import { withOwnedProbedFirst } from './graph/owned-probed-first.ts';
+import { withRenamedProbedLast } from './graph/renamed-probed-last.ts';
+import { type FailedMigration, type MigrationHolds, withMigrationsHeld } from './migration-holds.ts';
+import { afterCleanup } from './schedule/retry-simulation.ts';
+
+// Every adjustment of the policy engine's input and output, in the order in which it is applied.
+
+/** The sources of an input. A step is skipped if its source is omitted. */
+export interface InputSources extends ClusterViewOptions {
+  readonly failedProbes?: Pick<FailedProbes, 'read'>;
+  readonly arrivals?: ReadOnlyLeader['arrivals'];
+  /** The nodes that have rejoined and can take no resources yet. */
+  readonly beingProbed?: readonly string[];
+  readonly stalled?: Pick<StalledMembers, 'bans'>;
+  readonly migrations?: Pick<MigrationHolds, 'bans'>;
+}
+
+/** The changes to an input that has already been built, for a further run of the policy engine. */
+export interface Revision {
+  /** The failed migrations that the first run would repeat. */
+  readonly repeated?: ReadonlyMap<string, FailedMigration>;
+  /** A cleanup to simulate. */
+  readonly cleanup?: { readonly resource: string; readonly nodes: readonly string[] };
+}
+
+/** The sources of the adjustments to a graph. */
+export interface GraphSources {
+  readonly state: ReplicatedState;
+  readonly facts: ConfigurationFacts;
+  readonly reports: ReportRegistry;
+  readonly migrations: Pick<MigrationHolds, 'protect'>;
+  /** Returns true for a probe that no action on another node needs to wait for. */
+  readonly isNonBlocking: (action: GraphAction) => boolean;
+  /** The input from which the graph was computed. */
+  readonly input: ClusterInformation;
+  /** The actions in flight, if the graph is to run beside other transitions. */
+  readonly underWay: readonly GraphAction[] | undefined;
+}
+
+type Step<Value, Sources> = (value: Value, sources: Sources) => Value;
+type NodeSources = InputSources & { readonly member: MemberRecord; readonly entry: ReportedState };
+type ConfigurationSources = InputSources & { readonly removed: ReadonlyMap<string, ActiveRetired> };
+
+/** Adjusts the histories that an admitted node has reported. */
+const HISTORY_STEPS: readonly Step<readonly ResourceHistory[], NodeSources>[] = [
+  // First, because the later steps take a missing agent to mean that nothing runs.
+  (all, { state, member, entry }) => withAgentMissingFailures(all, state, member.name, entry),
+  (all, { failedProbes, member, entry }) =>
+    all.map((each) => failedProbes?.read(member, entry, each) ?? each),
+  // After the failed probes, which would hide the failure that this step adds for an interrupted migration.
+  (all, { arrivals, member, entry }) => all.map((each) => arrivals?.read(member.name, entry, each) ?? each),
+  // Last, because it concerns only the failures that remain.
+  (all, { state, member, entry }) =>
+    all.map((each) =>
+      each.triedWith !== undefined && neverRan(state, member, entry, each) ? asNeverRan(each) : each,
+    ),
+];
+
+const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] = [
+  // First, so that the other steps also apply to deleted resources that still run.
+  (configuration, { removed }) => withRemoved(configuration, removed),
+  (configuration, { removed, state, reports }) =>
+    withoutProbesOfRenamed(configuration, removed, state, reports),
+  (configuration, { fencing, unfences }) =>
+    fencing ? withUnfencing(configuration, unfences) : configuration,
+  withMembers,
+  withDerivedOptions,
+  withoutLostInstances,
+  withoutLiveMigration,
+  withBlockedUnmanaged,
+];
+
+const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
+  (input, sources) => {
+    const removed = activeRetired(sources.state, sources.reports);
+    return {
+      ...input,
+      configuration: run(CONFIGURATION_STEPS, input.configuration, { ...sources, removed }),
+    };
+  },
+  // After the configuration steps, because a deleted resource may be unsupported too.
+  (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
+  // The bans come last, so that they name exactly the resources and nodes that the policy engine sees.
+  (input, { beingProbed = [] }) => withConstraints(input, beingProbed.map(banWhileProbed)),
+  (input, { stalled }) => withConstraints(input, stalled?.bans(input) ?? []),
+  (input, { migrations }) => withConstraints(input, migrations?.bans(input) ?? []),
+];
+
+const REVISION_STEPS: readonly Step<ClusterInformation, Revision>[] = [
+  (input, { repeated }) => (repeated ? withMigrationsHeld(input, repeated) : input),
+  (input, { cleanup }) => (cleanup ? afterCleanup(input, cleanup.resource, cleanup.nodes) : input),
+];
+
+const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
+  // First, because it drops whatever waits for a stop, and needs all edges to find that.
+  (graph, { migrations }) => migrations.protect(graph),
+  // Before the independent part is chosen, which would otherwise exclude all that waits for these probes.
+  (graph, { isNonBlocking }) => withoutProbeWaits(graph, isNonBlocking),
+  (graph, { state, input, underWay, isNonBlocking }) => {
+    if (underWay === undefined) return graph;
+    const families = new ResourceFamilies(input.configuration);
+    const isProbed = (member: string) => state.members.get(member)?.probed === true;
+    return (
+      independentPart(graph, { families, underWay, isProbed, isNonBlocking }) ?? { ...graph, synapses: [] }
+    );
+  },
+  // Before the timeouts, which are looked up under the name that the instance was started with.
+  (graph, { reports }) => withNumberedStops(graph, reports),
+  (graph, { reports }) => withOriginalTimeouts(graph, reports),
+  withMigrationsCompleted,
+  (graph, { state, facts }) => withRenamedProbedLast(graph, state, facts),
+  // Last, because it omits the edges that would close a cycle with the existing ones.
+  (graph, { state, reports }) => withOwnedProbedFirst(graph, state, reports),
+];
+
+/** Builds an input for the policy engine. */
+export function engineInput(sources: InputSources): ClusterInformation {
+  const view = clusterView(sources, (member, entry) =>
+    run(HISTORY_STEPS, [...entry.histories.values()], { ...sources, member, entry }),
+  );
+  return run(INPUT_STEPS, view, sources);
+}
+
+/** Derives another input from a result of `engineInput`. */
+export function revisedInput(input: ClusterInformation, revision: Revision): ClusterInformation {
+  return run(REVISION_STEPS, input, revision);
+}
+
+/** Turns the policy engine's graph into the one to execute. */
+export function executableGraph(graph: ActionGraph, sources: GraphSources): ActionGraph {
+  return run(GRAPH_STEPS, graph, sources);
+}
+
+function run<Value, Sources>(steps: readonly Step<Value, Sources>[], first: Value, sources: Sources): Value {
+  return steps.reduce((value, step) => step(value, sources), first);
+}

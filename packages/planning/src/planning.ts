@@ -1,0 +1,147 @@
+import {
+  type ReadOnlyLeader,
+  type ReadOnlyNode,
+  type ReplicatedState,
+  type ReportRegistry,
+  utcOffsetOf,
+} from '@holdfast/cluster-state';
+import {
+  type ActionGraph,
+  type ClusterInformation,
+  ConfigurationFacts,
+  type GraphAction,
+  type RevisionedConfiguration,
+} from '@holdfast/model';
+import { FailedProbes } from './engine-input/failed-probes.ts';
+import { StalledMembers } from './engine-input/stalled-members.ts';
+import { TrackedInstances } from './engine-input/tracked-instances.ts';
+import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
+import { MigrationHolds } from './migration-holds.ts';
+import { engineInput, executableGraph, type InputSources, revisedInput } from './pipeline.ts';
+
+/** Node records and reports to use instead of the real ones. */
+export interface Hypothetical {
+  readonly members: ReplicatedState['members'];
+  readonly reports: ReportRegistry;
+}
+
+/** The parts of the leader from which inputs are built. */
+export type PlanningSources = Pick<ReadOnlyLeader, 'reports' | 'fencing' | 'arrivals'>;
+
+/** Holds what a leader remembers between runs of the policy engine, and selects the pipeline's sources for each use. */
+export class Planning {
+  readonly migrations: MigrationHolds;
+  readonly failedProbes: FailedProbes;
+  readonly stalled: StalledMembers;
+  /** Nodes on which the newest transition places nothing because they are still being probed. */
+  beingProbed: readonly string[] = [];
+  readonly #context: ReadOnlyNode;
+  readonly #leader: PlanningSources;
+  readonly #tracked: TrackedInstances;
+
+  constructor(context: ReadOnlyNode, leader: PlanningSources) {
+    this.#context = context;
+    this.#leader = leader;
+    this.#tracked = new TrackedInstances(context);
+    this.migrations = new MigrationHolds(context, leader.reports);
+    this.failedProbes = new FailedProbes(context, leader.reports, this.#tracked);
+    this.stalled = new StalledMembers(context);
+  }
+
+  /** Starts the computation of a transition, and returns its input. */
+  begin(): ClusterInformation {
+    this.#tracked.scan();
+    this.failedProbes.scan();
+    this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
+    this.migrations.begin();
+    return engineInput({ ...this.#placementSources(), migrations: this.migrations });
+  }
+
+  /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
+  revise(input: ClusterInformation, graph: ActionGraph): ClusterInformation | undefined {
+    const repeated = this.migrations.repeatedBy(graph);
+    return repeated && revisedInput(input, { repeated });
+  }
+
+  /**
+   * Returns the graph to execute.
+   * @param underWay the actions in flight, to obtain only the part that is independent of them
+   */
+  executable(input: ClusterInformation, graph: ActionGraph, underWay?: readonly GraphAction[]): ActionGraph {
+    const { state, facts } = this.#context.replica;
+    const { reports } = this.#leader;
+    const { migrations } = this;
+    const isNonBlocking = (action: GraphAction) =>
+      isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports }, action) ||
+      this.failedProbes.isRetry(action);
+    return executableGraph(graph, { state, facts, reports, migrations, isNonBlocking, input, underWay });
+  }
+
+  /** Returns the current input, without the nodes that cannot take resources at present. */
+  placementView(): ClusterInformation {
+    return engineInput(this.#placementSources());
+  }
+
+  /**
+   * Returns the policy engine input as it would be after a node has failed.
+   * @param proof true to assume that the node was fenced, false to assume that fencing failed
+   */
+  viewWithout(member: string, proof: boolean): ClusterInformation {
+    const members = new Map(this.#context.replica.state.members);
+    const record = members.get(member);
+    if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
+    const reports = this.#leader.reports.without(member);
+    return engineInput({ ...this.#sources(undefined, { members, reports }), stalled: this.stalled });
+  }
+
+  /** Returns the current policy engine input or, given a configuration, the input if that were committed. */
+  view(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): ClusterInformation {
+    return engineInput(this.#sources(configuration, hypothetical));
+  }
+
+  #placementSources(): InputSources {
+    return { ...this.#sources(), beingProbed: this.beingProbed, stalled: this.stalled };
+  }
+
+  #sources(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): InputSources {
+    const { fencing } = this.#leader;
+    const { replica, wallMs } = this.#context;
+    const { state } = replica;
+    const { members, reports } = hypothetical ?? { members: state.members, reports: this.#leader.reports };
+    const facts = configuration
+      ? new ConfigurationFacts(configuration.configuration, undefined, replica.ruleTime)
+      : replica.facts;
+    const hasDevices = configuration
+      ? fencing.enabledBy(configuration.configuration, facts)
+      : fencing.enabled;
+    const haveWatchdog = !hasDevices && fencing.watchdogs.replacesDevices(facts, members);
+    const isFencing = hasDevices || haveWatchdog;
+    const { holders, holdings, stopAll, siteTickets } = state;
+    const retired = configuration
+      ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
+      : state.retired;
+    return {
+      state: {
+        members,
+        holders,
+        holdings,
+        stopAll,
+        retired,
+        siteTickets,
+        configuration: configuration ?? state.configuration,
+      },
+      facts,
+      reports,
+      leader: replica.consensus.self,
+      drained: state.drain.standbyNode,
+      wallMs,
+      fencing: isFencing,
+      haveWatchdog,
+      liveMigration: isFencing || !facts.value('unsafe-recovery'),
+      failedProbes: this.failedProbes,
+      arrivals: this.#leader.arrivals,
+      unfences: (agent) => this.#context.fenceAgents.traitsOf(agent).unfences,
+      utcOffsetSeconds: utcOffsetOf(this.#context),
+    };
+  }
+}

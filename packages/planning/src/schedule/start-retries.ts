@@ -1,0 +1,197 @@
+import type { Log, ReadOnlyNode } from '@holdfast/cluster-state';
+import { type ClusterInformation, holdingSubject, parseDurationMs } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import type { PolicyAnswer } from '../answer/policy-answer.ts';
+import { revisedInput } from '../pipeline.ts';
+import { disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
+
+interface Retry {
+  pauseMs: number;
+  /** Time of the next attempt; undefined while an attempt is in progress or the resource is running. */
+  dueAtMs: number | undefined;
+  /** When a transition last found the resource failed on every eligible node. */
+  seenAtMs: number;
+  /** Whether a retry was made after the current pause. */
+  tried: boolean;
+  /** The nodes from which the resource is banned only because of its failures. */
+  nodes: readonly string[];
+  /** Why the last retry was skipped. */
+  obstacle?: string | undefined;
+}
+
+/** The simulation of one retry: the policy engine computes its effect for each candidate node in turn. */
+interface RetrySimulation {
+  readonly resource: string;
+  readonly input: ClusterInformation;
+  /** The remaining candidate nodes. The first is being simulated. */
+  readonly nodes: string[];
+  readonly harmless: string[];
+  readonly disrupted: Set<string>;
+  token: number;
+}
+
+/** The next retry of a resource, as status reports it. */
+export interface PlannedRetry {
+  readonly inMs: number;
+  readonly nodes: readonly string[];
+  /** Why the last retry was skipped. The next retry is simulated again and may go ahead. */
+  readonly obstacle: string | undefined;
+}
+
+/** The planner functions that start retries use. */
+export interface RetryPlanner {
+  view(): ClusterInformation;
+  /** Starts a policy engine run whose transition is not executed, and returns its token. */
+  compute(input: ClusterInformation): number;
+  clearFailures(resource: string, node: string): void;
+  readonly log: Log;
+}
+
+const MAX_PAUSE_MS = 15 * 60_000;
+/** How long a resource must run beyond its last pause before the backoff is reset, in milliseconds. */
+const STABLE_MS = 60_000;
+
+/**
+ * Implements `start-retry-interval`: retries a resource that has failed on every eligible node, with exponential
+ * backoff. The cause is often external and brief, such as a name server or disk outage, and should not need an
+ * operator. Failures are cleared only on nodes where the policy engine predicts that the start disrupts no other
+ * resource. A new leader restarts the backoff.
+ */
+export class StartRetries {
+  readonly #context: ReadOnlyNode;
+  readonly #planner: RetryPlanner;
+  readonly #retries = new Map<string, Retry>();
+  #simulation: RetrySimulation | undefined;
+
+  constructor(context: ReadOnlyNode, planner: RetryPlanner) {
+    this.#context = context;
+    this.#planner = planner;
+  }
+
+  /** Updates the retries from the newest transition's exhausted resources, and drops any simulation as stale. */
+  update(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
+    const { nowMs } = this.#context;
+    const now = new Map(Object.entries(exhausted));
+    this.#simulation = undefined;
+    for (const [id, retry] of this.#retries) {
+      const nodes = now.get(id);
+      Object.assign(retry, nodes ? { seenAtMs: nowMs, nodes } : { dueAtMs: undefined, obstacle: undefined });
+      if (nowMs > retry.seenAtMs + retry.pauseMs + STABLE_MS) this.#retries.delete(id);
+    }
+    for (const [id, nodes] of now) {
+      const firstMs = this.#firstPauseMs(id);
+      const known = this.#retries.get(id);
+      if (firstMs <= 0) this.#retries.delete(id);
+      if (known?.dueAtMs !== undefined || firstMs <= 0) continue;
+      const pauseMs = known?.tried ? this.#doubled(id, known) : (known?.pauseMs ?? firstMs);
+      this.#retries.set(id, { pauseMs, dueAtMs: nowMs + pauseMs, seenAtMs: nowMs, tried: false, nodes });
+    }
+  }
+
+  /** Returns the next retry of a primitive or of one of its instances, or undefined if none is scheduled. */
+  next(resource: string): PlannedRetry | undefined {
+    const isInstance = (id: string) => holdingSubject(id).resource === resource;
+    const retry =
+      this.#retries.get(resource) ??
+      (this.#context.replica.facts.primitives.get(resource)?.unique
+        ? [...this.#retries].find(([id, { dueAtMs }]) => isInstance(id) && dueAtMs !== undefined)?.[1]
+        : undefined);
+    if (retry?.dueAtMs === undefined) return undefined;
+    const { dueAtMs, nodes, obstacle } = retry;
+    return { inMs: Math.max(0, dueAtMs - this.#context.nowMs), nodes, obstacle };
+  }
+
+  /** Starts simulating a retry that is due. Call only while no transition is being computed or executed. */
+  advance(): void {
+    const { nowMs, autonomy } = this.#context;
+    for (const [resource, retry] of this.#retries) {
+      if (this.#simulation) return;
+      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
+      const nodes = retry.nodes.filter((node) => autonomy.mayRetryStart(resource, node));
+      if (nodes.length === 0) retry.dueAtMs = undefined;
+      else {
+        this.#simulation = {
+          resource,
+          input: this.#planner.view(),
+          nodes,
+          harmless: [],
+          disrupted: new Set(),
+          token: 0,
+        };
+        this.#simulateNext(this.#simulation);
+      }
+    }
+  }
+
+  /**
+   * Handles the result of a simulation. Returns true if failures were cleared.
+   * @param isCurrent false if something has changed since the simulation started
+   */
+  computed(token: number, { graph }: PolicyAnswer, isCurrent: boolean): boolean {
+    const simulation = this.#simulation;
+    if (simulation?.token !== token) return false;
+    const node = simulation.nodes.shift() ?? '';
+    const disrupted = disruptedBy(graph);
+    for (const each of disrupted) simulation.disrupted.add(each);
+    if (disrupted.size === 0 && startsOn(graph, simulation.resource, node)) simulation.harmless.push(node);
+    if (isCurrent && simulation.nodes.length > 0) {
+      this.#simulateNext(simulation);
+      return false;
+    }
+    this.#simulation = undefined;
+    return isCurrent && this.#conclude(simulation);
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = NEVER;
+    // A retry that is already due waits for a transition or simulation to finish, and needs no timer.
+    for (const { dueAtMs = NEVER } of this.#retries.values())
+      if (dueAtMs > this.#context.nowMs) soonestMs = Math.min(soonestMs, dueAtMs);
+    return soonestMs;
+  }
+
+  #simulateNext(simulation: RetrySimulation): void {
+    const { input, resource, nodes } = simulation;
+    simulation.token = this.#planner.compute(
+      revisedInput(input, { cleanup: { resource, nodes: nodesToClear(input, resource, nodes[0] ?? '') } }),
+    );
+  }
+
+  #conclude({ resource, input, harmless, disrupted }: RetrySimulation): boolean {
+    const { nowMs } = this.#context;
+    const retry = this.#retries.get(resource);
+    if (retry === undefined) return false;
+    if (harmless.length === 0) {
+      retry.obstacle =
+        disrupted.size > 0
+          ? `it would stop or move ${[...disrupted].join(', ')}`
+          : 'another condition prevents it from starting';
+      retry.pauseMs = this.#doubled(resource, retry);
+      retry.dueAtMs = nowMs + retry.pauseMs;
+      this.#planner.log(
+        'info',
+        'start-not-retried',
+        `the start of ${resource} was not retried: ${retry.obstacle}`,
+        {
+          resource,
+        },
+      );
+      return false;
+    }
+    Object.assign(retry, { dueAtMs: undefined, tried: true, obstacle: undefined });
+    const text = `${resource} failed on all eligible nodes; retrying on ${harmless.join(', ')}`;
+    this.#planner.log('info', 'start-retried', text, { resource });
+    for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))
+      this.#planner.clearFailures(resource, node);
+    return true;
+  }
+
+  #firstPauseMs(id: string): number {
+    const meta = this.#context.replica.facts.resolved.meta(holdingSubject(id).resource);
+    return parseDurationMs(meta.get('start-retry-interval') ?? '') ?? 0;
+  }
+
+  #doubled(id: string, { pauseMs }: Retry): number {
+    return Math.min(Math.max(MAX_PAUSE_MS, this.#firstPauseMs(id)), 2 * pauseMs);
+  }
+}

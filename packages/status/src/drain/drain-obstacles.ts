@@ -1,0 +1,163 @@
+import type { Drain } from '@holdfast/cluster-state';
+import { isFenceAgent } from '@holdfast/model';
+import {
+  isStoppedOnPurpose,
+  type LostService,
+  type ResourceReport,
+  type StatusReport,
+  type StatusWarning,
+  warningsOf,
+} from '@holdfast/protocol';
+
+/** What the leader knows about the cluster when it decides whether a drain may go on. */
+export interface DrainView {
+  readonly status: Pick<StatusReport, 'nodes' | 'resources' | 'transition' | 'warnings' | 'warningDetails'>;
+  /** The nodes that are shutting down. */
+  readonly leaving: readonly string[];
+  /** Whether the others keep quorum if the node shuts down cleanly. */
+  readonly keepsQuorum: boolean;
+  /** Describes each database replica that runs and has not caught up. */
+  readonly lagging: readonly string[];
+}
+
+/** Warnings that keep every node from being spared. */
+const CLUSTER_WIDE: readonly StatusWarning['code'][] = [
+  'CLUSTER_MAINTENANCE',
+  'CLUSTER_STOPPING',
+  'POLICY_ENGINE_FAILED',
+  'COMMITS_STALLED',
+  'DISK_STALLED',
+  'LINK_STALLED',
+];
+
+/**
+ * Returns why a node cannot be spared now, or undefined if it can.
+ * @param stops the resources that would not run without the node; undefined while that is being computed
+ */
+export function obstacleToBegin(
+  node: string,
+  view: DrainView,
+  stops: readonly LostService[] | undefined,
+): string | undefined {
+  const { status } = view;
+  const obstacle =
+    absenceObstacle(node, view) ??
+    pinnedResource(node, view) ??
+    heldGuest(node, view) ??
+    serviceObstacle(view) ??
+    replicationObstacle(node, view) ??
+    transitionObstacle(view);
+  if (obstacle !== undefined) return obstacle;
+  if (stops === undefined) return 'the forecast is being computed';
+  const devices = new Set(status.resources.filter((each) => !isService(each)).map(({ id }) => id));
+  const lost = stops.find(({ resource }) => !devices.has(resource));
+  if (lost === undefined) return undefined;
+  const effect = lost.unpromoted ? 'would have no promoted instance' : 'would not run';
+  return `${lost.resource} ${effect} without ${node}${lost.reason ? ` (${lost.reason})` : ''}`;
+}
+
+/** Returns why the command may not start yet. Replication is not checked, as the node's own replicas have stopped. */
+export function obstacleToStart(node: string, view: DrainView): string | undefined {
+  const remaining = view.status.resources.find(({ nodes }) => nodes.includes(node));
+  return (
+    absenceObstacle(node, view) ??
+    (remaining && `${remaining.id} is still active on ${node}`) ??
+    serviceObstacle(view) ??
+    transitionObstacle(view)
+  );
+}
+
+/** Returns why the node is not back in service yet, or undefined if the lock may be released. */
+export function obstacleToComplete(drain: Drain, view: DrainView): string | undefined {
+  const { node } = drain;
+  const { nodes, resources } = view.status;
+  const own = nodes.find(({ name }) => name === node);
+  if (own?.state !== 'online' || view.leaving.includes(node)) return `${node} is not online`;
+  // The operator's own standby keeps the instances away on purpose.
+  const expected = new Map(own.standby && !own.standbyOnFail ? [] : drain.resources);
+  const missing = resources.find(
+    (each) =>
+      isWanted(each) && !each.nodes.includes(node) && each.nodes.length < (expected.get(each.id) ?? 0),
+  );
+  return (
+    (missing && `${missing.id} is not running on ${node}`) ??
+    serviceObstacle(view) ??
+    replicationObstacle(node, view) ??
+    transitionObstacle(view)
+  );
+}
+
+/** Returns the services that run on a node, each with its number of instances. */
+export function servicesOn(node: string, { status }: DrainView): Drain['resources'] {
+  return status.resources
+    .filter((each) => isService(each) && each.nodes.includes(node))
+    .map(({ id, nodes }) => [id, nodes.length] as const);
+}
+
+/** Describes a guest that stays on the node until a cleanup, because its live migration has failed. */
+export function heldGuest(node: string, { status }: DrainView): string | undefined {
+  const held = status.resources.find(
+    ({ nodes, liveMigration }) => nodes.includes(node) && liveMigration?.failedTarget !== undefined,
+  );
+  return (
+    held &&
+    `${held.id} could not migrate to ${held.liveMigration?.failedTarget}, and keeps running on ${node}`
+  );
+}
+
+function absenceObstacle(node: string, { status, leaving, keepsQuorum }: DrainView): string | undefined {
+  const warning = warningsOf(status).find(({ code }) => CLUSTER_WIDE.includes(code));
+  if (warning) return quoted(warning);
+  const down = status.nodes.find(({ name, state }) => state !== 'online' || leaving.includes(name));
+  if (down) return `${down.name} is not online`;
+  if (status.nodes.some(({ name, maintenance }) => name === node && maintenance))
+    return `${node} is in maintenance mode`;
+  return keepsQuorum ? undefined : `the other nodes would have no quorum without ${node}`;
+}
+
+function pinnedResource(node: string, { status }: DrainView): string | undefined {
+  const pinned = status.resources.find(
+    ({ nodes, managed, maintenance, copies }) =>
+      nodes.includes(node) &&
+      (maintenance || (copies ? copies.some((each) => each.node === node && each.unmanaged) : !managed)),
+  );
+  return pinned && `${pinned.id} cannot move: it is unmanaged or in maintenance mode`;
+}
+
+function serviceObstacle({ status }: DrainView): string | undefined {
+  const down = status.resources.find((each) => isService(each) && each.sinceMs !== undefined);
+  return down && `${down.id} is not running as configured`;
+}
+
+/** Considers the replicas of all databases, and the warnings about replicated resources that run on the node. */
+function replicationObstacle(node: string, { status, lagging }: DrainView): string | undefined {
+  const here = status.resources.filter(({ nodes }) => nodes.includes(node));
+  const warning = warningsOf(status).find(
+    ({ code, resources, nodes }) =>
+      (code.startsWith('DATABASE_') || code.startsWith('DRBD_')) &&
+      here.some(
+        (each) =>
+          resources.includes(each.id) &&
+          // The last report of a stopped instance, as on a node in standby, grows old without any fault.
+          (nodes.length === 0 || nodes.some((name) => each.nodes.includes(name))),
+      ),
+  );
+  return lagging[0] ?? (warning && quoted(warning));
+}
+
+function transitionObstacle({ status }: DrainView): string | undefined {
+  return status.transition?.state === 'idle' ? undefined : 'a transition is in progress or blocked';
+}
+
+/** Returns the first sentence of a warning, without the advice that follows it. */
+function quoted({ text }: StatusWarning): string {
+  return text.replace(/\.(?: .*)?$/s, '');
+}
+
+function isService({ agent, removed }: ResourceReport): boolean {
+  return !removed && !isFenceAgent(agent);
+}
+
+function isWanted(resource: ResourceReport): boolean {
+  return resource.managed && !isStoppedOnPurpose(resource);
+}

@@ -1,0 +1,67 @@
+import { isMajority } from '@holdfast/consensus';
+import {
+  catchUpProblem,
+  isUnreadableRecord,
+  replicationRecordFromText,
+  replicationRecordName,
+} from '@holdfast/model';
+import type { ResourceReport, StatusReport } from '@holdfast/protocol';
+import { copyReportsOf } from '../database-health.ts';
+import type { LeaderView } from '../leader-view.ts';
+import { afterLeave } from '../quorum-scenario.ts';
+import type { StatusView } from '../status-view.ts';
+import type { DrainView } from './drain-obstacles.ts';
+
+/** Collects what decides whether the drain of a node may go on. */
+export function drainView(
+  context: StatusView,
+  leader: LeaderView,
+  status: StatusReport,
+  node: string,
+): DrainView {
+  const { replica, membership, options } = context;
+  const members = [...replica.state.members.values()];
+  const isReached = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
+  const { voters, present } = afterLeave(
+    {
+      voters: replica.consensus.members.members.voters,
+      present: new Set(
+        status.nodes
+          .filter(({ name, state }) => state === 'online' && isReached(name))
+          .map(({ name }) => name),
+      ),
+      claimants: undefined,
+      nextClaimants: undefined,
+      isFenceable: () => false,
+    },
+    node,
+  );
+  return {
+    status,
+    leaving: members.filter((each) => each.status === 'admitted' && each.leaving).map(({ name }) => name),
+    keepsQuorum: isMajority(voters, (name) => present.has(name)),
+    lagging: status.resources.flatMap((each) => laggingReplicas(context, leader, each)),
+  };
+}
+
+function laggingReplicas(
+  { replica, wallMs }: StatusView,
+  leader: LeaderView,
+  { id, nodes, maintenance, promotionAwaitsTicket }: ResourceReport,
+): string[] {
+  const text = replica.facts.option(replicationRecordName(id));
+  const record = text === undefined ? undefined : replicationRecordFromText(text);
+  if (isUnreadableRecord(text) && !maintenance) return [`the replication record of ${id} is malformed`];
+  // Nothing is monitored in maintenance. Such a database holds up only the nodes on which it runs.
+  if (!record || maintenance) return [];
+  // A standby site has no primary that its replicas could follow.
+  if (promotionAwaitsTicket !== undefined) return [];
+  const reports = copyReportsOf(replica.state, leader.reports, id);
+  return nodes
+    .filter((node) => node !== record.primary)
+    .flatMap((node) => {
+      const report = reports.find((each) => each.node === node);
+      const problem = report ? catchUpProblem(report, record.primary, wallMs) : 'is not ready';
+      return problem === undefined ? [] : [`the replica of ${id} on ${node} ${problem}`];
+    });
+}

@@ -1,0 +1,174 @@
+import type { ReportRegistry } from '@holdfast/cluster-state';
+import {
+  type DrbdFlag,
+  type DrbdState,
+  drbdResources,
+  drbdStateAttribute,
+  drbdStateFromText,
+  drbdSuccessors,
+} from '@holdfast/model';
+import {
+  type LostService,
+  type ResourceReport,
+  type StatusReport,
+  type StatusWarning,
+  statusWarning,
+  type WarningCode,
+  warningFields,
+  warningsOf,
+} from '@holdfast/protocol';
+import type { StatusView } from './status-view.ts';
+
+/** The state of the DRBD devices, which the agent's exit codes do not show. */
+export interface DrbdHealth {
+  readonly warnings: readonly StatusWarning[];
+  /** Per node, the DRBD resources that no other node could promote if that node were lost. */
+  readonly losses: ReadonlyMap<string, readonly LostService[]>;
+}
+
+type Condition = Exclude<DrbdFlag, 'current' | 'peer-current'> | 'unknown';
+/** A warning's code, and the text that follows "DRBD resource NAME". */
+type Message = readonly [code: WarningCode, text: (nodes: string, name: string) => string];
+
+const MESSAGES: Readonly<Record<Condition, Message>> = {
+  'suspended-for-fencing': [
+    'DRBD_SUSPENDED',
+    (nodes) =>
+      `has suspended I/O on ${nodes} until its peer is fenced or reconnects. If fencing fails, power the peer off ` +
+      'and confirm that with "holdfast node confirm". If I/O then stays suspended, see docs/drbd.md.',
+  ],
+  suspended: [
+    'DRBD_SUSPENDED',
+    (nodes, name) => `has suspended I/O on ${nodes}. To see why, run "drbdsetup status ${name}" there.`,
+  ],
+  standalone: [
+    'DRBD_STANDALONE',
+    (nodes, name) =>
+      `is StandAlone on ${nodes} and does not try to reconnect, usually after a DRBD split brain (see docs/drbd.md). ` +
+      `If the kernel log shows none, run "drbdadm connect ${name}" there.`,
+  ],
+  disconnected: [
+    'DRBD_DISCONNECTED',
+    (nodes) =>
+      `is disconnected on ${nodes}: writes are not replicated. Check the peer and the replication link.`,
+  ],
+  resyncing: [
+    'DRBD_RESYNCING',
+    (nodes, name) =>
+      `is resynchronizing on ${nodes}. To see the progress, run "drbdsetup status ${name}" there.`,
+  ],
+  diskless: [
+    'DRBD_DISK_DEGRADED',
+    (nodes, name) => `has no disk on ${nodes}. Repair the disk, then run "drbdadm attach ${name}" there.`,
+  ],
+  inconsistent: [
+    'DRBD_DISK_DEGRADED',
+    (nodes) => `has inconsistent data on ${nodes} until it resynchronizes from an up-to-date peer.`,
+  ],
+  outdated: [
+    'DRBD_DISK_DEGRADED',
+    (nodes) => `may have outdated data on ${nodes} until it connects to an up-to-date peer.`,
+  ],
+  unknown: [
+    'DRBD_STATE_UNKNOWN',
+    (nodes) => `is in an unknown state on ${nodes}. Check that "drbdsetup events2 --now" lists it there.`,
+  ],
+};
+
+/** Conditions that are reported in any case, because they block even a stop. */
+const SUSPENSIONS = ['suspended-for-fencing', 'suspended'] as const;
+/** Conditions that are reported for running instances only. */
+const FAULTS = [
+  'standalone',
+  'disconnected',
+  'resyncing',
+  'diskless',
+  'inconsistent',
+  'outdated',
+  'unknown',
+] as const;
+/** An instance that is starting or stopping is disconnected for a moment without any fault. */
+const RUNNING: ReadonlySet<string> = new Set(['Started', 'Unpromoted', 'Promoting', 'Promoted', 'Demoting']);
+const NO_SUCCESSOR = 'no DRBD secondary is connected and up to date';
+
+/** Derives warnings and failover risks from the DRBD states that the nodes have published. */
+export function drbdHealth(
+  { replica }: StatusView,
+  registry: Pick<ReportRegistry, 'current'>,
+  resources: readonly ResourceReport[],
+): DrbdHealth {
+  const warnings: StatusWarning[] = [];
+  const losses = new Map<string, LostService[]>();
+  for (const [id, name] of drbdResources(replica.state.configuration.configuration)) {
+    const states = new Map<string, DrbdState | undefined>();
+    for (const { name: node, status, incarnation } of replica.state.members.values()) {
+      if (status !== 'admitted') continue;
+      const attributes = registry.current(node, incarnation)?.attributes;
+      states.set(node, drbdStateFromText(attributes?.[drbdStateAttribute(id)]));
+    }
+    for (const [node, state] of states) warnings.push(...suspensionWarnings(id, name, node, state));
+    const copies = resources.find((each) => each.id === id)?.copies ?? [];
+    const running = copies.filter(({ node, role }) => states.has(node) && RUNNING.has(role));
+    const nodes = running.map(({ node }) => node).sort();
+    for (const fault of FAULTS) {
+      const affected = nodes.filter((node) =>
+        fault === 'unknown' ? states.get(node) === undefined : states.get(node)?.includes(fault),
+      );
+      if (affected.length > 0) warnings.push(drbdWarning(fault, id, name, affected));
+    }
+    for (const { node, role } of running) {
+      if (role !== 'Promoted' || drbdSuccessors(node, nodes, (each) => states.get(each)).length > 0) continue;
+      losses.set(node, [
+        ...(losses.get(node) ?? []),
+        { resource: id, unpromoted: true, reason: NO_SUCCESSOR },
+      ]);
+    }
+  }
+  return { warnings, losses };
+}
+
+/** Flags a resource report if one of the warnings says that its I/O is suspended. */
+export function withSuspension(report: ResourceReport, warnings: readonly StatusWarning[]): ResourceReport {
+  const isSuspended = warnings.some(
+    ({ code, resources }) => code === 'DRBD_SUSPENDED' && resources.includes(report.id),
+  );
+  return isSuspended ? { ...report, suspended: true } : report;
+}
+
+/**
+ * Adds this node's own suspended devices to a status. DRBD suspends I/O when it loses its peer, which is just when a
+ * node of a two-node cluster has no leader to report it.
+ */
+export function withOwnSuspensions(
+  status: StatusReport,
+  { replica, options }: StatusView,
+  attributeOf: (name: string) => string | undefined,
+): StatusReport {
+  const own = [...drbdResources(replica.state.configuration.configuration)].flatMap(([id, name]) =>
+    suspensionWarnings(id, name, options.name, drbdStateFromText(attributeOf(drbdStateAttribute(id)))),
+  );
+  if (own.length === 0) return status;
+  const others = warningsOf(status).filter(({ text }) => own.every((each) => each.text !== text));
+  return {
+    ...status,
+    resources: status.resources.map((each) => withSuspension(each, own)),
+    ...warningFields([...own, ...others]),
+  };
+}
+
+function suspensionWarnings(id: string, name: string, node: string, state: DrbdState = []): StatusWarning[] {
+  return SUSPENSIONS.filter((flag) => state.includes(flag)).map((flag) =>
+    drbdWarning(flag, id, name, [node]),
+  );
+}
+
+function drbdWarning(
+  condition: Condition,
+  id: string,
+  name: string,
+  nodes: readonly string[],
+): StatusWarning {
+  const [code, describe] = MESSAGES[condition];
+  const text = `DRBD resource ${name || `of ${id}`} ${describe(nodes.join(' and '), name)}`;
+  return statusWarning(code, text, { resources: [id], nodes });
+}

@@ -1,0 +1,206 @@
+import {
+  isDiskStalled,
+  type ReadOnlyLeader,
+  reachesObjectStore,
+  WITNESS_OBJECT_LEVEL,
+} from '@holdfast/cluster-state';
+import { levelSteps } from '@holdfast/fencing';
+import type { ClusterInformation } from '@holdfast/model';
+import type { PlannerView } from '@holdfast/planning';
+import { NEVER } from '@holdfast/ports';
+import type { LossForecast, LostService } from '@holdfast/protocol';
+import {
+  afterFencing,
+  afterLeave,
+  criticalVotersAfter,
+  keepsQuorumWithout,
+  type QuorumScenario,
+  survivesLossOf,
+} from './quorum-scenario.ts';
+import type { StatusView } from './status-view.ts';
+
+/** How long the cluster state must be stable before a forecast starts, in milliseconds. */
+const QUIET_MS = 500;
+/** Idle time between rounds as a multiple of a round's duration. Limits forecasts to a fifth of one CPU. */
+const IDLE_FACTOR = 4;
+
+/** The leader components that the forecast uses. */
+export interface ForecastSources extends Pick<ReadOnlyLeader, 'reports' | 'fencing' | 'hosts'> {
+  readonly planner: Pick<PlannerView, 'isAtRest' | 'view' | 'viewWithout'>;
+  /** Queries the policy engine. The response arrives through `handleResult` and is never executed. */
+  readonly foresee: (query: { token: number; input: ClusterInformation; lost: string | null }) => void;
+}
+
+/** A sequence of simulations: first of the current cluster, then of the loss of each node. */
+interface Round {
+  readonly fingerprint: string;
+  readonly beganAtMs: number;
+  readonly members: readonly string[];
+  /** Resources that run nowhere even without a loss; undefined until the first simulation has finished. */
+  baseline: ReadonlySet<string> | undefined;
+  readonly losses: LossForecast[];
+  /** Token of the simulation in flight. A simulation that never returns is not retried until something changes. */
+  pendingToken: number | undefined;
+}
+
+/**
+ * Forecasts the effect of losing each node by simulating it in the policy engine while the leader is idle. The result
+ * is cached until something changes.
+ */
+export class LossForecaster {
+  readonly #context: StatusView;
+  readonly #sources: ForecastSources;
+  #round: Round | undefined;
+  #seen = '';
+  #seenAtMs = 0;
+  #idleUntilMs = 0;
+  #token = 0;
+
+  constructor(context: StatusView, sources: ForecastSources) {
+    this.#context = context;
+    this.#sources = sources;
+  }
+
+  /** Returns the forecast for the current state, or undefined while it is incomplete. */
+  latest(): readonly LossForecast[] | undefined {
+    const round = this.#round;
+    if (round === undefined || round.fingerprint !== this.#fingerprint()) return undefined;
+    return round.baseline !== undefined && round.losses.length === round.members.length
+      ? round.losses
+      : undefined;
+  }
+
+  advance(): void {
+    const { nowMs } = this.#context;
+    const present = this.#fingerprint();
+    if (present !== this.#seen) {
+      this.#seen = present;
+      this.#seenAtMs = nowMs;
+    }
+    if (!this.#sources.planner.isAtRest || nowMs < this.#seenAtMs + QUIET_MS) return;
+    if (this.#round?.fingerprint !== present) {
+      if (nowMs < this.#idleUntilMs) return;
+      const members = this.#inContact();
+      this.#round = {
+        fingerprint: present,
+        beganAtMs: nowMs,
+        members,
+        baseline: undefined,
+        losses: [],
+        pendingToken: undefined,
+      };
+    }
+    if (this.#round.pendingToken === undefined) this.#simulateNext(this.#round);
+  }
+
+  nextDeadlineMs(): number {
+    const dueMs = Math.max(this.#seenAtMs + QUIET_MS, this.#idleUntilMs);
+    return this.#round?.fingerprint === this.#seen || dueMs <= this.#context.nowMs ? NEVER : dueMs;
+  }
+
+  /** Records a simulation's result. `idle` lists the resources that would run nowhere, or only unpromoted. */
+  handleResult(token: number, idle: readonly LostService[]): void {
+    const round = this.#round;
+    if (round?.pendingToken !== token) return;
+    round.pendingToken = undefined;
+    const { nowMs } = this.#context;
+    this.#idleUntilMs = nowMs + IDLE_FACTOR * (nowMs - round.beganAtMs);
+    if (round.baseline === undefined) round.baseline = new Set(idle.map(keyOf));
+    else {
+      const { baseline } = round;
+      const stops = idle.filter((each) => !baseline.has(keyOf(each)) && !baseline.has(each.resource));
+      round.losses.push({ ...this.#recoverability(round), stops });
+    }
+  }
+
+  #simulateNext(round: Round): void {
+    const { baseline, losses, members } = round;
+    if (baseline !== undefined && losses.length === members.length) return;
+    const { planner } = this.#sources;
+    const token = ++this.#token;
+    const lost = baseline === undefined ? null : (members[losses.length] ?? null);
+    const { quorum, proof } = this.#recoverability(round);
+    const input = lost === null ? planner.view() : planner.viewWithout(lost, proof && quorum);
+    round.pendingToken = token;
+    this.#sources.foresee({ token, input, lost });
+  }
+
+  /** Returns whether quorum and fencing would be available after the loss of the round's next node. */
+  #recoverability({ members, losses }: Round): Omit<LossForecast, 'stops'> {
+    const member = members[losses.length] ?? '';
+    const { replica } = this.#context;
+    const now = this.#quorumScenario();
+    const others = new Set(this.#inContact().filter((name) => name !== member));
+    const watched = replica.state.members.get(member)?.watchdogMs ?? null;
+    const isTimed = watched !== null || replica.facts.value('unsafe-recovery');
+    const left = criticalVotersAfter(now, afterLeave(now, member));
+    const fenced = criticalVotersAfter(now, afterFencing(now, member));
+    return {
+      member,
+      quorum: survivesLossOf(now, member),
+      proof: this.#isFenceable(member, others) || (isTimed && keepsQuorumWithout(now, member)),
+      ...(left.length + fenced.length === 0 ? {} : { binds: { left, fenced } }),
+    };
+  }
+
+  #quorumScenario(): QuorumScenario {
+    const { replica, witnessObjects } = this.#context;
+    const { voters, object } = replica.consensus.members.members;
+    const store = replica.facts.option('witness-object');
+    const isUsable =
+      store && replica.state.featureLevel >= WITNESS_OBJECT_LEVEL && !witnessObjects.problemOf(store);
+    return {
+      voters,
+      present: new Set(this.#writing()),
+      claimants: object === undefined ? undefined : new Set(this.#reachingStore()),
+      nextClaimants: isUsable ? new Set(voters.map(({ name }) => name)) : undefined,
+      isFenceable: (member, by) => this.#isFenceable(member, by),
+    };
+  }
+
+  /** Returns true if the nodes in `by` reach every device of at least one of the node's fencing levels. */
+  #isFenceable(member: string, by: ReadonlySet<string>): boolean {
+    const { fencing, hosts } = this.#sources;
+    return fencing.levelsAgainst(member).some((level) => {
+      const steps = levelSteps(level, 'reboot');
+      return (
+        steps.length > 0 && steps.every((step) => hosts.reaching(step, member).some((name) => by.has(name)))
+      );
+    });
+  }
+
+  #inContact(): string[] {
+    const { replica, membership, options } = this.#context;
+    return [...replica.state.members.values()]
+      .filter(({ name, status }) => {
+        return status === 'admitted' && (name === options.name || membership.stateOf(name) === 'alive');
+      })
+      .map(({ name }) => name);
+  }
+
+  /** Returns the nodes that could help to commit a recovery. */
+  #writing(): string[] {
+    return this.#inContact().filter((name) => !isDiskStalled(this.#context, name));
+  }
+
+  /** Returns a fingerprint of everything that the forecast depends on. */
+  #fingerprint(): string {
+    const { state } = this.#context.replica;
+    const { reports, hosts } = this.#sources;
+    const versions = [state.configIndex, state.memberVersion, reports.planVersion, hosts.health.version];
+    return [...versions, ...this.#inContact(), '', ...this.#writing(), ...this.#reachingStore()].join(' ');
+  }
+
+  /** Returns the voters that could create the witness object. */
+  #reachingStore(): string[] {
+    const { voters, object } = this.#context.replica.consensus.members.members;
+    if (object === undefined) return [];
+    return voters
+      .map(({ name }) => name)
+      .filter((name) => reachesObjectStore(this.#context.replica.state, name));
+  }
+}
+
+function keyOf({ resource, unpromoted }: LostService): string {
+  return unpromoted ? `${resource} promoted` : resource;
+}

@@ -1,0 +1,62 @@
+import type { OwnRecords } from '@holdfast/cluster-state';
+import { holdingSubject } from '@holdfast/model';
+import { ownView, partOf } from '@holdfast/planning';
+import { readCluster } from '@holdfast/policy-engine';
+import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
+import { joinBundles } from './joined-bundles.ts';
+import { reportResources } from './resource-reports.ts';
+import { byResource } from './resource-state-cache.ts';
+import type { StatusView } from './status-view.ts';
+
+/**
+ * Returns resource reports from this node's own histories, interpreted as a leader would. The location of resources
+ * that are not active here is reported as unknown.
+ */
+export function ownResources(context: StatusView, operations: OwnRecords): ResourceReport[] {
+  const { facts } = context.replica;
+  const view = ownView(context, operations);
+  const ids = new Set([...operations.slots.all()].map(({ id }) => holdingSubject(id).resource));
+  const readOptions = { definitions: view.configuration };
+  const reports = reportResources({
+    primitives: facts.primitives,
+    bundles: view.configuration.resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
+    found: byResource(readCluster(partOf(view, ids), readOptions).instances),
+    held: new Set(),
+    away: new Set(),
+    unreported: new Map(
+      operations.slots.possiblyActive().map((id) => [holdingSubject(id).resource, [context.options.name]]),
+    ),
+    refused: new Map(),
+    unusable: new Map(),
+    waits: new Map(),
+    nextRetry: () => undefined,
+    reasons: {},
+    postponed: new Map(),
+  });
+  return joinBundles(context, reports.map(unknownUnlessActive)).map(unknownUnlessActive);
+}
+
+function unknownUnlessActive(report: ResourceReport): ResourceReport {
+  return report.nodes.length > 0 ? report : { ...report, role: 'Unknown', reason: 'this node has no quorum' };
+}
+
+/** Adds the instances of the last leader report that are on other nodes, unless those nodes are known to be down. */
+export function withLastSeen(
+  resources: readonly ResourceReport[],
+  { nodes, answeredBy }: StatusReport,
+  received: StatusReport | undefined,
+): ResourceReport[] {
+  const others = new Set(
+    nodes.flatMap(({ name, state }) =>
+      name === answeredBy || state === 'fenced' || state === 'offline' ? [] : [name],
+    ),
+  );
+  const earlier = received?.resources ?? [];
+  const reported = new Map([...earlier, ...withBundlesSplit(earlier)].map(({ id, copies }) => [id, copies]));
+  const extended = (each: ResourceReport): ResourceReport => {
+    const lastSeen = reported.get(each.id)?.filter(({ node }) => others.has(node)) ?? [];
+    if (lastSeen.length === 0) return each;
+    return { ...each, lastSeen, ...(each.parts && { parts: each.parts.map(extended) }) };
+  };
+  return resources.map(extended);
+}

@@ -1,0 +1,255 @@
+import {
+  assessOwnership,
+  hasArrived,
+  openMigrations,
+  possiblyActiveOn,
+  type ReplicatedState,
+  whyUnusable,
+} from '@holdfast/cluster-state';
+import { bundleOfPart, type GraphAction, holdingSubject } from '@holdfast/model';
+import {
+  blockedByFormerNames,
+  heldBy,
+  inertPrimitives,
+  type PlannedRetry,
+  type PolicyAnswer,
+} from '@holdfast/planning';
+import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
+import type { LostService, ResourceReport } from '@holdfast/protocol';
+import { executingNode } from '@holdfast/transition';
+import type { LeaderView } from './leader-view.ts';
+import type { InstancesByResource } from './resource-state-cache.ts';
+import type { StatusView } from './status-view.ts';
+
+/** The inputs for the resource reports, keyed by primitive id. */
+export interface ResourceFacts {
+  readonly primitives: ReadonlyMap<string, { readonly parents: readonly string[] }>;
+  /** Ids of the bundles, whose containers are not primitives in the configuration. */
+  readonly bundles: readonly string[];
+  readonly found: InstancesByResource;
+  /** Resources that may still be running on a lost node. */
+  readonly held: ReadonlySet<string>;
+  /** Resources that keep running on a node that left in maintenance. */
+  readonly away: ReadonlySet<string>;
+  /** Per resource, the nodes on which it may be active although it is not reported as active there. @default none */
+  readonly unreported?: ReadonlyMap<string, readonly string[]>;
+  /** Starts that the start gate refused, with the reason. */
+  readonly refused: ReadonlyMap<string, string>;
+  /** Resources that an absent node may run under another name. @default none */
+  readonly renamed?: ReadonlySet<string>;
+  /** Instances whose live migration has started and is not complete. @default none */
+  readonly migrating?: ReadonlySet<string>;
+  /** Resources that never ran and cannot run, with the agent's reason. */
+  readonly unusable: ReadonlyMap<string, string>;
+  /** Per primitive whose start is waiting, a description of what it waits for. */
+  readonly waits: ReadonlyMap<string, string>;
+  /** Returns the next automatic retry of a resource, or undefined if there is none. */
+  readonly nextRetry: (resource: string) => PlannedRetry | undefined;
+  /** Why each resource is stopped or blocked, according to the last transition. */
+  readonly reasons: Readonly<Record<string, string>>;
+  /** For the `reasons` that list every node: their text split by node, and the remedy. @default none */
+  readonly unplaced?: PolicyAnswer['unplaced'];
+  /** Instances of globally-unique clones. @default none */
+  readonly uniqueInstances?: readonly string[];
+  /** Postponed moves and restarts of running resources, with what they wait for. */
+  readonly postponed: ReadonlyMap<string, string>;
+}
+
+/** Returns the leader's report on each resource. */
+export function resourceReports({ replica }: StatusView, leadership: LeaderView): ResourceReport[] {
+  const { kept, retries } = leadership.planner;
+  const { resources } = replica.state.configuration.configuration;
+  const renamed = blockedByFormerNames(replica.state, replica.facts, ['left', 'lost']);
+  const inert = new Map(inertPrimitives(replica.state.configuration.configuration));
+  const unplaced = Object.entries(kept[0]?.answer.unplaced ?? {}).filter(([id]) => !inert.has(id));
+  return reportResources({
+    primitives: replica.facts.primitives,
+    bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
+    found: leadership.reading.latest().instances,
+    held: heldBy(replica.state, replica.facts, 'lost'),
+    away: heldBy(replica.state, replica.facts, 'left'),
+    unreported: unreportedInstances(replica, leadership),
+    refused: new Map([...leadership.current.refused, ...renamed]),
+    renamed: new Set(renamed.keys()),
+    migrating: migratingInstances(replica.state, leadership.reports),
+    unusable: unusableResources(replica.state, leadership.reports),
+    waits: startsThatWait(leadership.current.waits()),
+    nextRetry: (resource) => retries.next(resource),
+    reasons: { ...kept[0]?.answer.reasons, ...Object.fromEntries(inert) },
+    unplaced: Object.fromEntries(unplaced),
+    uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
+    postponed: postponedMoves(replica.state, kept[0]?.answer),
+  });
+}
+
+function unreportedInstances(
+  { state, facts }: StatusView['replica'],
+  { reports, reading }: LeaderView,
+): Map<string, string[]> {
+  const { instances } = reading.latest();
+  const found = new Map<string, string[]>();
+  for (const { name, status, incarnation } of state.members.values()) {
+    const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
+    for (const holding of possiblyActiveOn(state, facts, name)) {
+      const { resource } = holdingSubject(holding);
+      if (instances.get(resource)?.some(({ node }) => node === name)) continue;
+      if (entry && assessOwnership(entry, holding) === 'released') continue;
+      const nodes = found.get(resource) ?? [];
+      if (!nodes.includes(name)) found.set(resource, [...nodes, name]);
+    }
+  }
+  return found;
+}
+
+function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const [action, awaited] of waits) {
+    if (action.operation !== 'start' || action.resource === undefined) continue;
+    found.set(holdingSubject(action.resource.id).resource, `waits for ${describeAction(awaited)}`);
+  }
+  return found;
+}
+
+/** Describes the moves and restarts that the last transition postpones until pending fencing has finished. */
+function postponedMoves({ members }: ReplicatedState, answer: PolicyAnswer | undefined): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const [resource, { plan, fencing }] of Object.entries(answer?.postponed ?? {})) {
+    const open = fencing.filter((name) => members.get(name)?.status !== 'fenced');
+    if (open.length > 0) found.set(resource, `${plan} waits for the fencing of ${open.join(', ')}`);
+  }
+  return found;
+}
+
+function describeAction(action: GraphAction): string {
+  const { operation, resource, attributes } = action;
+  const node = executingNode(action);
+  if (operation === 'stonith') return `the fencing of ${node}`;
+  const what = operation === 'monitor' && (attributes.CRM_meta_interval ?? '0') === '0' ? 'probe' : operation;
+  return resource === undefined ? `${what} on ${node}` : `the ${what} of ${resource.id} on ${node}`;
+}
+
+function migratingInstances(state: ReplicatedState, registry: LeaderView['reports']): Set<string> {
+  const found = new Set<string>();
+  for (const [instance, { node, from }] of openMigrations(state)) {
+    const [target, source] = [node, from.node].map((name) => registry.get(name)?.histories.get(instance));
+    const hasBegun = source?.operations.some(({ operation }) => operation === 'migrate_to') ?? false;
+    if (hasBegun && !(target && hasArrived(target))) found.add(instance);
+  }
+  return found;
+}
+
+function unusableResources(state: ReplicatedState, registry: LeaderView['reports']): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const member of state.members.values()) {
+    const entry = registry.current(member.name, member.incarnation);
+    if (member.status !== 'admitted' || !entry) continue;
+    for (const history of entry.histories.values()) {
+      const why = whyUnusable(state, member, entry, history);
+      if (why !== undefined) found.set(holdingSubject(history.id).resource, why);
+    }
+  }
+  return found;
+}
+
+/** Builds the resource reports: the state that the policy engine found, and why a resource is not running. */
+export function reportResources(facts: ResourceFacts): ResourceReport[] {
+  const { primitives, found } = facts;
+  const unique = new Set(facts.uniqueInstances);
+  const reports = [...primitives].map(([id, { parents }]) => {
+    const instances = (found.get(id) ?? []).map((each) =>
+      each.pending === null && !each.failed && facts.migrating?.has(each.id)
+        ? { ...each, pending: 'migrate_from' }
+        : each,
+    );
+    const report = explained(reportOf(id, parents, instances), facts);
+    const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts);
+    return missing.length === 0 ? report : { ...report, missing };
+  });
+  for (const [id, instances] of found) {
+    if (primitives.has(id)) continue;
+    const isActive = instances.some(({ node }) => node !== null);
+    const bundle = bundleOfPart(id);
+    if (bundle !== undefined && facts.bundles.includes(bundle)) {
+      if (isActive || instances.some(({ removed }) => !removed))
+        reports.push(explained(reportOf(id, [bundle], instances), facts));
+      continue;
+    }
+    if (!isActive) continue;
+    const report = reportOf(id, [], instances);
+    if (facts.bundles.some((each) => id.startsWith(`${each}-`))) reports.push(report);
+    else reports.push({ ...report, removed: true, reason: whyStillThere(report) });
+  }
+  return reports;
+}
+
+/** Returns the unique clone instances that should run but do not. No other instance does their work. */
+function missingOf(
+  instances: readonly InstanceState[],
+  unique: ReadonlySet<string>,
+  facts: ResourceFacts,
+): LostService[] {
+  return instances
+    .filter(({ id, node, disabled, removed }) => unique.has(id) && node === null && !disabled && !removed)
+    .map(({ id }) => ({ resource: id, ...plannedReason(id, facts) }));
+}
+
+function whyStillThere({ managed }: ResourceReport): string {
+  if (managed) return 'it was deleted and is being stopped';
+  return 'it was deleted, and will be stopped once it is managed again';
+}
+
+function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
+  const { id, role } = report;
+  const { held, away, refused } = facts;
+  const mayRunOn = facts.unreported?.get(id)?.filter((node) => !report.nodes.includes(node)) ?? [];
+  const isHeld = held.has(id);
+  const isRenamed = facts.renamed?.has(id) === true;
+  const isAway = away.has(id) && !isRenamed;
+  const unusable = role === 'Stopped' ? facts.unusable.get(id) : undefined;
+  const blocked = report.blocked || isHeld || refused.has(id) || unusable !== undefined;
+  const absent = isHeld
+    ? 'it may still be running on a lost node that has not been fenced'
+    : isAway
+      ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
+      : undefined;
+  const why = (): Reason => {
+    const reason = absent ?? refused.get(id) ?? unusable;
+    if (reason !== undefined) return { reason };
+    const waits = facts.waits.get(id);
+    if (waits !== undefined) return { reason: waits, reasonParts: { waiting: true } };
+    return plannedReason(id, facts, facts.nextRetry(id));
+  };
+  return {
+    ...report,
+    // Report the resource as managed if the cluster, not an operator, unmanaged it because of an absent node.
+    managed: report.managed || isHeld || isRenamed,
+    failed: report.failed || unusable !== undefined,
+    blocked,
+    ...(mayRunOn.length > 0 ? { mayRunOn } : {}),
+    ...(role === 'Stopped' || blocked || isAway ? why() : { reason: facts.postponed.get(id) ?? null }),
+  };
+}
+
+type Reason = Pick<LostService, 'reason' | 'reasonParts'>;
+
+/** The policy engine's reason why a resource does not run. The next retry is named before the remedy. */
+function plannedReason(id: string, { reasons, unplaced }: ResourceFacts, next?: PlannedRetry): Reason {
+  const reason = reasons[id];
+  if (reason === undefined) return {};
+  const { remedy = '', ...parts } = unplaced?.[id] ?? {};
+  if (next === undefined) return unplaced?.[id] ? { reason, reasonParts: parts } : { reason };
+  const retry =
+    next.obstacle === undefined
+      ? `next retry in ${Math.ceil(next.inMs / 1000)} s on ${next.nodes.join(', ')}`
+      : `not retried automatically while ${next.obstacle}`;
+  const cause = reason.slice(0, reason.length - remedy.length);
+  return { reason: `${cause} (${retry})${remedy}`, reasonParts: { ...parts, retry } };
+}
+
+function reportOf(
+  id: string,
+  parents: readonly string[],
+  instances: readonly InstanceState[],
+): ResourceReport {
+  return { ...summarizeResource(id, parents, instances), reason: null };
+}

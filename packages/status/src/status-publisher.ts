@@ -1,0 +1,197 @@
+import type { OwnRecords } from '@holdfast/cluster-state';
+import { NEVER } from '@holdfast/ports';
+import { isOutdated, lacksMajority, type StatusReport, warningFields, warningsOf } from '@holdfast/protocol';
+import { withOwnSuspensions } from './drbd-health.ts';
+import type { LeaderView } from './leader-view.ts';
+import type { NewestReport } from './newest-report.ts';
+import { ownResources, withLastSeen } from './own-resources.ts';
+import { statusReport, unknownResources } from './status-report.ts';
+import type { StatusView } from './status-view.ts';
+import { stalledStatusWarnings } from './vote-warnings.ts';
+
+/** Gossip topic on which the leader publishes the status. */
+export const STATUS_TOPIC = 'status';
+/** Debounce interval for changes, in milliseconds. Reports are also at least `MIN_INTERVAL_MS` apart. */
+const DEBOUNCE_MS = 50;
+const MIN_INTERVAL_MS = 250;
+/**
+ * Maximum share of the leader's time spent on building reports, which is slow in a large cluster or on a busy host. The
+ * share is exceeded if reports would otherwise be older than `MAX_AGE_PER_RESOURCE_MS` per resource.
+ */
+const MAX_TIME_SHARE = 1 / 20;
+const MAX_AGE_PER_RESOURCE_MS = 5;
+/** Interval at which an unchanged status is published again, so that its age stays small. Milliseconds. */
+const REPEAT_MS = 5000;
+
+/** The components from which a node's status is built. */
+export interface StatusSources {
+  readonly leaderRole: { readonly leadership: LeaderView | undefined };
+  readonly own: OwnRecords;
+  readonly newest: NewestReport;
+  /** The number of the current step, and whether it has a message for another node. */
+  readonly progress: { readonly step: number; readonly hasMessages: boolean };
+  /** Gossips a report to the other nodes. */
+  readonly publish: (report: StatusReport) => void;
+}
+
+/** Publishes the status on the leader, and serves the newest received status on the other nodes. */
+export class StatusPublisher {
+  readonly #context: StatusView;
+  readonly #sources: StatusSources;
+  #dueMs = NEVER;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #intervalMs = MIN_INTERVAL_MS;
+  /** The step in which the last report was built. Cleared once the next step has measured how long that took. */
+  #builtInStep: number | undefined;
+  /** The step in which a report was deferred in favour of other outgoing messages. */
+  #deferredInStep: number | undefined;
+  #index = -1;
+  #unreached = 0;
+  #resources = 0;
+  /** The leader's applied index when it last responded to a request from this node. */
+  #answeredIndex = 0;
+
+  constructor(context: StatusView, sources: StatusSources) {
+    this.#context = context;
+    this.#sources = sources;
+  }
+
+  receiveGossip(topic: string, payload: unknown): void {
+    const report = payload as StatusReport | null;
+    if (topic !== STATUS_TOPIC || typeof report?.term !== 'number' || !Array.isArray(report.nodes)) return;
+    const known = this.#sources.newest.report;
+    if (known && isOutdated(report, known)) return;
+    this.#sources.newest.keep(report, this.#context.nowMs);
+  }
+
+  noteLeaderIndex(appliedIndex: number): void {
+    this.#answeredIndex = Math.max(this.#answeredIndex, appliedIndex);
+  }
+
+  /** Schedules a status report because something has changed. */
+  markChanged(): void {
+    this.#dueMs = Math.min(
+      this.#dueMs,
+      Math.max(this.#context.nowMs + DEBOUNCE_MS, this.#lastMs + this.#intervalMs),
+    );
+  }
+
+  /** Returns the cluster status: freshly built on the leader, and the newest known one on other nodes. */
+  now(): StatusReport {
+    const { leadership } = this.#sources.leaderRole;
+    const isBuiltHere = leadership && !leadership.reading.awaitsFirstTransition;
+    return this.#withOwnSuspensions(isBuiltHere ? statusReport(this.#context, leadership) : this.latest());
+  }
+
+  /** Like `now`, for queries about this node. Without a complete leader report, resources come from local histories. */
+  ofSelf(): StatusReport {
+    const status = this.now();
+    // Until its first transition, a new leader may lack this node's report and so know of no resources here.
+    const isIncomplete = status.transition?.id === `${status.term}.0`;
+    if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
+    return this.#withOwnSuspensions({ ...status, resources: this.#ownResources() });
+  }
+
+  #withOwnSuspensions(status: StatusReport): StatusReport {
+    const suspended = () =>
+      withOwnSuspensions(status, this.#context, (name) => this.#sources.own.attributes.get(name));
+    return this.#context.boundaries.attempt('the local status of DRBD', suspended) ?? status;
+  }
+
+  #ownResources(): StatusReport['resources'] {
+    const context = this.#context;
+    const read = () => ownResources(context, this.#sources.own);
+    return context.boundaries.attempt('the status of local resources', read) ?? unknownResources(context);
+  }
+
+  /** Returns the newest received status with its age or, without a majority, this node's local knowledge. */
+  latest(): StatusReport {
+    const context = this.#context;
+    const newest = this.#sources.newest;
+    const received = newest.report;
+    const own = statusReport(context, undefined);
+    const ageMs = newest.ageMs(context.nowMs);
+    if (lacksMajority(own)) {
+      const { appliedIndex } = received ?? own;
+      const resources = withLastSeen(this.#ownResources(), own, received);
+      return { ...own, ageMs, appliedIndex, resources };
+    }
+    if (!received || received.term < own.term) return own;
+    // The leadership moves away from a one-way path, so the leader does not know of it.
+    const paths = warningsOf(own).filter(({ code }) => code === 'ONE_WAY_LINK');
+    paths.push(...stalledStatusWarnings(context, ageMs));
+    return {
+      ...received,
+      ...(paths.length > 0 ? warningFields([...warningsOf(received), ...paths]) : {}),
+      answeredBy: context.options.name,
+      leader: own.leader,
+      quorate: own.quorate,
+      votes: own.votes,
+      ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing } : {}),
+      // Use this node's own warnings if the leader is gone or lacked votes, as the leader's reflect its own point of
+      // view.
+      ...(own.leader === null || !received.quorate ? warningFields(warningsOf(own)) : {}),
+      transition: this.#transitionOf(received),
+      ageMs,
+    };
+  }
+
+  /** Shows `computing` if the report predates a change made via this node, so the change does not seem done. */
+  #transitionOf({ transition, appliedIndex }: StatusReport): StatusReport['transition'] {
+    const isOlder = appliedIndex < this.#answeredIndex;
+    return transition && isOlder ? { ...transition, state: 'computing' } : transition;
+  }
+
+  advance(): void {
+    const { leadership } = this.#sources.leaderRole;
+    if (!leadership) {
+      // Reset the timers: the last build can no longer be measured, and no report is due until this node leads again.
+      this.#builtInStep = undefined;
+      this.#dueMs = NEVER;
+      this.#index = -1;
+      return;
+    }
+    const { nowMs, replica } = this.#context;
+    const { progress, publish } = this.#sources;
+    // The log does not record that a node has fallen silent, or is back.
+    const { unreached } = this.#context.membership;
+    if (replica.appliedIndex !== this.#index || unreached !== this.#unreached) {
+      this.#index = replica.appliedIndex;
+      this.#unreached = unreached;
+      this.markChanged();
+    }
+    const { step } = progress;
+    if (this.#builtInStep !== undefined && this.#builtInStep !== step) this.#measure();
+    if (nowMs < this.#dueMs) return;
+    // Let heartbeats and leases go out first. The report is built in the next step, which follows at once.
+    if (progress.hasMessages && (this.#deferredInStep ?? step) === step) {
+      this.#deferredInStep = step;
+      return;
+    }
+    this.#deferredInStep = undefined;
+    if (leadership.reading.awaitsFirstTransition) {
+      this.#dueMs = nowMs + MIN_INTERVAL_MS;
+      return;
+    }
+    this.#lastMs = nowMs;
+    this.#dueMs = nowMs + REPEAT_MS;
+    const payload = statusReport(this.#context, leadership);
+    this.#resources = payload.resources.length;
+    this.#builtInStep = step;
+    this.#sources.newest.keep(payload, nowMs);
+    publish(payload);
+  }
+
+  nextDeadlineMs(): number {
+    if (!this.#sources.leaderRole.leadership) return NEVER;
+    return this.#builtInStep === undefined ? this.#dueMs : this.#lastMs;
+  }
+
+  #measure(): void {
+    this.#builtInStep = undefined;
+    const tookMs = this.#context.nowMs - this.#lastMs;
+    const longestMs = Math.min(this.#resources * MAX_AGE_PER_RESOURCE_MS, REPEAT_MS);
+    this.#intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(tookMs / MAX_TIME_SHARE, longestMs));
+    this.#dueMs = Math.max(this.#dueMs, this.#lastMs + this.#intervalMs);
+  }
+}

@@ -1,0 +1,421 @@
+import {
+  isDiskStalled,
+  isMerelyExpired,
+  isVotePresent,
+  linkStalledSinceMs,
+  RUNNING_TWICE,
+  stalledAtMs,
+  unwrittenSinceMs,
+} from '@holdfast/cluster-state';
+import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
+import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
+import { neverJoined } from '@holdfast/planning';
+import type { NodeModes } from '@holdfast/policy-engine';
+import {
+  type NodeReport,
+  type ResourceReport,
+  type StatusReport,
+  type StatusWarning,
+  statusWarning,
+  warningFields,
+  warningsOf,
+} from '@holdfast/protocol';
+import { clockWarnings } from './clock-warnings.ts';
+import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
+import { dlmWarnings } from './dlm-warnings.ts';
+import { drbdHealth, withSuspension } from './drbd-health.ts';
+import { failureReports } from './failure-reports.ts';
+import { joinBundles } from './joined-bundles.ts';
+import { laggardsOf } from './laggards.ts';
+import type { LeaderView } from './leader-view.ts';
+import { withLiveMigration } from './migration-reports.ts';
+import { missingPromotions } from './missing-promotions.ts';
+import { plannedWorkWarnings } from './planned-work-warnings.ts';
+import { resourceReports } from './resource-reports.ts';
+import type { StatusView } from './status-view.ts';
+import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
+import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
+import {
+  fencingWarnings,
+  isStoppingAll,
+  pathWarnings,
+  stalledLinkWarning,
+  tieFencings,
+  voteWarnings,
+} from './vote-warnings.ts';
+import { witnessObjectWarnings } from './witness-object-warnings.ts';
+
+const WARNING_DETAILS_LEVEL = 7;
+
+/**
+ * Builds the cluster status: in full on the leader, on a follower only from the replicated state and heartbeats. An
+ * exception costs as little as possible, because agents and load balancers act on the status.
+ */
+export function statusReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
+  const { boundaries } = context;
+  const part = leadership ? 'the cluster status' : 'the local status';
+  const report =
+    boundaries.attempt(part, () => fullReport(context, leadership)) ??
+    ({
+      ...outline(context, new Map()),
+      resources: unknownResources(context),
+      ageMs: leadership ? 0 : null,
+    } as const);
+  const failures = boundaries.warnings();
+  const shown =
+    failures.length === 0 ? report : { ...report, ...warningFields([...warningsOf(report), ...failures]) };
+  // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.
+  if (!leadership || context.replica.state.featureLevel >= WARNING_DETAILS_LEVEL) return shown;
+  const { warningDetails: _, ...withoutDetails } = shown;
+  return withoutDetails;
+}
+
+/** Returns the part of the status that needs neither the policy engine nor anything that agents have reported. */
+function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>): StatusReport {
+  const { options, replica } = context;
+  const { consensus, state } = replica;
+  const { voters, object } = consensus.members.members;
+  const isHere = (name: string) => isVotePresent(context, name);
+  return {
+    cluster: {
+      name: options.clusterName,
+      uuid: options.clusterUuid,
+      ...(state.recovery ? { recovery: state.recovery } : {}),
+    },
+    answeredBy: options.name,
+    leader: consensus.leader ?? null,
+    term: consensus.term,
+    quorate: consensus.leader !== undefined && isMajority(voters, isHere),
+    votes: {
+      total: totalWeight(voters),
+      present: weightOf(voters, isHere),
+      needed: majorityWeight(voters),
+      ...(object === undefined ? {} : { object: object.store }),
+    },
+    appliedIndex: replica.appliedIndex,
+    ageMs: null,
+    timing: {
+      toleranceMs: state.timing.toleranceMs,
+      detectionMs: state.timing.detection?.timeoutMs ?? context.timing.detectionMs,
+      isOverridden: state.timing.detection !== undefined,
+    },
+    nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
+    resources: [],
+    fencing: {
+      configured: context.fenceSetup.enabled,
+      unsafe: replica.facts.value('unsafe-recovery'),
+      pending: [],
+      history: [],
+    },
+    failures: [],
+    transition: null,
+    ...warningFields([]),
+  };
+}
+
+/** Returns the configured resources, for a status that cannot say anything about them. */
+export function unknownResources({ replica }: StatusView): ResourceReport[] {
+  return [...replica.facts.primitives].map(([id, { primitive, parents }]) => ({
+    id,
+    parents,
+    agent: [primitive.class, primitive.provider, primitive.type].filter(Boolean).join(':'),
+    role: 'Unknown',
+    nodes: [],
+    managed: true,
+    disabled: false,
+    failed: false,
+    blocked: false,
+    reason: 'its state could not be determined because of an internal error',
+  }));
+}
+
+function fullReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
+  const { replica, boundaries } = context;
+  const base = outline(context, leadership?.reading.latest().nodes ?? new Map());
+  const paths = leadership ? pathWarnings(context) : [];
+  // The forecast assumes a policy engine that works, and survivors that reach each other.
+  const forecast =
+    leadership?.planner.problem === undefined && paths.length === 0 ? leadership?.losses.latest() : undefined;
+  const unreached = leadership?.hosts.health.unreached() ?? [];
+  const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
+  const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
+  const resources = leadership
+    ? withLiveMigration(resourceReports(context, leadership), context, leadership)
+    : [];
+  const databases =
+    leadership &&
+    boundaries.attempt('the status of databases', () =>
+      databaseHealth(context, leadership.reports, resources),
+    );
+  const drbd =
+    leadership &&
+    boundaries.attempt('the status of DRBD', () => drbdHealth(context, leadership.reports, resources));
+  const isUnheard = ({ name, state }: NodeReport) =>
+    state === 'unknown' ||
+    (state === 'online' && context.stalledReports.sinceMs(context, name) !== undefined);
+  const unreachable = base.nodes.filter(isUnheard).map(({ name }) => name);
+  const shown = resources.map((each) =>
+    withAwaitedTicket(
+      withMissingPrimary(
+        withSuspension(unlessUnreachable(each, unreachable), drbd?.warnings ?? []),
+        databases,
+      ),
+      tickets,
+      awaited,
+    ),
+  );
+  const general = boundaries.attempt(leadership ? 'the cluster warnings' : 'the local warnings', () =>
+    warnings(context, leadership),
+  );
+  const report: StatusReport = {
+    ...base,
+    ageMs: leadership ? 0 : null,
+    resources: shown,
+    ...(tickets.length === 0 ? {} : { tickets }),
+    fencing: {
+      ...base.fencing,
+      pending: leadership?.fencing.pendingReports() ?? [],
+      history: leadership?.fencing.history ?? tieFencings(context),
+      ...(unreached.length === 0 ? {} : { unreached }),
+    },
+    failures: leadership ? failureReports(context, leadership) : [],
+    transition: leadership
+      ? {
+          id: leadership.current.id,
+          state: leadership.planner.state,
+          pending: leadership.current.pendingCount,
+          done: leadership.current.doneCount,
+        }
+      : null,
+    ...warningFields([
+      ...voteWarnings(context),
+      ...paths,
+      ...(general ?? []).filter((each) => isRelevantHere(each, shown)),
+      ...(databases?.warnings ?? []),
+      ...(drbd?.warnings ?? []),
+      ...ticketWarnings(tickets, shown),
+      ...plannedWorkWarnings(context),
+      ...adviceOf(context, leadership),
+    ]),
+    ...(forecast && databases && drbd
+      ? { forecast: withReplicationLosses(withReplicationLosses(forecast, databases), drbd) }
+      : {}),
+  };
+  if (!leadership) return report;
+  const joined = { ...report, resources: joinBundles(context, report.resources) };
+  return leadership.degradedSince.stamp(joined, context.wallMs);
+}
+
+/** A node's last report proves nothing once the node is unreachable, even if the log cannot record its loss. */
+function unlessUnreachable(resource: ResourceReport, unreachable: readonly string[]): ResourceReport {
+  const promoted = resource.copies?.flatMap(({ node, role }) => (role === 'Promoted' ? node : [])) ?? [];
+  // A new leader has no report from a silent node at all.
+  const isUnreported = resource.nodes.length === 0 || resource.lacksPromoted === true;
+  const needed = promoted.length > 0 ? promoted : isUnreported ? (resource.mayRunOn ?? []) : resource.nodes;
+  if (needed.length === 0 || !needed.every((name) => unreachable.includes(name))) return resource;
+  const reason = `no report from ${needed.join(', ')}, where it may still be running`;
+  return { ...resource, role: 'Unknown', reason };
+}
+
+function nodeReport(context: StatusView, name: string, nodeState: NodeModes | undefined): NodeReport {
+  const { replica, membership, options, nowMs } = context;
+  const record = replica.state.members.get(name);
+  const { voters } = replica.consensus.members.members;
+  const node = replica.state.configuration.configuration.nodes.find((each) => each.name === name);
+  const isSet = (attribute: string) => isTrue(plainValue(node?.attributes ?? [], attribute));
+  const links = name === options.name ? [] : (membership.peer(name)?.links ?? []);
+  const states = {
+    new: 'offline',
+    lost: 'unclean',
+    fenced: 'fenced',
+    left: 'offline',
+    admitted: record?.probed ? 'online' : 'pending',
+  } as const;
+  const hasExpired = record?.status === 'fenced' && isMerelyExpired(replica.state.proofs.get(name));
+  const state =
+    stateWithStaleLog(context, name) ?? (hasExpired ? 'offline' : states[record?.status ?? 'new']);
+  return {
+    name,
+    peerId: record?.peerId ?? '',
+    voter: voters.some((each) => each.name === name),
+    witness: record?.witness ?? false,
+    incarnation: record?.incarnation ?? 0,
+    state,
+    ...(hasExpired && state === 'offline' ? { watchdogExpired: true } : {}),
+    standby: nodeState?.standby ?? isSet('standby'),
+    ...(nodeState?.standbyOnFail ? { standbyOnFail: true } : {}),
+    maintenance: nodeState?.maintenance ?? isSet('maintenance'),
+    links: links.map(({ link, up, lastHeardMs }) => ({
+      link: Number(link),
+      up,
+      lastHeardMs: lastHeardMs === undefined ? null : nowMs - lastHeardMs,
+    })),
+  };
+}
+
+/**
+ * Overrides a node's state while the log may be stale, because there is no leader or nothing can be committed. A peer
+ * then counts as online only if it is reachable, and this node only if its current incarnation was admitted. The log
+ * does not record a tolerated silence either.
+ */
+function stateWithStaleLog(context: StatusView, name: string): 'unknown' | 'pending' | undefined {
+  const { replica, membership, options, incarnation, nowMs, timing } = context;
+  const { leader, commitStalledSinceMs = nowMs } = replica.consensus;
+  const record = replica.state.members.get(name);
+  const isAdmitted = record?.status === 'admitted';
+  if (isAdmitted && membership.stateOf(name) === 'silent') return 'unknown';
+  if (leader !== undefined && nowMs - commitStalledSinceMs < timing.detectionMs) return undefined;
+  if (name === options.name) return isAdmitted && record.incarnation === incarnation ? undefined : 'pending';
+  return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
+}
+
+/** How long a multiply-active incident stays in the status, so that an operator sees it the next morning. */
+const TWICE_SHOWN_MS = 24 * 3_600_000;
+
+function warnings(context: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
+  const { replica, nowMs, wallMs } = context;
+  const found: StatusWarning[] = [];
+  const warn = (...args: Parameters<typeof statusWarning>) => found.push(statusWarning(...args));
+  const { state, facts } = replica;
+  if (facts.value('maintenance-mode'))
+    warn(
+      'CLUSTER_MAINTENANCE',
+      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
+        'holdfast maintenance off',
+    );
+  if (facts.value('stop-all-resources'))
+    warn(
+      'ALL_RESOURCES_STOPPED',
+      'All resources are kept stopped (stop-all-resources). To let them start: ' +
+        'holdfast configure property stop-all-resources=false',
+    );
+  const problem = leadership?.planner.problem;
+  if (problem !== undefined)
+    warn(
+      'POLICY_ENGINE_FAILED',
+      `The policy engine failed (${problem}): no resources are started, moved or recovered. ` +
+        'To see recent changes: holdfast history',
+    );
+  found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...witnessObjectWarnings(context));
+  for (const { name, status, outdated, witness } of state.members.values()) {
+    if (outdated)
+      warn(
+        'STORE_OUTDATED',
+        `The store of ${name} is outdated: it lacks acknowledged data, so the node is excluded. ` +
+          'Wipe its state directory and join it to the cluster again.',
+        { nodes: [name] },
+      );
+    if (status === 'lost' && !witness)
+      warn('NODE_LOST', `${name} is lost and has not been fenced: its resources stay blocked.`, {
+        nodes: [name],
+      });
+  }
+  found.push(...dlmWarnings(context), ...timingWarnings(context), ...clockWarnings(context));
+  for (const name of state.members.keys()) {
+    const problem = context.oneWayPeers.problem(name, context.nowMs);
+    if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
+  }
+  const timeOf = (sinceMs = nowMs) => new Date(wallMs - (nowMs - sinceMs)).toISOString();
+  const { commitStalledSinceMs } = replica.consensus;
+  if (nowMs >= stalledAtMs(context, commitStalledSinceMs))
+    warn(
+      'COMMITS_STALLED',
+      `Nothing has been committed to the replicated log since ${timeOf(commitStalledSinceMs)}: ` +
+        'too few voters can write to disk to form a majority, or entries do not reach them. No failover is possible, ' +
+        'and the status of nodes and resources may be stale.',
+    );
+  for (const { name, status } of state.members.values()) {
+    if (status !== 'admitted' && leadership?.admissions.resets.isFlapping(name))
+      warn(
+        'REPEATED_RESETS',
+        `${name} was reset repeatedly: it may rejoin once it has been reachable for 45 s without interruption. ` +
+          'Check the host and its network.',
+        { nodes: [name] },
+      );
+    const blockedMs = linkStalledSinceMs(context, name);
+    if (blockedMs !== undefined) found.push(stalledLinkWarning(context, name, timeOf(blockedMs)));
+    if (!isDiskStalled(context, name) || replica.consensus.isDiskReady(name)) continue;
+    warn(
+      'DISK_STALLED',
+      `The disk of ${name} has not completed a write since ${timeOf(unwrittenSinceMs(context, name))}: ` +
+        'resources on that node keep running, but no others are started there, and it cannot vote. Check the disk.',
+      { nodes: [name] },
+    );
+  }
+  for (const name of neverJoined(state))
+    warn(
+      'NODE_NEVER_JOINED',
+      `${name} is configured as a node but has never joined: join it, or delete it from the configuration.`,
+      { nodes: [name] },
+    );
+  for (const [instance, reason] of leadership?.current.refused ?? [])
+    warn('START_REFUSED', `${instance} is not started: ${reason}.`, { resources: [instance] });
+  if (leadership) {
+    const attributesOf = (node: string) => leadership.reports.get(node)?.attributes ?? {};
+    found.push(...missingPromotions(context, leadership.reading.latest().instances, attributesOf));
+  }
+  for (const { action, reason, atMs } of state.audits.records) {
+    if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
+    const instance = action.slice(RUNNING_TWICE.length + 1);
+    const what = `${instance} was active on more than one node at ${new Date(atMs).toISOString()}: ${reason}`;
+    warn('RAN_TWICE', `${what}. Make sure that only the cluster starts it.`, { resources: [instance] });
+  }
+  for (const { problem } of findSharedAddresses(state.configuration.configuration))
+    warn('SHARED_ADDRESS', `${problem}.`);
+  for (const { problem } of findUnsupported(state.configuration.configuration))
+    warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
+  for (const { id, fixedTarget } of context.fenceSetup.devices)
+    if (fixedTarget === null)
+      warn(
+        'CONFIGURATION_IGNORED',
+        `Fence device ${id} is not used: it always switches the same machine, and its parameters do not identify one node. ` +
+          'Name only that node in its pcmk_host_list.',
+        { resources: [id] },
+      );
+  for (const { target, targetIncarnation, powerOnError } of state.proofs.values())
+    if (powerOnError !== undefined && (state.members.get(target)?.incarnation ?? 0) <= targetIncarnation)
+      warn(
+        'POWER_ON_FAILED',
+        `${target} was fenced, but could not be switched on again (${powerOnError}). Check the host, and switch it on.`,
+        { nodes: [target] },
+      );
+  if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
+  for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
+  return found;
+}
+
+function timingWarnings({ replica }: StatusView): StatusWarning[] {
+  const known = [...replica.state.members.values()].filter(
+    ({ status, detectionMs }) => status === 'admitted' && detectionMs !== undefined,
+  );
+  const groups = [...Map.groupBy(known, ({ detectionMs }) => detectionMs)];
+  if (groups.length < 2 || replica.state.timing.detection) return [];
+  const values = groups.map(([ms, nodes]) => `${ms} ms on ${nodes.map(({ name }) => name).join(', ')}`);
+  const text = `The detection timeouts differ (${values.join('; ')}): a failover may wait for the longest. Choose one: holdfast cluster timing --detection-timeout DURATION`;
+  return [statusWarning('TIMING_DIFFERS', text, { nodes: known.map(({ name }) => name) })];
+}
+
+/** Returns recommendations for a cluster that has no current fault. */
+function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
+  const found: StatusWarning[] = [];
+  const { voters, object } = replica.consensus.members.members;
+  if (voters.length === 2 && object === undefined)
+    found.push(
+      statusWarning(
+        'TWO_VOTERS',
+        'The cluster has only two voters: if one is lost, the other must fence it to continue. ' +
+          'Join a third host as a witness (holdfast cluster token --witness).',
+      ),
+    );
+  const laggards = laggardsOf(replica);
+  if (leadership && laggards.length > 0)
+    found.push(
+      statusWarning(
+        'UPGRADE_INCOMPLETE',
+        `The cluster stays at feature level ${replica.state.featureLevel} ` +
+          `until these nodes are upgraded: ${laggards.join(', ')}.`,
+        { nodes: laggards },
+      ),
+    );
+  return found;
+}

@@ -1,0 +1,4 @@
+import type { ReadOnlyNode } from '@holdfast/cluster-state';
+
+/** What status code may read of a node. */
+export type StatusView = ReadOnlyNode;

@@ -1,0 +1,281 @@
+import { isVotePresent } from '@holdfast/cluster-state';
+import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
+import { type FenceReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import type { StatusView } from './status-view.ts';
+import { claimText } from './witness-object-warnings.ts';
+
+/** Time without a leader after which an election counts as stuck, in detection timeouts. */
+const LEADERLESS_DETECTIONS = 10;
+/** Several times the interval at which the leader repeats its status. Milliseconds. */
+const STALLED_STATUS_MS = 15_000;
+/** More nodes than these are counted instead of named. */
+const MAX_NAMED = 8;
+
+/**
+ * Returns true if the whole cluster is stopping, including this incarnation. A node that has restarted since the stop
+ * began waits for the other nodes instead.
+ */
+export function isStoppingAll({ replica, options, incarnation }: StatusView): boolean {
+  const { stopAll, members } = replica.state;
+  return stopAll && members.get(options.name)?.incarnation === incarnation;
+}
+
+/** Returns warnings about missing votes, with their effect and what the operator can do. */
+export function voteWarnings(context: StatusView): StatusWarning[] {
+  const { options, replica } = context;
+  const { consensus, state } = replica;
+  const isHere = (name: string) => isVotePresent(context, name);
+  // Until a change of the voters is committed, an election also needs a majority of the previous ones (rule 13).
+  const previous = consensus.leader === undefined ? consensus.previousVoters : undefined;
+  const voters =
+    previous && weightOf(previous, isHere) < majorityWeight(previous)
+      ? previous
+      : consensus.members.members.voters;
+  const missing = voters.filter(({ name }) => !isHere(name)).map(({ name }) => name);
+  const [present, needed] = [weightOf(voters, isHere), majorityWeight(voters)];
+  const votes = `${present} of ${totalWeight(voters)} votes`;
+  if (isStoppingAll(context)) return [];
+  if (missing.length === 0) return leaderlessWarnings(context, votes);
+  const names = missing.join(' and ');
+  if (present >= needed) {
+    if (consensus.leader === undefined) return leaderlessWarnings(context, votes);
+    if (present > needed) return [];
+    return [
+      statusWarning(
+        'QUORUM_AT_RISK',
+        `${votes}, without ${names}. No redundancy: one more node failure loses quorum.`,
+        { nodes: missing },
+      ),
+    ];
+  }
+  const since = sinceText(context);
+  const noQuorum = (text: string) => statusWarning('NO_QUORUM', text, { nodes: missing });
+  if (voters.length > 2)
+    return [
+      noQuorum(
+        `${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${resourceActionText(context)}. ` +
+          `If those nodes are permanently lost${recoveryAdvice(context, '--help')}`,
+      ),
+    ];
+  const claimed = claimText(context, names);
+  if (claimed !== undefined)
+    return [
+      noQuorum(
+        `${votes}, no quorum${since}: ${resourceActionText(context)}. ${claimed} ` +
+          `Start ${names}, or repair the link to it. ` +
+          `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
+      ),
+    ];
+  return context.tie.mayGoOn
+    ? [
+        noQuorum(
+          `${votes}, no quorum${since}: until ${names} rejoins or is fenced, ` +
+            `${resourceActionText(context)}.${turnText(context, names)}`,
+        ),
+        statusWarning('FENCING_UNCONFIRMED', proofAdvice(context, names), { nodes: missing }),
+      ]
+    : [
+        noQuorum(
+          `${votes}, no quorum${since}: ${options.name} is waiting for ${names}, ` +
+            (state.stopAll
+              ? 'because both were stopped together. '
+              : 'which may have continued alone and may have newer data. ') +
+            `Start ${names}, or repair the link to it. ` +
+            'Only if it is permanently lost' +
+            recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`),
+        ),
+      ];
+}
+
+/** Returns the advice for a forced recovery, which leaves one survivor and is refused while any peer is reachable. */
+function recoveryAdvice({ options, replica, membership }: StatusView, flags: string): string {
+  const running = [...replica.state.members.keys()].filter(
+    (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
+  );
+  // A non-voter does not see the other non-voters.
+  if ([...replica.state.members.keys()].some((name) => name !== options.name && !membership.peer(name)))
+    return ', stop the daemon on all nodes but one, then: holdfast cluster recover --help';
+  const names = running.length > MAX_NAMED ? `the ${running.length} running nodes` : running.join(' and ');
+  return running.length < 2
+    ? `: holdfast cluster recover ${flags}`
+    : `, stop the daemon on all but one of ${names}, then: holdfast cluster recover --help`;
+}
+
+/** Returns a warning if elections have failed for so long that an operator should look for the cause. */
+function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[] {
+  const { replica, timing, nowMs, wallMs } = context;
+  const lastsMs = nowMs - (replica.consensus.leaderlessSinceMs ?? nowMs);
+  if (lastsMs < LEADERLESS_DETECTIONS * timing.detectionMs) return [];
+  return [
+    statusWarning(
+      'NO_LEADER',
+      `${votes} are present, but no leader has been elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
+        `${resourceActionText(context)}. A reachable node may have a stalled disk, or may reach only some of the others. ` +
+        'Run holdfast status on each node.',
+    ),
+  ];
+}
+
+/** Returns the leader's warning about nodes that it reaches, but that do not reach each other. */
+export function pathWarnings({ replica, membership }: StatusView): StatusWarning[] {
+  const nodes = [...replica.state.members.keys()].filter((name) => membership.reachDeficit(name) > 0);
+  if (nodes.length === 0) return [];
+  const names = nodes.length > MAX_NAMED ? `${nodes.length} nodes` : nodes.join(' and ');
+  const text =
+    `A network path is down at ${names}, although the leader reaches all of them: a further failure may cost ` +
+    'quorum. To see the links of a node, run there: holdfast status --all';
+  return [statusWarning('PATH_DOWN', text, { nodes })];
+}
+
+/** Returns the warning about a node with which the leader exchanges only small messages. */
+export function stalledLinkWarning({ options }: StatusView, name: string, since: string): StatusWarning {
+  return statusWarning(
+    'LINK_STALLED',
+    `${name} answers heartbeats, but larger messages between it and ${options.name} have not got through since ` +
+      `${since}: resources on that node are left alone, even if they fail, and no others are started there. ` +
+      'Check that the MTU is the same along the whole path.',
+    { nodes: [name] },
+  );
+}
+
+/** Returns a follower's warning if the leader answers heartbeats, but its far larger status has stopped arriving. */
+export function stalledStatusWarnings(
+  { replica, membership, options, nowMs }: StatusView,
+  ageMs: number | null,
+): StatusWarning[] {
+  const { leader = options.name } = replica.consensus;
+  const steadyMs = ageMs !== null && ageMs >= STALLED_STATUS_MS ? membership.steadySinceMs(leader) : nowMs;
+  if (nowMs - steadyMs < STALLED_STATUS_MS) return [];
+  const text =
+    `The leader ${leader} answers heartbeats, but its status does not reach ${options.name}. ` +
+    'Check that the MTU is the same along the whole path.';
+  return [statusWarning('LINK_STALLED', text, { nodes: [options.name] })];
+}
+
+/** Returns warnings about what the fencing configuration could not recover after a node loss. */
+export function fencingWarnings(context: StatusView, isConfigured: boolean): StatusWarning[] {
+  const { replica } = context;
+  const { consensus, state, facts } = replica;
+  const { voters, object } = consensus.members.members;
+  if (!isConfigured) {
+    if (!facts.value('unsafe-recovery')) return watchdogWarnings(context);
+    return voters.length === 2 && object === undefined
+      ? [
+          statusWarning(
+            'NO_FENCING',
+            'No fencing is configured, and unsafe-recovery has no effect with two voters: ' +
+              'no failover is possible. Add a witness.',
+          ),
+        ]
+      : [
+          statusWarning(
+            'UNSAFE_RECOVERY',
+            'No fencing is configured and unsafe-recovery is set: ' +
+              'if a node is lost, a resource may run on two nodes at once (split brain).',
+          ),
+        ];
+  }
+  if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
+  // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
+  const untimed = voters.filter(({ name }) => state.proofs.get(name)?.tookMs === undefined);
+  return untimed.map(({ name }) =>
+    statusWarning(
+      'FENCING_UNTESTED',
+      `Fencing of ${name} has never been tested, and the cluster loses quorum if it does not work. ` +
+        `Test it while the node runs no resources: holdfast node fence ${name}`,
+      { nodes: [name] },
+    ),
+  );
+}
+
+/**
+ * Returns warnings for a cluster without fence devices. Only an armed watchdog can then fence a node (rule 11), and in
+ * a tie only together with a witness object (rule 19).
+ */
+function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarning[] {
+  const { consensus, state, facts } = replica;
+  const { voters, object } = consensus.members.members;
+  const hosts = [...state.members.values()].filter(
+    ({ status, witness }) => !witness && (status === 'admitted' || status === 'lost'),
+  );
+  const isTimed = voters.length !== 2 || object !== undefined;
+  // Do not warn about a watchdog that is disarmed for maintenance. That is no error, and the status shows maintenance.
+  const isPaused = (name: string) =>
+    facts.value('fencing-watchdog-timeout') > 0 && maintenanceScope.coversNode(name);
+  const unarmed = hosts
+    .filter(({ name, watchdogMs }) => watchdogMs === null && !isPaused(name))
+    .map(({ name }) => name);
+  if (!isTimed || unarmed.length === hosts.length)
+    return [
+      statusWarning(
+        'NO_FENCING',
+        'No fencing is configured: exclusive resources are not recovered from a lost node.',
+      ),
+    ];
+  if (unarmed.length === 0) return [];
+  const names = unarmed.join(' and ');
+  return [
+    statusWarning(
+      'NO_FENCING',
+      `No fencing is configured, and no watchdog is armed on ${names}: ` +
+        'exclusive resources there are not recovered after a node failure.',
+      { nodes: unarmed },
+    ),
+  ];
+}
+
+/** Returns this node's failed attempts to fence its peer in a tie, in the form that a leader would report. */
+export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): FenceReport[] {
+  const target = replica.consensus.members.members.voters.find(({ name }) => name !== options.name);
+  if (!tie.problem || !target) return [];
+  const { reason, atMs, failures } = tie.problem;
+  return [
+    {
+      target: target.name,
+      targetIncarnation: replica.state.members.get(target.name)?.incarnation ?? 0,
+      action: fenceSetup.action,
+      device: null,
+      state: 'failed',
+      requestedBy: options.name,
+      reason: `the node is lost, and failover requires a fencing confirmation; failed attempts: ${failures}`,
+      error: reason,
+      atMs,
+    },
+  ];
+}
+
+function sinceText({ tie }: StatusView): string {
+  return tie.sinceMs === undefined ? '' : ` since ${new Date(tie.sinceMs).toISOString()}`;
+}
+
+/** Announces when the peer will be fenced, because the wait may last minutes in which nothing seems to happen. */
+function turnText({ tie: { fencesAtMs, holdsBack }, options, wallMs }: StatusView, name: string): string {
+  if (holdsBack)
+    return ` ${options.name} could not take over, so it fences ${name} only if that node is down.`;
+  if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
+  const at = new Date(fencesAtMs).toISOString();
+  return ` Unless ${name} responds first, ${options.name} will fence it at ${at}.`;
+}
+
+function resourceActionText({ replica, tie: { resourceAction } }: StatusView): string {
+  if (resourceAction === undefined) return 'this node starts no resources';
+  if (resourceAction === 'keep') return 'this node keeps its resources running but starts no others';
+  const policy = replica.facts.value('no-quorum-policy');
+  const cause =
+    policy === undefined || policy === 'ignore' || policy === 'freeze'
+      ? 'because other nodes may take them over'
+      : `(no-quorum-policy=${policy})`;
+  return `this node ${resourceAction === 'demote' ? 'demotes or stops' : 'stops'} its exclusive resources ${cause}`;
+}
+
+function proofAdvice({ tie, autonomy }: StatusView, name: string): string {
+  const { problem } = tie;
+  const tried = problem ? `Fencing of ${name} failed: ${problem.reason}. ` : '';
+  const suspended = autonomy.isFencingSuspended
+    ? `${name} is not fenced in maintenance mode, unless you run holdfast node fence. `
+    : '';
+  return (
+    `${suspended}${tried}If you have verified that ${name} is powered off: ` +
+    `holdfast node confirm ${name} --powered-off --reason TEXT`
+  );
+}

@@ -1,0 +1,135 @@
+import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
+import {
+  type CopyReport,
+  privateAttribute,
+  replicaReportToText,
+  replicationRecordToText,
+} from '@holdfast/model';
+import type { ResourceReport } from '@holdfast/protocol';
+import { describe, expect, test } from 'vitest';
+import type { ReportRegistry } from '../../cluster-state/src/reports/report-registry.ts';
+import { ConfigurationFacts } from '../../model/src/configuration/configuration-facts.ts';
+import { databaseHealth } from '../src/database-health.ts';
+import type { StatusView } from '../src/status-view.ts';
+
+const first = { name: '1', from: 0n };
+const position = { 0: { at: 7n, branches: [first, { name: '2', from: 5n }] } };
+const record = {
+  revision: 3,
+  term: 1,
+  primary: 'n1',
+  since: { 0: { ...position[0], at: 5n } },
+  acknowledgement: { count: 1, among: ['n2', 'n3'] },
+  promotions: [],
+};
+
+/** Evaluates a primary on n1 and replicas on n2 and n3, whose healthy reports are overridden by `changes`. */
+function health(
+  changes: Record<string, Partial<CopyReport>>,
+  params = '',
+  inMaintenance = '',
+  damage = (text: string) => text,
+) {
+  const draft = new ConfigurationDraft();
+  draft.update(
+    parseStatements(
+      `primitive db ocf:holdfast:mariadb ${params}\nproperty replication-of-db="${damage(replicationRecordToText(record))}"`,
+    ),
+  );
+  const configuration = draft.configuration();
+  const members = new Map(
+    ['n1', 'n2', 'n3'].map((name) => [name, { name, status: 'admitted', incarnation: 1 }]),
+  );
+  const replica = {
+    facts: new ConfigurationFacts(configuration),
+    state: { members, configuration: { configuration } },
+  };
+  const maintenanceScope = { coversNode: (node: string) => node === inMaintenance };
+  const current = (node: string) => {
+    const report: CopyReport = {
+      node,
+      role: node === 'n1' ? 'primary' : 'replica',
+      position,
+      atMs: 1000,
+      ...changes[node],
+    };
+    return { attributes: { [privateAttribute('replication-of-db')]: replicaReportToText(report) } };
+  };
+  const { warnings, losses } = databaseHealth(
+    { replica, maintenanceScope, wallMs: 2000 } as unknown as StatusView,
+    { current } as unknown as ReportRegistry,
+    [{ id: 'db' } as ResourceReport],
+  );
+  const critical = warnings.filter(({ level }) => level === 'critical').map(({ code }) => code);
+  return {
+    ...(critical.length > 0 && { critical }),
+    warnings: warnings.map(({ text }) => text),
+    harmful: [...losses.keys()],
+  };
+}
+
+describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
+  test('healthy replicas make every node safe to lose', () => {
+    expect(health({})).toEqual({ warnings: [], harmful: [] });
+  });
+
+  test.each([' promotion-1=n1,1,0,/srv/kept%2', ' since=0/5', ' term=x'])(
+    'a record that ends in "%s" is named',
+    (end) => {
+      expect(health({}, '', '', (text) => text + end)).toEqual({
+        warnings: [expect.stringContaining('the cluster option replication-of-db is malformed')],
+        harmful: ['n1'],
+      });
+    },
+  );
+
+  test('a malformed report is named', () => {
+    expect(health({ n2: { atMs: Number.NaN } }).warnings).toEqual([
+      expect.stringContaining('on n2: its state is unknown'),
+    ]);
+  });
+
+  test('the primary is unsafe to lose if even one replica may have lost acknowledged commits', () => {
+    expect(health({ n2: { incomplete: true } })).toEqual({
+      warnings: [expect.stringContaining('Database db on n2: it has not caught up')],
+      harmful: ['n1'],
+    });
+  });
+
+  test('an instance with commits that the primary lacks is critical', () => {
+    expect(health({ n2: { hasLostCommits: true } }).critical).toEqual(['DATABASE_LOST_COMMITS']);
+  });
+
+  test('a replica last known to be complete before the latest promotion does not count', () => {
+    const earlier = { 0: { at: 4n, branches: [first] } };
+    expect(health({ n2: { session: 'idle', position: earlier, cutAt: 1 } }).harmful).toEqual(['n1']);
+    expect(health({ n2: { session: '30,31' } }).harmful).toEqual([]);
+    // PostgreSQL keeps its WAL whichever primary it follows, and reports no session.
+    expect(health({ n2: { position: earlier } }).harmful).toEqual([]);
+  });
+
+  test('a replica on a node in maintenance does not count', () => {
+    expect(health({}, '', 'n2').harmful).toEqual(['n1']);
+  });
+
+  test('a stalled replica causes a warning, and prevents failover only if no other can be promoted', () => {
+    expect(health({ n2: { stalled: true } })).toMatchObject({ warnings: { length: 1 }, harmful: [] });
+    expect(health({ n2: { stalled: true }, n3: { stalled: true } }).harmful).toEqual(['n1']);
+  });
+
+  test('with strict replication, a node is unsafe to lose if commits would block without it', () => {
+    const strict = 'params synchronous=strict';
+    const broken = { stalled: true } as const;
+    expect(health({}, strict)).toEqual({ warnings: [], harmful: [] });
+    expect(health({ n2: broken }, strict)).toMatchObject({ warnings: { length: 1 }, harmful: ['n1', 'n3'] });
+    expect(health({}, strict, 'n2').harmful).toEqual(['n1', 'n3']);
+    expect(health({}, `${strict} confirmations=2`)).toEqual({ warnings: [], harmful: ['n1', 'n2', 'n3'] });
+    const blocked = health({ n2: broken, n3: broken }, strict);
+    expect(blocked.warnings.at(-1)).toContain('commits wait');
+    expect(blocked.harmful).toEqual(['n1', 'n2', 'n3']);
+  });
+
+  test('with asynchronous replication, a failover does not require complete replicas', () => {
+    expect(health({ n2: { incomplete: true } }, 'params synchronous=off').harmful).toEqual([]);
+  });
+});
