@@ -221,7 +221,11 @@ class OutageSeries implements ServiceTruth {
     if (!state) return;
     const draft = new ConfigurationDraft(state.configuration);
     change(draft);
-    const difference = diffConfigurations(state.configuration, draft.configuration(), (key) => state.revisions.get(key) ?? 0);
+    const difference = diffConfigurations(
+      state.configuration,
+      draft.configuration(),
+      (key) => state.revisions.get(key) ?? 0,
+    );
     if (difference.operations.length > 0)
       this.#request({ kind: 'change', change: changeToJson(difference), origin: 'operator' });
   }

@@ -128,9 +128,11 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
   const blocked = isFencingDue ? down.filter(({ id }) => !failing.has(id)) : [];
   const blockedIds = new Set(blocked.map(({ id }) => id));
   const failed = new Set(status.failures.map(({ resource }) => reportedId(status.resources, resource)));
+  // The resource that has failed, or on which an action runs, explains why those that depend on it are stopped.
+  const rankOf = ({ report, state }: ResourceHealth) =>
+    failing.has(report.id) ? 0 : state === 'stopped' ? 2 : 1;
   const resources = wanted
-    // The resource that failed explains why those that depend on it are stopped.
-    .toSorted((one, other) => Number(failing.has(other.report.id)) - Number(failing.has(one.report.id)))
+    .toSorted((one, other) => rankOf(one) - rankOf(other))
     .flatMap((each) => {
       const { id } = each.report;
       const own = problemsOf(id).filter(

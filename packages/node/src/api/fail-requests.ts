@@ -1,10 +1,8 @@
+import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
 import { holdingSubject } from '@holdfast/model';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { ReportRegistry } from '../leader/members/report-registry.ts';
+import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
 import { declarer } from '../member/declared-failure.ts';
-import { provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
-import { refusal } from './refusal.ts';
 
 /** A request to mark an instance on a node as failed. */
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;

@@ -1,17 +1,18 @@
+import { claimReport, type ReplicatedCommand } from '@holdfast/cluster-state';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
-import type {
-  ApiRequest,
-  ApiResponse,
-  ReadIndexAnswer,
-  ReadIndexRequest,
-  SiteTicketChange,
+import {
+  type ApiRequest,
+  type ApiResponse,
+  orInternalError,
+  type ReadIndexAnswer,
+  type ReadIndexRequest,
+  refusal,
+  type SiteTicketChange,
 } from '@holdfast/protocol';
+import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
 import type { Leadership } from '../leader/leadership.ts';
 import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/resource-cleanup.ts';
-import type { NodeContext } from '../node-context.ts';
-import { claimReport } from '../replicated/claims.ts';
-import type { ReplicatedCommand } from '../replicated/command.ts';
-import { statusReport } from '../status/status-report.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 import { changesNothing, claimCommand } from './claim-requests.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { dashboardTokenCommand } from './dashboard-token-changes.ts';
@@ -20,13 +21,11 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
-import { orInternalError, refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
-import { dryRunChange, explainTransition, previewChange } from './transition-queries.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 import { VoteRequests } from './vote-requests.ts';
@@ -58,7 +57,7 @@ export class LeaderApi {
         this.#readIndex(respond);
         return;
       case 'status':
-        respond({ ok: true, value: statusReport(this.#context, leadership) });
+        respond({ ok: true, value: statusReport(readOnly(this.#context), leadership.view) });
         return;
       case 'change':
         if (request.dryRun)
@@ -155,14 +154,18 @@ export class LeaderApi {
         afterTicketCheck(leadership, respond, () =>
           respond(
             orInternalError(() =>
-              previewChange(leadership.planner, this.#context.replica.state.configuration, request.change),
+              previewChange(
+                leadership.view.planner,
+                this.#context.replica.state.configuration,
+                request.change,
+              ),
             ),
           ),
         );
         return;
       case 'explain':
       case 'transition':
-        respond(explainTransition(leadership.planner, request));
+        respond(explainTransition(leadership.view.planner, request));
         return;
       default:
         respond(

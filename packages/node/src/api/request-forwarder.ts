@@ -1,7 +1,6 @@
-import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
+import { type ApiRequest, type ApiResponse, type ReadIndexRequest, refusal } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { LocalReads } from './local-reads.ts';
-import { refusal } from './refusal.ts';
 
 interface Forwarded {
   readonly requestId: number;

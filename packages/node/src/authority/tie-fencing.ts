@@ -1,3 +1,4 @@
+import type { OwnRecords, TieProblem } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
   type FenceAttempt,
@@ -6,16 +7,14 @@ import {
   type FenceOutcome,
   FenceScheduler,
 } from '@holdfast/fencing';
+import { type FenceBans, ownFenceBans } from '@holdfast/planning';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
-import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { logFenceRun } from '../member/fence-run-log.ts';
 import type { RunIds } from '../member/run-ids.ts';
-import type { NodeContext } from '../node-context.ts';
-import { type OwnRecords, ownFenceBans } from '../status/own-resources.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 import { TieEvidence } from './tie-evidence.ts';
 import { detectionSkewMs } from './tie-precedence.ts';
-import type { TieProblem } from './tie-state.ts';
 
 /** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
 const CHECK_INTERVAL_MS = 1000;
@@ -101,7 +100,7 @@ export class TieFencing {
   #mayRun(device: FenceDevice, node: string): boolean {
     const { boundaries, replica } = this.#context;
     if (this.#bans?.index !== replica.appliedIndex) {
-      const compute = () => ownFenceBans(this.#context, this.#operations);
+      const compute = () => ownFenceBans(readOnly(this.#context), this.#operations);
       const value = boundaries.attempt('the bans of fence devices', compute) ?? {};
       this.#bans = { index: replica.appliedIndex, value };
     }

@@ -1,9 +1,9 @@
+import { mayBeOneService, provesNotPromoted } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import { mayBeOneService } from '../replicated/service-identity.ts';
 import { type AgentMetadataCache, isSameAgent } from './agent-metadata-cache.ts';
 import type { ChangeLog } from './change-log.ts';
-import { OperationHistory, provesNotPromoted } from './operation-history.ts';
+import { OperationHistory } from './operation-history.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { type PersistedResource, probeOf } from './persisted-resource.ts';
 import { type Job, ResourceSlot } from './resource-slot.ts';

@@ -1,6 +1,6 @@
+import { commonFeatureLevel } from '@holdfast/cluster-state';
 import type { Hello } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
-import { commonFeatureLevel } from '../../replicated/member-record.ts';
 
 /** Raises the cluster's feature level once every node supports a newer one (S14). */
 export class FeatureLevels {
@@ -47,13 +47,5 @@ export class FeatureLevels {
       if (state.featureLevel === level)
         outbox.log('info', 'feature-level', `the cluster is now at feature level ${level}`, { level });
     });
-  }
-
-  /** Returns the nodes that keep the cluster below the leader's feature level. The status report lists them. */
-  static laggards({ state, featureLevel }: Pick<NodeContext['replica'], 'state' | 'featureLevel'>): string[] {
-    if (state.featureLevel >= featureLevel) return [];
-    return [...state.members.values()]
-      .filter(({ status, featureLevel: level }) => status !== 'new' && level < featureLevel)
-      .map(({ name }) => name);
   }
 }

@@ -1,15 +1,18 @@
+import {
+  assessOwnership,
+  type Holder,
+  type Holding,
+  isFailedProbe,
+  isKnownPromoted,
+  neverRan,
+  type ReportedState,
+  type ReportRegistry,
+  RUNNING_TWICE,
+} from '@holdfast/cluster-state';
 import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
-import { isFailedProbe, isKnownPromoted } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { Holder, Holding } from '../../replicated/command.ts';
-import { neverRan } from '../engine-input/never-ran.ts';
-import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { holdingName } from './migration-targets.ts';
-import { assessOwnership } from './ownership-evidence.ts';
 import type { OwnershipTracker } from './ownership-tracker.ts';
-
-/** Prefix of the audit record for a resource that was found active on two nodes. */
-export const RUNNING_TWICE = 'running-twice';
 
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by

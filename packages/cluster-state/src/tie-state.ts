@@ -1,0 +1,42 @@
+/** The result of a witness object request. Has either `owner` or `problem`, unless the object does not exist. */
+export interface WitnessResponse {
+  /** The node that created the witness object. */
+  readonly owner?: string;
+  /** Human-readable reason why the object store cannot be relied on. */
+  readonly problem?: string;
+  /** Set if the object store failed its test. A retry would not help. */
+  readonly unsafe?: true;
+  /** Set if the object store has lost the witness object or one of its markers. */
+  readonly vanished?: true;
+}
+
+/** The most recent failed attempt to fence the peer in a tie of two voters. */
+export interface TieProblem {
+  /** The error as reported by the fence device. */
+  readonly reason: string;
+  /** Epoch milliseconds. */
+  readonly atMs: number;
+  readonly failures: number;
+}
+
+/** State of a node that has lost quorum. Maintained by `TieBreak` and shown in the status. */
+export interface TieState {
+  /** Since when the node may not start resources, in epoch milliseconds; undefined while it may. */
+  sinceMs: number | undefined;
+  /** Whether confirmed fencing of the peer, by a device or an operator, would let this node continue alone (rule 9). */
+  mayGoOn: boolean;
+  problem: TieProblem | undefined;
+  /** The object store's response to this node's claim (rule 19); undefined if there is none or no tie. */
+  claim: WitnessResponse | undefined;
+  /**
+   * When this node started listening for its peer, on its own clock. Set only if it won the tie without ever having
+   * seen the peer, so that as leader it does not wait for the peer a second time.
+   */
+  listensSinceMs: number | undefined;
+  /** When this node will fence its peer unless contact is restored first, in epoch milliseconds. */
+  fencesAtMs: number | undefined;
+  /** Whether this node does not fence its peer, because it could not take over the peer's resources. */
+  holdsBack: boolean;
+  /** What this node does with its resources. Set by `QuorumLoss`; undefined while the lease holds. */
+  resourceAction: 'keep' | 'stop' | 'demote' | undefined;
+}
