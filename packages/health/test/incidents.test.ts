@@ -1,0 +1,124 @@
+import { type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
+import { describe, expect, test } from 'vitest';
+import { node, resource, status } from '../../admin/test/status-fixtures.ts';
+import { IncidentDetector, IncidentLedger, parseLedger } from '../src/index.ts';
+
+const DELAYS = { outageMs: 10_000, warningMs: 60_000, maintenanceMs: 3_600_000 };
+const STOPPED = { role: 'Stopped', nodes: [], sinceMs: 0 } as const;
+const FAILURE = { resource: 'web', node: 'n1', operation: 'start', rcCode: 1, failCount: 1e6, atMs: 0 };
+
+/** A leader that evaluates its status once a second. */
+class Leader {
+  readonly ledger = new IncidentLedger();
+  readonly opened: string[] = [];
+  readonly #detector = new IncidentDetector(() => `i${this.opened.length}`);
+  #nowMs = 0;
+
+  get open() {
+    return this.ledger.open.map(({ incident }) => incident);
+  }
+
+  show(changes: Partial<StatusReport>, seconds: number): this {
+    const report = status(changes);
+    const since = { nowMs: this.#nowMs, wallMs: this.#nowMs };
+    for (let left = seconds; left > 0; left--) {
+      this.#nowMs += 1000;
+      const now = { nowMs: this.#nowMs, wallMs: this.#nowMs };
+      if (report.quorate) this.#detector.observe(report, this.ledger.open, now);
+      else this.#detector.observeLeaderless(report, this.ledger.open, since, false);
+      for (const entry of this.#detector.decide(this.ledger.open, DELAYS, now, report.quorate)) {
+        if (!this.ledger.get(entry.incident.id)) this.opened.push(entry.incident.code);
+        this.ledger.put(entry);
+      }
+    }
+    return this;
+  }
+}
+
+describe('the cause of an incident', () => {
+  const failing = (exitReason: string, retryInMs: number) => ({
+    resources: [resource('web', STOPPED)],
+    failures: [{ ...FAILURE, exitReason, retryInMs }],
+  });
+
+  test('follows the condition, and reaches a copy of the ledger in any order', () => {
+    const leader = new Leader().show(failing('unknown directive "x"', 6000), 15);
+    const earlier = leader.ledger.toData();
+    expect(leader.open).toMatchObject([{ cause: 'unknown directive "x" (start failed on n1)' }]);
+    leader.show(failing('port 80 is in use', 6000), 2);
+    const later = parseLedger(JSON.parse(JSON.stringify(leader.ledger.toData())));
+    for (const order of [
+      [earlier, later],
+      [later, earlier],
+    ]) {
+      const copy = new IncidentLedger();
+      for (const data of order) copy.merge(data!);
+      expect(copy.open).toMatchObject([{ incident: { cause: 'port 80 is in use (start failed on n1)' } }]);
+    }
+    expect(leader.opened).toEqual(['RESOURCE_DOWN']);
+  });
+
+  test('has no countdown, which would be out of date at once', () => {
+    const leader = new Leader().show(failing('bad', 6000), 15);
+    const before = leader.ledger.toData();
+    expect(leader.show(failing('bad', 3000), 2).ledger.toData()).toEqual(before);
+  });
+});
+
+test('the next step of a loss of quorum keeps its precondition, and the summary names what may be down', () => {
+  const remedy = {
+    precondition: 'If you have verified that n2 is off',
+    arguments: ['node', 'confirm', 'n2'],
+  };
+  const lastSeen = [{ id: 'web', node: 'n2', role: 'Started', failed: false }] as const;
+  const alone = {
+    quorate: false,
+    leader: null,
+    votes: { total: 2, present: 1, needed: 2 },
+    nodes: [node('n1'), node('n2', { state: 'unknown' })],
+    resources: [resource('web', { role: 'Unknown', nodes: [], lastSeen })],
+    ...warningFields([statusWarning('FENCING_UNCONFIRMED', 'n2 has not been fenced.', { remedy })]),
+  };
+  const [incident] = new Leader().show(alone, 15).open;
+  expect(incident).toMatchObject({
+    help: 'If you have verified that n2 is off: holdfast node confirm n2',
+    remedy,
+  });
+  expect(incident?.summary).toContain('The state of web is unknown.');
+});
+
+test('resources that wait for their first start open no incident within the warning delay', () => {
+  const transition = { id: '1.2', state: 'running', pending: 96, done: 0 } as const;
+  const loading = { transition, resources: [resource('web', STOPPED)] };
+  expect(new Leader().show(loading, 55).opened).toEqual([]);
+  expect(new Leader().show(loading, 65).opened).toEqual(['RESOURCE_DOWN']);
+});
+
+test('a lost node opens no incident about redundancy while the forecast is being computed', () => {
+  const forecast = [{ member: 'n1', quorum: false, proof: true, stops: [] }];
+  const lost = { nodes: [node('n1'), node('n2'), node('n3', { state: 'unclean' })] };
+  expect(new Leader().show({ forecast }, 5).show(lost, 120).opened).toEqual(['FENCING_FAILED']);
+});
+
+test('the incident of a clone stays open while the restart of its instance is slow and then fails', () => {
+  const copy = (on: string, role: 'Started' | 'Starting', failed = false) => ({
+    id: 'web',
+    node: on,
+    role,
+    failed,
+  });
+  const failures = [{ ...FAILURE, node: 'n2', exitReason: null }];
+  const clone = (copies: ReturnType<typeof copy>[], more = {}) => ({
+    failures,
+    resources: [resource('web', { copies, nodes: copies.map((each) => each.node), ...more })],
+  });
+  const leader = new Leader()
+    .show(clone([copy('n1', 'Started'), copy('n2', 'Started', true)], { failed: true }), 15)
+    .show(clone([copy('n1', 'Started'), copy('n2', 'Starting')]), 30)
+    .show(clone([copy('n1', 'Started')], { lacking: 1 }), 120);
+  expect([leader.opened, leader.open.length]).toEqual([['RESOURCE_DEGRADED'], 1]);
+  expect(leader.show({ resources: [resource('web', STOPPED)], failures }, 15).opened).toContain(
+    'RESOURCE_DOWN',
+  );
+  expect(leader.show(clone([copy('n1', 'Started'), copy('n2', 'Started')]), 15).open).toEqual([]);
+});

@@ -1,0 +1,10 @@
+import { runOutages } from '@holdfast/simulator';
+import { describe, expect, it } from 'vitest';
+import { computePolicy } from './compute-policy.ts';
+
+describe('L7: the health and the incidents agree with the services', () => {
+  // Together these seeds hold a start, a stop, a promotion, a demotion and a migration.
+  it.each([3, 6, 7, 8])('seed %i', { timeout: 60_000 }, (seed) => {
+    expect(runOutages({ seed, computePolicy }).findings).toEqual([]);
+  });
+});
