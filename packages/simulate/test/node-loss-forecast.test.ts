@@ -22,7 +22,7 @@ function lossesWith(statements: readonly string[], nodes = NODES): ReturnType<ty
 
 const service = (id: string) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=10s`;
 const only = (id: string) => [`location no2 ${id} -inf: n2`, `location no3 ${id} -inf: n3`];
-const WHY = 'n1: the node is offline; n2: banned by no2; n3: banned by no3';
+const WHY = 'n2: banned by no2; n3: banned by no3';
 
 test.each([
   ['has to be with', ['colocation with-db inf: ip db']],
