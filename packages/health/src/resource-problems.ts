@@ -141,7 +141,9 @@ function isInProgress(
   if (report.reasonParts?.waiting || fencing.pending.length > 0) return true;
   // The policy engine gives a reason for every resource that it does not start.
   const isPlaced = state === 'stopped' && report.reason === null && report.managed;
-  const isBusy = transition?.state === 'computing' || transition?.state === 'running';
+  // A new leader computes nothing while a node is silent.
+  const isSilent = nodes.some((each) => each.state === 'unknown');
+  const isBusy = isSilent || transition?.state === 'computing' || transition?.state === 'running';
   return isPlaced && isBusy && nodes.every((each) => each.state !== 'unclean' || each.witness);
 }
 

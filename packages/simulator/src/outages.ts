@@ -66,6 +66,8 @@ class OutageSeries implements ServiceTruth {
   readonly #leaving = new Set<string>();
   /** The instances, as `HOST SERVICE`, whose start fails. */
   readonly #broken = new Set<string>();
+  /** Whether a pause of the leader would be neither a second failure nor in the way of a request. */
+  #isLeaderChangeSafe = false;
 
   constructor(scenario: Scenario, random: SeededRandom) {
     this.#scenario = scenario;
@@ -101,7 +103,11 @@ class OutageSeries implements ServiceTruth {
       const [name, episode] = this.#random.pick(Object.entries(this.#episodes()));
       this.#world.note(`episode: ${name}`);
       const before = this.#checker.opened.length;
+      this.#isLeaderChangeSafe = !name.startsWith('power loss');
+      this.#mayChangeLeader();
       const expected = episode();
+      this.#isLeaderChangeSafe = false;
+      this.#wait(5000);
       this.#recover();
       const codes = this.#checker.opened.slice(before).map(({ code }) => code);
       if (checkers.findings.length === 0 && codes.join() !== expected.join())
@@ -139,6 +145,20 @@ class OutageSeries implements ServiceTruth {
       'power loss': () => this.#losePower(false),
       'power loss with a broken fence device': () => this.#losePower(true),
     };
+  }
+
+  /** Schedules a pause of the leader that is tolerated, but long enough for an election. */
+  #mayChangeLeader(): void {
+    const { design, queue } = this.#world;
+    if (!design.toleranceMs || this.#random.chance(0.5)) return;
+    queue.after(this.#random.integer(500, 6000) * this.#random.pick([1, 8]), () => {
+      if (!this.#isLeaderChangeSafe) return;
+      const host = this.#world.host(this.#leader());
+      this.#world.note(`${this.#leader()} is paused`);
+      this.#world.observeQuorum();
+      host.pause();
+      queue.after(2500, () => host.resume());
+    });
   }
 
   #begin(host: string, { operation, resource }: AgentRun): number | undefined {

@@ -155,12 +155,7 @@ function unusableResources(state: ReplicatedState, registry: LeaderView['reports
 export function reportResources(facts: ResourceFacts): ResourceReport[] {
   const { primitives, found } = facts;
   const unique = new Set(facts.uniqueInstances);
-  const barred = Object.entries(facts.unplaced ?? {}).filter(([, { remedy }]) => remedy !== '');
-  const barredOf = Map.groupBy(barred, ([instance]) => holdingSubject(instance).resource);
-  const withLacking = (report: ResourceReport): ResourceReport => {
-    const lacking = report.disabled ? undefined : barredOf.get(report.id)?.length;
-    return lacking === undefined ? report : { ...report, lacking };
-  };
+  const barred = barredInstances(facts);
   const reports = [...primitives].map(([id, { parents }]) => {
     const instances = (found.get(id) ?? []).map((each) =>
       each.pending === null && !each.failed && facts.migrating?.has(each.id)
@@ -169,7 +164,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     );
     const report = explained(reportOf(id, parents, instances), facts);
     const missing = report.nodes.length === 0 ? [] : missingOf(instances, unique, facts);
-    if (!instances.some((each) => unique.has(each.id))) return withLacking(report);
+    if (!instances.some((each) => unique.has(each.id))) return withLacking(report, instances, barred);
     return { ...report, unique: true as const, ...(missing.length > 0 && { missing }) };
   });
   for (const [id, instances] of found) {
@@ -178,7 +173,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     const bundle = bundleOfPart(id);
     if (bundle !== undefined && facts.bundles.includes(bundle)) {
       if (isActive || instances.some(({ removed }) => !removed))
-        reports.push(withLacking(explained(reportOf(id, [bundle], instances), facts)));
+        reports.push(withLacking(explained(reportOf(id, [bundle], instances), facts), instances, barred));
       continue;
     }
     if (!isActive) continue;
@@ -187,6 +182,22 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     else reports.push({ ...report, removed: true, reason: whyStillThere(report) });
   }
   return reports;
+}
+
+/** Returns the instances of each primitive that have no node, and that a failure bars from one. Only they have a remedy. */
+function barredInstances({ unplaced = {} }: ResourceFacts): ReadonlyMap<string, readonly string[]> {
+  const barred = Object.keys(unplaced).filter((id) => unplaced[id]?.remedy);
+  return Map.groupBy(barred, (id) => holdingSubject(id).resource);
+}
+
+function withLacking(
+  report: ResourceReport,
+  instances: readonly InstanceState[],
+  barred: ReadonlyMap<string, readonly string[]>,
+): ResourceReport {
+  const stopped = instances.filter(({ node, disabled, removed }) => node === null && !disabled && !removed);
+  const lacking = Math.min(stopped.length, barred.get(report.id)?.length ?? 0);
+  return lacking === 0 ? report : { ...report, lacking };
 }
 
 /** Returns the unique clone instances that should run but do not. No other instance does their work. */

@@ -43,6 +43,8 @@ export interface Condition {
   readonly family?: string | undefined;
   /** Set if the resource waits for an action on another one. It then shares the newest incident with its code. */
   readonly isWaiting?: boolean;
+  /** Set if the status does not show whether the condition holds. It then stays as it was. */
+  readonly isUnknown?: boolean;
 }
 
 /** What is known beyond the latest status report. */
@@ -142,7 +144,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
       return [
         ...(wait === undefined ? [] : [outageCondition(each, own[0] ?? problemsOf(id)[0], wait, context)]),
         ...degradedConditions(each, failed.has(id) ? own[0] : undefined, context),
-      ];
+      ].map((condition) => ({ ...condition, isUnknown: each.service === 'unknown' && !isFencingDue }));
     });
   const affected = new Set(resources.flatMap((each) => (each.problems.length > 0 ? each.resources : [])));
   for (const { id } of down) affected.add(id);

@@ -209,6 +209,7 @@ export class IncidentDetector {
     this.#held = new Map(
       conditions.map((condition) => {
         const known = this.#held.get(condition.key);
+        if (known && condition.isUnknown) return [condition.key, known];
         const since = known === undefined || known.condition.wait === 'never' ? now : known.since;
         const waitsSinceMs = known?.condition.wait === condition.wait ? known.waitsSinceMs : now.nowMs;
         return [condition.key, { condition, since, waitsSinceMs }];

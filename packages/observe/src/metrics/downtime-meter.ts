@@ -1,4 +1,4 @@
-import { isService } from '@holdfast/health';
+import { assessResource, isService } from '@holdfast/health';
 import type { NodeReport, Outage, StatusReport } from '@holdfast/protocol';
 import type { Sample } from './metric-family.ts';
 
@@ -50,7 +50,8 @@ export class DowntimeMeter {
       if (!known) this.#services.set(resource.id, service);
       if (resource.sinceMs === undefined) {
         end(resource.id, service);
-        service.nodes = resource.nodes;
+        // A new leader does not know where the resources of a silent node run.
+        if (assessResource(resource, report).service !== 'unknown') service.nodes = resource.nodes;
       } else {
         const nodes = known ? service.nodes : resource.nodes;
         const unreportedMs = known && gapMs > LEADERLESS_MS ? gapMs : silenceOf(nodes, report.nodes);
