@@ -66,6 +66,7 @@ class OutageSeries implements ServiceTruth {
   readonly #leaving = new Set<string>();
   /** The instances, as `HOST SERVICE`, whose start fails. */
   readonly #broken = new Set<string>();
+  readonly #crashed: string[] = [];
   /** Whether a pause of the leader would be neither a second failure nor in the way of a request. */
   #isLeaderChangeSafe = false;
 
@@ -187,6 +188,9 @@ class OutageSeries implements ServiceTruth {
   }
 
   #crash(service: string, brokenOn: readonly string[], expected: string[]): string[] {
+    // A third crash is a crash loop, whose incident rightly outlasts the outage.
+    if (this.#crashed.filter((each) => each === service).length === 2) return [];
+    this.#crashed.push(service);
     for (const host of brokenOn) this.#broken.add(`${host} ${service}`);
     const active = this.#hostsOf(service);
     const host = this.#random.pick(brokenOn.length === 1 ? brokenOn : active);
