@@ -219,6 +219,20 @@ test('start, stop and restart wait for completion', async () => {
   expect(configured()).toContain('target-role=Started');
 });
 
+test('a start that changes nothing ends the backoff of a crash loop', async () => {
+  await run(Configure, ...words('primitive a Dummy meta target-role=Started'));
+  await run(ResourceStart, 'a');
+  expect(server.requests).toEqual([]);
+  const status = server.status();
+  const backoff = [{ node: 'n2', failures: 5, untilMs: 1 }];
+  vi.spyOn(server, 'status').mockReturnValue({
+    ...status,
+    resources: status.resources.map((each) => ({ ...each, backoff })),
+  });
+  await run(ResourceStart, 'a');
+  expect(server.requests).toMatchObject([{ path: '/v1/cleanup', body: { resource: 'a', node: 'n2' } }]);
+});
+
 test('a wait that times out reports the reason and exits with the timeout code', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   for (const node of ['n1', 'n2']) await run(Configure, ...words(`location no-${node} a -inf: ${node}`));

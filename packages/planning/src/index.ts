@@ -21,6 +21,7 @@ export {
   type TransitionOutcome,
   TransitionSchedule,
 } from './schedule/computation-schedule.ts';
+export { CrashLoops } from './schedule/crash-loops.ts';
 export { FailoverPreparation } from './schedule/failover-preparation.ts';
 export { hasSamePlacement, mattersForPlacement } from './schedule/placement-attributes.ts';
 export { PolicyEngineWarmup } from './schedule/policy-engine-warmup.ts';

@@ -42,6 +42,7 @@ import { withOriginalTimeouts } from './graph/original-timeouts.ts';
 import { withOwnedProbedFirst } from './graph/owned-probed-first.ts';
 import { withRenamedProbedLast } from './graph/renamed-probed-last.ts';
 import { type FailedMigration, type MigrationHolds, withMigrationsHeld } from './migration-holds.ts';
+import type { CrashLoops } from './schedule/crash-loops.ts';
 import { afterCleanup } from './schedule/retry-simulation.ts';
 
 // Every adjustment of the policy engine's input and output, in the order in which it is applied.
@@ -54,6 +55,7 @@ export interface InputSources extends ClusterViewOptions {
   readonly beingProbed?: readonly string[];
   readonly stalled?: Pick<StalledMembers, 'bans'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
+  readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
 }
 
 /** The changes to an input that has already been built, for a further run of the policy engine. */
@@ -121,6 +123,7 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   },
   // After the configuration steps, because a deleted resource may be unsupported too.
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
+  (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
   // The bans come last, so that they name exactly the resources and nodes that the policy engine sees.
   (input, { beingProbed = [] }) => withConstraints(input, beingProbed.map(banWhileProbed)),
   (input, { stalled }) => withConstraints(input, stalled?.bans(input) ?? []),

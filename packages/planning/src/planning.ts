@@ -18,6 +18,7 @@ import { TrackedInstances } from './engine-input/tracked-instances.ts';
 import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
 import { MigrationHolds } from './migration-holds.ts';
 import { engineInput, executableGraph, type InputSources, revisedInput } from './pipeline.ts';
+import { CrashLoops } from './schedule/crash-loops.ts';
 
 /** Node records and reports to use instead of the real ones. */
 export interface Hypothetical {
@@ -32,6 +33,7 @@ export type PlanningSources = Pick<ReadOnlyLeader, 'reports' | 'fencing' | 'arri
 export class Planning {
   readonly migrations: MigrationHolds;
   readonly failedProbes: FailedProbes;
+  readonly crashLoops: CrashLoops;
   readonly stalled: StalledMembers;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
   beingProbed: readonly string[] = [];
@@ -45,6 +47,7 @@ export class Planning {
     this.#tracked = new TrackedInstances(context);
     this.migrations = new MigrationHolds(context, leader.reports);
     this.failedProbes = new FailedProbes(context, leader.reports, this.#tracked);
+    this.crashLoops = new CrashLoops(context, leader.reports);
     this.stalled = new StalledMembers(context);
   }
 
@@ -52,6 +55,7 @@ export class Planning {
   begin(): ClusterInformation {
     this.#tracked.scan();
     this.failedProbes.scan();
+    this.crashLoops.scan();
     this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
     this.migrations.begin();
     return engineInput({ ...this.#placementSources(), migrations: this.migrations });
@@ -100,7 +104,8 @@ export class Planning {
   }
 
   #placementSources(): InputSources {
-    return { ...this.#sources(), beingProbed: this.beingProbed, stalled: this.stalled };
+    const { beingProbed, stalled, crashLoops } = this;
+    return { ...this.#sources(), beingProbed, stalled, crashLoops };
   }
 
   #sources(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): InputSources {

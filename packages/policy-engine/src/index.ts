@@ -3,6 +3,7 @@
 export { computeTransition } from './compute-transition.ts';
 export { awaitedTickets } from './explain/awaited-tickets.ts';
 export { describeBlockedStart, startBlockedBy } from './explain/blocked-start.ts';
+export { delayedStarts } from './explain/delayed-starts.ts';
 export { nodeProblem } from './explain/explain.ts';
 export { formatExplanation } from './explain/explanation-text.ts';
 export { describeFailure, FAILURE_SOURCES } from './explain/failure-text.ts';

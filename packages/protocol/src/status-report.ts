@@ -208,6 +208,8 @@ export interface ResourceReport {
   readonly copies?: readonly CopyReport[];
   /** Nodes other than `nodes` on which the resource is not confirmed stopped; absent if there are none. */
   readonly mayRunOn?: readonly string[];
+  /** The instances whose restart waits because they keep failing, soonest first. Absent if there are none. */
+  readonly backoff?: readonly RestartBackoff[];
   /** Without quorum: the instances that the last leader reported on other nodes, where they may still be running. */
   readonly lastSeen?: readonly CopyReport[];
   /** Why the resource is stopped or blocked, or what its move is waiting for; otherwise null. */
@@ -294,4 +296,13 @@ export interface FailureReport {
   readonly atMs: number;
   /** Milliseconds until the cluster retries the resource on this node; absent if no retry is scheduled. */
   readonly retryInMs?: number;
+}
+
+/** The wait before a resource in a crash loop is started again on a node. */
+export interface RestartBackoff {
+  readonly node: string;
+  /** How many runs in a row have failed soon after their start. */
+  readonly failures: number;
+  /** The end of the wait, in epoch milliseconds. */
+  readonly untilMs: number;
 }

@@ -20,6 +20,7 @@ import {
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
+import { withBackoff } from './backoff-reports.ts';
 import { clockWarnings } from './clock-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
@@ -140,7 +141,9 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
   const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
   const resources = leadership
-    ? withLiveMigration(resourceReports(context, leadership), context, leadership)
+    ? withLiveMigration(resourceReports(context, leadership), context, leadership).map((each) =>
+        withBackoff(each, context, leadership),
+      )
     : [];
   const databases =
     leadership &&

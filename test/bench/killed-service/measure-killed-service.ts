@@ -33,6 +33,8 @@ try {
     // Kill at a random point between two monitors.
     await sleep(INTERVAL_S * 1000 + Math.random() * 2000);
     const recovery = await killService(cluster, 'sleeper');
+    // Otherwise the kills would count as a crash loop, and the restarts would be delayed.
+    await clientOf(cluster.record.members[0]!).cleanup({ resource: 'sleeper' });
     known.push(recovery.knownMs);
     planned.push(recovery.plannedMs);
     running.push(recovery.runningMs);

@@ -39,6 +39,8 @@ export interface NodeState {
   readonly nodeFenced?: string;
   /** The node's daemon was stopped in maintenance. The resources in its history keep running, unmanaged. */
   readonly unattended?: true;
+  /** History ids of the instances that may not be restarted on this node yet. Not part of the CIB. */
+  readonly delayedStarts?: readonly string[];
   readonly transientAttributes: readonly AttributeBlock[];
   readonly transientUtilization?: readonly AttributeBlock[];
   readonly resources: readonly ResourceHistory[];

@@ -2,6 +2,7 @@ import { type ActionGraph, HoldfastError } from '@holdfast/model';
 import {
   awaitedTickets,
   type Decision,
+  delayedStarts,
   describeBlockedStart,
   describeFailure,
   FAILURE_SOURCES,
@@ -42,6 +43,8 @@ export interface PolicyAnswer {
   readonly fenceReasons?: Readonly<Record<string, string>>;
   /** Resources that should run but have failed on every eligible node, with those nodes. Default: none. */
   readonly exhausted?: Readonly<Record<string, readonly string[]>>;
+  /** The starts that only wait for the backoff of a crash loop. Default: none. */
+  readonly delayedStarts?: readonly { readonly node: string; readonly instance: string }[];
   /** Warnings about configuration that the policy engine limited or ignored. Default: none. */
   readonly warnings?: readonly string[];
   /** Structured explanation of the decisions, retained with the transition. */
@@ -89,6 +92,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     nodes: result.nodes,
     fenceBans: fenceBans(result.state),
     fenceReasons: fenceReasons(result),
+    delayedStarts: delayedStarts(result.state),
     exhausted: exhaustedResources(result),
     warnings: result.warnings,
     explanation: { decisions: result.decisions, resources: result.explanation, warnings: result.warnings },

@@ -5,6 +5,7 @@ import { Discovery } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { clearHistory } from '../steps/clear-history.ts';
 import { findAction } from '../steps/create-action.ts';
+import { delayedInstances } from '../steps/delayed-start.ts';
 import { failCount, hasFailures } from '../steps/fail-counts.ts';
 import { adjustScore, applyLocation } from '../steps/locations.ts';
 
@@ -14,6 +15,8 @@ export function applyNodeCriteria(state: ClusterState): void {
   if (state.options.shutdownLock) for (const resource of state.resources) lockToNode(state, resource);
   const failing = state.nodes.filter(hasFailures);
   for (const resource of state.resources) banAfterFailures(state, resource, failing);
+  for (const { banned, node } of delayedInstances(state))
+    adjustScore(banned, node, -INFINITY_SCORE, 'repeated failures');
   for (const resource of state.resources) {
     if (resource.exclusiveDiscovery) for (const node of state.nodes) restrictDiscovery(resource, node);
   }

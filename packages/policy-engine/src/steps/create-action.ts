@@ -4,6 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
+import { isStartDelayed } from './delayed-start.ts';
 import { canFence } from './fence-action.ts';
 import { fenceNode } from './fence-node.ts';
 import { type ActionSpec, newAction } from './new-action.ts';
@@ -112,6 +113,11 @@ function updateRunnable(state: ClusterState, action: Action, resource: ResourceI
   }
   if (!byLeader && node.pending) {
     action.flags &= ~ActionFlag.runnable;
+    return;
+  }
+  if (action.task === 'start' && isStartDelayed(resource, node)) {
+    action.flags &= ~ActionFlag.runnable;
+    action.reason = 'repeated failures';
     return;
   }
   if (action.needs === 'nothing') {

@@ -2,6 +2,7 @@ import { type EditResult, isRunning, reportsOf } from '@holdfast/admin';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import { endBackoff } from '../../command/end-backoff.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
 /** `holdfast resource start ID...`. */
@@ -29,6 +30,8 @@ export class ResourceStart extends ResourceCommand {
       },
       `${ids.join(' ')}: start requested`,
     );
+    if (!edit.changed && this.fileOf(flags) === undefined && !flags['dry-run'])
+      await endBackoff(this.client(flags), named);
     if (this.waitOf(flags) > 0)
       for (const id of named) {
         const reached = await this.waitFor(

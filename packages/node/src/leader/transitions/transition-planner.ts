@@ -2,6 +2,7 @@ import { sentByLostNodes, type TimedPart } from '@holdfast/cluster-state';
 import type { ClusterInformation } from '@holdfast/model';
 import {
   activeRetired,
+  type CrashLoops,
   type KeptTransition,
   type MigrationHolds,
   type PlannerView,
@@ -45,6 +46,7 @@ export class TransitionPlanner implements PlannerView {
   readonly kept: KeptTransition[] = [];
   problem: string | undefined;
   readonly retries: StartRetries;
+  readonly crashLoops: CrashLoops;
   readonly migrations: MigrationHolds;
   readonly view: PlannerView['view'];
   readonly viewWithout: PlannerView['viewWithout'];
@@ -69,6 +71,7 @@ export class TransitionPlanner implements PlannerView {
     const sources: PlanningSources = { reports, fencing, arrivals: ownership.arrivals };
     const planning = new Planning(readOnly(context), sources);
     this.#planning = planning;
+    this.crashLoops = planning.crashLoops;
     this.migrations = planning.migrations;
     this.view = planning.view.bind(planning);
     this.viewWithout = planning.viewWithout.bind(planning);
@@ -108,6 +111,7 @@ export class TransitionPlanner implements PlannerView {
       sendReprobe(this.#context, node, resource);
     }
     if (this.#planning.stalled.update()) schedule.invalidateAndRetry('a disk has stalled or recovered');
+    for (const id of this.crashLoops.takeDue()) schedule.invalidateAndRetry(`the backoff of ${id} has ended`);
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
@@ -135,6 +139,7 @@ export class TransitionPlanner implements PlannerView {
       this.#guardedRetries.nextDeadlineMs(),
       this.#planning.stalled.nextDeadlineMs(),
       this.#planning.failedProbes.nextDeadlineMs(),
+      this.crashLoops.nextDeadlineMs(),
       this.#awaited.nextDeadlineMs(),
     );
   }
@@ -150,6 +155,7 @@ export class TransitionPlanner implements PlannerView {
     const { schedule, planned } = this.#parts;
     if (answer.error === undefined) {
       planned.updateFromResult(answer);
+      this.crashLoops.update(answer);
       this.retries.update(answer.exhausted ?? {});
     }
     if (computing.isLookahead) {

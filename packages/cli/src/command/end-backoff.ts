@@ -1,0 +1,9 @@
+import { reportsOf } from '@holdfast/admin';
+import type { ControlClient } from '@holdfast/client';
+
+/** Ends the waits of crash loops by a cleanup. A start needs this if it changes nothing that the cluster would notice. */
+export async function endBackoff(client: ControlClient, resources: readonly string[]): Promise<void> {
+  const status = await client.status();
+  for (const { id, backoff = [] } of resources.flatMap((each) => reportsOf(status, each)))
+    for (const { node } of backoff) await client.cleanup({ resource: id, node });
+}
