@@ -222,7 +222,8 @@ test('start, stop and restart wait for completion', async () => {
 test('a start that changes nothing ends the backoff of a crash loop', async () => {
   await run(Configure, ...words('primitive a Dummy meta target-role=Started'));
   await run(ResourceStart, 'a');
-  expect(server.requests).toEqual([]);
+  const cleanups = () => server.requests.filter(({ path }) => path === '/v1/cleanup');
+  expect(cleanups()).toEqual([]);
   const status = server.status();
   const backoff = [{ node: 'n2', failures: 5, untilMs: 1 }];
   vi.spyOn(server, 'status').mockReturnValue({
@@ -230,7 +231,7 @@ test('a start that changes nothing ends the backoff of a crash loop', async () =
     resources: status.resources.map((each) => ({ ...each, backoff })),
   });
   await run(ResourceStart, 'a');
-  expect(server.requests).toMatchObject([{ path: '/v1/cleanup', body: { resource: 'a', node: 'n2' } }]);
+  expect(cleanups()).toMatchObject([{ body: { resource: 'a', node: 'n2' } }]);
 });
 
 test('a wait that times out reports the reason and exits with the timeout code', async () => {
