@@ -174,7 +174,7 @@ order first Mandatory: webs apps\ncolocation together inf: apps webs`,
     expect(cluster.awaitStart(17_000)).toBe(true);
   });
 
-  test('is not stopped if its failures are handled by a demotion', () => {
+  test('stays monitored, and is not stopped, if its failures are handled by a demotion', () => {
     const db = monitored('db', 'op monitor interval=900ms role=Promoted on-fail=demote');
     const cluster = new Looping(
       `${db}\nclone top db meta promotable=true\nlocation first top rule role=Promoted 100: #uname eq n3`,

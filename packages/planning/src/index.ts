@@ -13,6 +13,7 @@ export { ownFenceBans, ownView, partOf } from './engine-input/own-view.ts';
 export { activeRetired } from './engine-input/removed-resources.ts';
 export { blockedByFormerNames } from './engine-input/unattended-instances.ts';
 export { inertPrimitives } from './engine-input/without-unsupported.ts';
+export { promotesAgain } from './graph/repromotions.ts';
 export { MigrationHolds } from './migration-holds.ts';
 export type { KeptTransition, PlannerView } from './planner-view.ts';
 export { Planning, type PlanningSources } from './planning.ts';

@@ -1,5 +1,5 @@
 import type { GraphAction } from '@holdfast/model';
-import type { PolicyAnswer, TransitionOutcome } from '@holdfast/planning';
+import { type PolicyAnswer, promotesAgain, type TransitionOutcome } from '@holdfast/planning';
 import type { CommandResult } from '@holdfast/protocol';
 import { executingNode, GraphWalker, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
@@ -23,6 +23,7 @@ export class TransitionWalk implements ActiveTransition {
   readonly #parts: WalkParts;
   readonly #dispatcher: ActionDispatcher;
   readonly #startedAtMs: number;
+  readonly #promotesAgain: boolean;
   #progress = 0;
 
   constructor(
@@ -39,6 +40,7 @@ export class TransitionWalk implements ActiveTransition {
     this.#parts = parts;
     this.number = number;
     this.#startedAtMs = context.nowMs;
+    this.#promotesAgain = promotesAgain(graph);
     this.#dispatcher = new ActionDispatcher(context, number, parts);
     parts.ownership.previous.observe(graph);
     this.walker = new GraphWalker({
@@ -117,6 +119,8 @@ export class TransitionWalk implements ActiveTransition {
         failed,
         tookMs: this.#context.nowMs - this.#startedAtMs,
       });
+    if (this.#promotesAgain && phase === 'complete')
+      this.#parts.schedule.invalidate('an instance was promoted again');
     return { complete: phase === 'complete', hadActions: size > 0, progress: this.#progress };
   }
 
