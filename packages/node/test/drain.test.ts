@@ -1,5 +1,5 @@
-import { ConfigurationDraft, setClusterMaintenance } from '@holdfast/formats';
-import { EMPTY_CONFIGURATION } from '@holdfast/model';
+import { ConfigurationDraft, readStatements, setClusterMaintenance } from '@holdfast/formats';
+import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
@@ -7,8 +7,9 @@ import { forecastLoss } from './forecast-loss.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 /** Returns a cluster in which `web` runs, and the node that runs it. */
-function running(names = ['n1', 'n2', 'n3'], isFenced = true) {
+function running(names = ['n1', 'n2', 'n3'], isFenced = true, featureLevel?: number) {
   const world = new InMemoryWorld();
+  if (featureLevel) for (const name of names) world.featureLevels.set(name, featureLevel);
   world.forecaster = forecastLoss;
   bootCluster(world, names);
   world.configure('n1', { resources: [...(isFenced ? [fenceDevice()] : []), primitive('web')] });
@@ -108,6 +109,112 @@ describe('a drain', () => {
     expect(send(world, other, 'acquire')).toMatchObject({ state: 'failed', node: host });
     expect(send(world, other, 'clear')?.state).toBe('none');
     expect(repeat(world, other, 'acquire', 'running')?.state).toBe('running');
+  });
+});
+
+describe('a drain gives the node back', () => {
+  const lock = (world: InMemoryWorld) => codes(world).filter((code) => /DRAIN|NO_LEADER/.test(code));
+  const DUMMY = 'ocf:test:Dummy op monitor interval=1s';
+
+  test.each([
+    ['a primitive', '', 'web', false],
+    ['a member of a group', `primitive last ${DUMMY}\ngroup site web last`, 'last', false],
+    ['a primitive, under a new leader', '', 'web', true],
+  ])('if %s starts nowhere else', (_name, statements, broken, changesLeader) => {
+    const { world, host } = running();
+    const before = { ...EMPTY_CONFIGURATION, resources: [primitive('web')] };
+    const draft = new ConfigurationDraft(before);
+    draft.update(readStatements(statements));
+    const change = changeToJson(diffConfigurations(before, draft.configuration()));
+    world.request('n1', { kind: 'change', change, origin: 'test' });
+    world.run(3000);
+    for (const name of world.hosts.keys()) if (name !== host) world.faults.set(`${name} start ${broken}`, 1);
+    if (changesLeader) world.slow.set(`${host} stop web`, 6000);
+    expect(repeat(world, host, 'acquire', 'moving')?.state).toBe('moving');
+    if (changesLeader) {
+      const { name } = world.leader() ?? { name: '' };
+      world.rebootMs = 500;
+      world.kill(name, false);
+      world.boot(name);
+    }
+    const answer = repeat(world, host, 'acquire', 'refused');
+    expect(answer?.reason).toContain(`${broken} cannot run on another node`);
+    world.run(3000);
+    expect([world.where('web'), world.where(broken), lock(world)]).toEqual([[host], [host], []]);
+    expect(send(world, host, 'acquire')?.state).toBe('refused');
+  });
+
+  test('if no other instance can be promoted', () => {
+    const { world } = running();
+    const draft = new ConfigurationDraft(EMPTY_CONFIGURATION);
+    const roles = ['n1', 'n2', 'n3'].map((name) => `location on-${name} dbs role=Promoted 10: ${name}`);
+    draft.update(
+      readStatements([`primitive db ${DUMMY}`, 'clone dbs db meta promotable=true', ...roles].join('\n')),
+    );
+    world.configure('n1', draft.configuration());
+    for (const node of world.hosts.keys())
+      world.request('n1', {
+        kind: 'attribute',
+        node,
+        name: 'master-db',
+        value: '5',
+        lifetime: 'forever',
+        origin: 'test',
+      });
+    const primary = () =>
+      world
+        .leader()
+        ?.node?.status()
+        .resources.flatMap(({ copies = [] }) => copies)
+        .find(({ role }) => role === 'Promoted')?.node;
+    expect(world.run(9000, () => primary() !== undefined)).toBe(true);
+    const host = primary() ?? '';
+    for (const name of world.hosts.keys()) if (name !== host) world.faults.set(`${name} promote db`, 1);
+    expect(repeat(world, host, 'acquire', 'refused')?.reason).toContain('db cannot');
+    expect(lock(world)).toEqual([]);
+  });
+
+  test('if another node cancels it, and its client cannot begin again', () => {
+    const { world, host, other } = running();
+    repeat(world, host, 'acquire', 'moving');
+    expect(send(world, other, 'clear')).toMatchObject({ state: 'none', cancelled: [host] });
+    expect(repeat(world, host, 'acquire', 'running')?.state).toBe('refused');
+    expect(lock(world)).toEqual([]);
+  });
+
+  test('if it is cancelled while it waits', () => {
+    const { world, host, other } = running(['n1', 'n2']);
+    world.faults.set(`${host} start more`, 6).set(`${other} start more`, 6);
+    world.configure('n1', { resources: [primitive('more')] });
+    world.run(2000);
+    expect(send(world, host, 'acquire')?.state).toBe('waiting');
+    expect(send(world, other, 'clear')?.cancelled).toEqual([host]);
+    expect(send(world, host, 'acquire')?.state).toBe('refused');
+  });
+
+  test.each([
+    ['acquire', 'clear'],
+    ['clear', 'acquire'],
+  ] as const)('or runs its command, but not both, if %s and %s cross', (...steps) => {
+    const { world, host } = running();
+    repeat(world, host, 'acquire', 'moving');
+    world.run(3000);
+    const requests = steps.map((step) =>
+      world.request(host, { kind: 'drain', step, id: host, origin: 'test' }),
+    );
+    world.run(1000);
+    const states = requests.map((each) => (world.answers.get(each) as { value: DrainAnswer }).value.state);
+    expect(states).toEqual(steps[0] === 'acquire' ? ['running', 'running'] : ['none', 'refused']);
+  });
+
+  test('but keeps the lock among older nodes, until its client has ended', () => {
+    const { world, host, other } = running(undefined, true, 7);
+    repeat(world, host, 'acquire', 'moving');
+    expect(send(world, other, 'clear')).toMatchObject({ state: 'failed', cancelled: [host] });
+    expect(send(world, host, 'acquire')?.state).toBe('failed');
+    expect(send(world, other, 'clear')?.state).toBe('refused');
+    send(world, host, 'cancel');
+    expect(send(world, other, 'clear')?.state).toBe('none');
   });
 });
 

@@ -105,6 +105,7 @@ export class RandomLog {
         event: state.drain.holder
           ? this.#pick<DrainEvent>([
               { type: 'start', incarnation },
+              { type: 'abort', problem: id },
               { type: flag ? 'exited' : 'complete' },
               flag ? { type: 'fail', problem: id } : { type: 'clear' },
             ])

@@ -7,7 +7,8 @@ export type DrainPhase = 'moving' | 'running' | 'rebooting' | 'returning' | 'fai
 /**
  * What the client of a drain asks for or reports. `acquire` is repeated until the phase is `running`, and `poll` from
  * then on. `exited`, `rebooting` and `failed` report the end of the command. `cancel` gives up a drain whose command
- * has not been started. `clear` ends a failed drain of any node, or the local node's wait for a reboot.
+ * has not been started. `clear` ends a failed drain of any node, or the local node's wait for a reboot. It also cancels
+ * the drain in the phase `moving` or, if the lock is free, the drains that wait.
  */
 export const DRAIN_STEPS = ['acquire', 'poll', 'exited', 'rebooting', 'failed', 'cancel', 'clear'] as const;
 
@@ -33,12 +34,14 @@ export interface DrainRequest {
 export interface DrainAnswer {
   /**
    * The phase if this drain holds the lock, and `failed` also if another drain has failed. Otherwise `queued`: another
-   * drain holds the lock; `waiting`: the node cannot be spared now; `refused`: waiting would not help; `completed`; or
-   * `none`: the cluster knows no such drain.
+   * drain holds the lock; `waiting`: the node cannot be spared now; `refused`: waiting would not help, or the drain
+   * was ended before its command; `completed`; or `none`: the cluster knows no such drain.
    */
   readonly state: DrainPhase | 'queued' | 'waiting' | 'refused' | 'completed' | 'none';
   /** The node that holds the lock or whose drain has failed, or else the requesting node. */
   readonly node: string;
   /** What the drain is waiting for, or why it was refused or has failed. */
   readonly reason?: string;
+  /** For `clear`: the nodes whose drains were cancelled. */
+  readonly cancelled?: readonly string[];
 }

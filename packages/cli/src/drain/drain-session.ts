@@ -7,7 +7,13 @@ type Step = DrainRequest['step'];
 
 const POLL_MS = 500;
 /** Errors that a restart of the daemon or a change of leader causes. */
-const TRANSIENT: readonly string[] = ['NOT_CONNECTED', 'NO_LEADER', 'TIMEOUT', 'TOO_MANY_REQUESTS'];
+const TRANSIENT: readonly string[] = [
+  'NOT_CONNECTED',
+  'NO_LEADER',
+  'TIMEOUT',
+  'TOO_MANY_REQUESTS',
+  'MEMBER_STARTING',
+];
 /** The cluster times each phase and knows why it failed, so the client gives up only this much later. Milliseconds. */
 const MARGIN_MS = 30_000;
 

@@ -1,3 +1,4 @@
+import { AUTOMATION_ERRORS } from './automation-errors.ts';
 import { type CatalogueEntry, EXIT } from './catalogue-entry.ts';
 
 /** All errors that can be returned to a user or peer. Codes are stable, and listed in docs/reference/errors.md. */
@@ -94,18 +95,7 @@ export const CATALOGUE = {
     action: 'fix the cause (see holdfast resource why {id}), or use --force to create the constraint anyway',
     exitCode: EXIT.configuration,
   },
-  DRAIN_FAILED: {
-    what: 'the drain of {node} failed: {problem}',
-    why: 'no node is drained until the failure is cleared',
-    action: 'check holdfast status and repair the node, then run: holdfast node drain --clear',
-    exitCode: EXIT.error,
-  },
-  DRAIN_REFUSED: {
-    what: 'cannot drain {node}: {problem}',
-    why: 'the command was not run, and nothing was changed',
-    action: '',
-    exitCode: EXIT.unavailable,
-  },
+  ...AUTOMATION_ERRORS,
   DRILL_REFUSED: {
     what: 'drill refused: {problem}',
     why: 'a drill starts only if everything it disrupts is predicted to recover; nothing was changed',

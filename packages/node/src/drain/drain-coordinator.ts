@@ -18,9 +18,13 @@ import {
 } from './drain-obstacles.ts';
 import { drainView } from './drain-view.ts';
 import { LeaveForecast } from './leave-forecast.ts';
+import { StrandedServices } from './stranded-services.ts';
 
 /** Lowest feature level that supports drains. */
 const DRAIN_LEVEL = 7;
+/** Lowest feature level at which the log remembers a drain that must not begin again. */
+const ABORT_LEVEL = 8;
+const CANCELLED = 'the drain was cancelled by an operator';
 /** Interval at which a drain in progress is checked, in milliseconds. */
 const CHECK_MS = 500;
 /** How long a status serves all waiting clients, as it is slow to build in a large cluster. Milliseconds. */
@@ -45,11 +49,12 @@ export class DrainCoordinator {
   readonly #sources: DrainSources;
   /** The client on each node that waits for the lock. */
   readonly #waiters = new Map<string, { readonly id: string; readonly heardMs: number }>();
+  readonly #stranded = new StrandedServices();
   #status: { readonly report: StatusReport; readonly atMs: number; readonly index: number } | undefined;
   #plannedStandby: string | undefined;
   /** When the holder's client was last heard, or last unable to reach this leader. */
   #heardMs: number;
-  /** When the holder's client last reported that its command runs, unless it has reported the end since. */
+  /** When the holder's client last showed that it runs its command, or that it would take a free lock. */
   #polledMs = Number.NEGATIVE_INFINITY;
   #checkAtMs = 0;
   #isProposing = false;
@@ -69,6 +74,8 @@ export class DrainCoordinator {
       if (index === undefined) respond(refusal('NO_LEADER'));
       else if (!replica.state.members.has(node))
         respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
+      else if (request.step === 'clear' && replica.state.drain.holder === null)
+        this.#cancelWaiters(node, request, respond);
       else this.#step(node, request, respond);
     }, nowMs);
   }
@@ -93,10 +100,11 @@ export class DrainCoordinator {
       silentMs: nowMs - this.#heardMs,
       obstacle: this.#obstacleOf(drain),
       heldGuest: drain.phase === 'moving' ? heldGuest(node, this.#view(node)) : undefined,
+      stranded: this.#strandedBy(drain),
     });
     if (event === undefined) return;
     this.#isProposing = true;
-    replica.propose([{ kind: 'drain', id, node, event, atMs: wallMs }], () => {
+    replica.propose([{ kind: 'drain', id, node, event: this.#supported(event), atMs: wallMs }], () => {
       this.#isProposing = false;
     });
   }
@@ -113,7 +121,8 @@ export class DrainCoordinator {
     this.#replanForStandby();
     if (holder?.id === request.id) {
       this.#heardMs = nowMs;
-      this.#polledMs = request.step === 'poll' ? nowMs : Number.NEGATIVE_INFINITY;
+      const isActive = request.step === 'poll' || (request.step === 'acquire' && !this.#canAbort);
+      this.#polledMs = isActive ? nowMs : Number.NEGATIVE_INFINITY;
     }
     const next = this.#decide(node, request);
     if (next !== undefined && 'state' in next) {
@@ -121,7 +130,7 @@ export class DrainCoordinator {
       return;
     }
     const target = request.step === 'clear' && holder ? holder : { id: request.id, node };
-    const change = next && { id: target.id, node: target.node, event: next, atMs: wallMs };
+    const change = next && { id: target.id, node: target.node, event: this.#supported(next), atMs: wallMs };
     if (change === undefined || nextDrain(holder, change) === holder) {
       answer(this.#stateOf(node, request));
       return;
@@ -129,8 +138,57 @@ export class DrainCoordinator {
     if (holder === null) this.#heardMs = nowMs;
     const { by } = authorshipOf(this.#context, request);
     replica.propose([{ kind: 'drain', ...change, ...(by && { by }) }], (outcomes) =>
-      respond(commitResponse(outcomes, () => this.#stateOf(target.node, request))),
+      respond(
+        commitResponse(outcomes, () =>
+          next?.type === 'abort'
+            ? this.#cancellation(node, [target], request)
+            : this.#stateOf(target.node, request),
+        ),
+      ),
     );
+  }
+
+  get #canAbort(): boolean {
+    return this.#context.replica.state.featureLevel >= ABORT_LEVEL;
+  }
+
+  /** Among older nodes, a failure takes the place of `abort`. It ends the standby too, but keeps the lock. */
+  #supported(event: DrainEvent): DrainEvent {
+    if (this.#canAbort) return event;
+    if (event.type === 'abort') return { type: 'fail', problem: event.problem };
+    return event.type === 'clear' ? { type: 'clear' } : event;
+  }
+
+  /** Cancels the drains that wait until their nodes can be spared. */
+  #cancelWaiters(node: string, request: Extract<ApiRequest, { kind: 'drain' }>, respond: Respond): void {
+    const { replica, nowMs, wallMs } = this.#context;
+    const waiting = [...this.#waiters]
+      .filter(([, { heardMs }]) => this.#canAbort && nowMs - heardMs < WAITER_MS)
+      .map(([name, { id }]) => ({ id, node: name }));
+    const { by } = authorshipOf(this.#context, request);
+    const change = { kind: 'drain', event: { type: 'abort', problem: CANCELLED }, atMs: wallMs } as const;
+    if (waiting.length === 0) respond({ ok: true, value: this.#stateOf(node, request) });
+    else
+      replica.propose(
+        waiting.map((each) => ({ ...change, ...each, ...(by && { by }) })),
+        (outcomes) => respond(commitResponse(outcomes, () => this.#cancellation(node, waiting, request))),
+      );
+  }
+
+  /** Reports what the log has made of a cancellation, which may have come after the start of the command. */
+  #cancellation(
+    node: string,
+    drains: readonly Pick<Drain, 'id' | 'node'>[],
+    request: DrainRequest,
+  ): DrainAnswer {
+    const { drain } = this.#context.replica.state;
+    const cancelled = drains.map((each) => each.node);
+    if (!this.#canAbort && drain.holder?.phase === 'failed' && !drain.holder.standby)
+      return { ...this.#stateOf(node, request), cancelled };
+    if (drains.some(({ id }) => drain.whyAborted(id) === undefined)) return this.#stateOf(node, request);
+    for (const each of drains)
+      if (this.#waiters.get(each.node)?.id === each.id) this.#waiters.delete(each.node);
+    return { state: 'none', node, cancelled };
   }
 
   /** Returns the event that a step causes, or the answer if it is turned down, or undefined if it only asks. */
@@ -156,13 +214,16 @@ export class DrainCoordinator {
     const { holder } = replica.state.drain;
     if (holder?.phase === 'failed' && nowMs - this.#polledMs < WAITER_MS)
       return { state: 'refused', node: holder.node, reason: 'its command is still running' };
+    if (holder?.phase === 'moving') return { type: 'abort', problem: CANCELLED };
     // Only the node itself can tell that its reboot is no longer pending.
-    return holder?.phase === 'rebooting' && holder.node !== node ? undefined : { type: 'clear' };
+    if (holder?.phase === 'rebooting' && holder.node !== node) return undefined;
+    return { type: 'clear', problem: holder?.problem ?? CANCELLED };
   }
 
   #acquire(node: string, { id, timeoutMs = 0 }: DrainRequest): DrainEvent | DrainAnswer | undefined {
     const { state } = this.#context.replica;
     const { holder } = state.drain;
+    if (state.drain.whyAborted(id) !== undefined) return undefined;
     if (holder?.id === id) {
       this.#waiters.delete(node);
       const mayStart = holder.phase === 'moving' && this.#obstacleOf(holder) === undefined;
@@ -194,6 +255,8 @@ export class DrainCoordinator {
     const { drain } = this.#context.replica.state;
     const { holder } = drain;
     if (drain.hasCompleted(node, id)) return { state: 'completed', node };
+    const aborted = step === 'acquire' ? drain.whyAborted(id) : undefined;
+    if (aborted !== undefined) return { state: 'refused', node, reason: aborted };
     const isOwn = holder?.id === id || step === 'clear';
     if (holder === null || (!isOwn && step !== 'acquire'))
       return { state: step === 'acquire' ? 'waiting' : 'none', node };
@@ -210,6 +273,11 @@ export class DrainCoordinator {
     this.#replanForStandby();
     const view = this.#view(node);
     return phase === 'moving' ? obstacleToStart(node, view) : obstacleToComplete(drain, view);
+  }
+
+  #strandedBy(drain: Drain): string | undefined {
+    if (drain.phase !== 'moving' || this.#sources.leader.planner.kept.length === 0) return undefined;
+    return this.#stranded.find(drain, this.#currentStatus(), this.#context.nowMs);
   }
 
   /** Comes before every look at the status, so that the transition of the previous phase does not count as idle. */

@@ -24,7 +24,11 @@ export type DrainEvent =
   | ({ readonly type: 'begin' } & Pick<Drain, 'timeoutMs' | 'resources'>)
   | { readonly type: 'start'; readonly incarnation: number }
   | { readonly type: 'fail'; readonly problem: string }
-  | { readonly type: 'exited' | 'rebooting' | 'rebooted' | 'complete' | 'cancel' | 'clear' };
+  /** From feature level 8. Ends a drain whose command has not started, and keeps its client from beginning again. */
+  | { readonly type: 'abort'; readonly problem: string }
+  /** From feature level 8, `problem` keeps the client from beginning again, as that of `abort` does. */
+  | { readonly type: 'clear'; readonly problem?: string }
+  | { readonly type: 'exited' | 'rebooting' | 'rebooted' | 'complete' | 'cancel' };
 
 /** An event with the drain to which it applies. */
 export interface DrainChange {
@@ -45,6 +49,8 @@ export interface DrainFacts {
   readonly obstacle: string | undefined;
   /** Describes a guest that will not leave the node. What must run with it is down until the standby ends. */
   readonly heldGuest?: string | undefined;
+  /** Describes a service that is down and cannot run without the node. */
+  readonly stranded?: string | undefined;
 }
 
 /** Long enough for a shutdown that has killed the client to reach the daemon as well. Milliseconds. */
@@ -54,6 +60,8 @@ export const SILENCE_LIMIT_MS = 60_000;
 const VALID_IN: Readonly<Record<DrainEvent['type'], readonly DrainPhase[]>> = {
   begin: [],
   start: ['moving'],
+  // The log orders this and `start`, so a drain is either aborted or allowed to run its command.
+  abort: ['moving'],
   exited: ['running'],
   rebooting: ['running'],
   rebooted: ['running', 'rebooting'],
@@ -98,6 +106,7 @@ export function dueEvent(drain: Drain, facts: DrainFacts): DrainEvent | undefine
   if (phase === 'failed') return undefined;
   if (!facts.isMember) return { type: 'fail', problem: 'the node was removed from the cluster' };
   if (facts.heldGuest !== undefined) return { type: 'fail', problem: facts.heldGuest };
+  if (phase === 'moving' && facts.stranded !== undefined) return { type: 'abort', problem: facts.stranded };
   if (VALID_IN.rebooted.includes(phase) && facts.hasRebooted) return { type: 'rebooted' };
   if (phase === 'returning' && facts.obstacle === undefined) return { type: 'complete' };
   if ((phase === 'moving' || phase === 'running') && facts.silentMs >= SILENCE_LIMIT_MS)

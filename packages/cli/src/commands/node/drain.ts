@@ -1,5 +1,5 @@
 import { pullImagesFor } from '@holdfast/admin';
-import type { ControlClient } from '@holdfast/client';
+import type { ControlClient, DrainAnswer } from '@holdfast/client';
 import { setNodeSwitch } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
@@ -35,7 +35,8 @@ export class NodeDrain extends HoldfastCommand {
       default: false,
     }),
     clear: Flags.boolean({
-      description: "End a failed drain of any node, or the local node's wait for a reboot",
+      description:
+        "Cancel a drain before its command starts, or end a failed drain or the local node's wait for a reboot",
       default: false,
     }),
   };
@@ -62,22 +63,29 @@ export class NodeDrain extends HoldfastCommand {
 
   async #clear(client: ControlClient): Promise<{ readonly state: string }> {
     if (await isShutdownPending())
-      throw new HoldfastError('USAGE', {
+      throw new HoldfastError('DRAIN_ACTIVE', {
+        node: (await client.status()).answeredBy,
         problem: 'this host is about to shut down: cancel that first (shutdown -c)',
       });
-    const { state, node, reason } = await client.drain({ step: 'clear', id: 'clear' });
-    if (state !== 'none') {
-      const obstacle =
-        state === 'rebooting'
-          ? `it waits for a reboot; to call that off, run this command on ${node}`
-          : state === 'refused'
-            ? reason
-            : 'it is in progress';
-      throw new HoldfastError('USAGE', { problem: `the drain of ${node} cannot be cleared: ${obstacle}` });
+    const answer = await client.drain({ step: 'clear', id: 'clear' });
+    const { state, node, cancelled = [] } = answer;
+    if (cancelled.length > 0 && state === 'failed') {
+      this.printLines(`cancelled the drain of ${node}; to release its lock, repeat this command`);
+      return { state: 'cancelled' };
     }
+    if (state !== 'none') throw new HoldfastError('DRAIN_ACTIVE', { node, problem: whyNotCleared(answer) });
+    this.printLines(...cancelled.map((each) => `cancelled the drain of ${each}`));
     this.printLines('the lock is free: nodes can be drained');
     return { state: 'cleared' };
   }
+}
+
+function whyNotCleared({ state, node, reason }: DrainAnswer): string {
+  if (state === 'refused') return reason ?? '';
+  if (state === 'rebooting') return `it waits for a reboot; to call that off, run this command on ${node}`;
+  if (state === 'moving')
+    return `the leader is too old to cancel it; interrupt holdfast node drain on ${node}`;
+  return 'its command has started, so wait for its end';
 }
 
 /** Makes sure that the containers of the local node can start elsewhere. @throws HoldfastError DRAIN_REFUSED */

@@ -26,15 +26,16 @@ export class NodeOnline extends NodeEditCommand {
     return this.change(flags, edit, `${nodes.join(' ')}: online`);
   }
 
-  /** The standby of a drain is not a setting that this command could remove. @throws HoldfastError USAGE */
+  /** The standby of a drain is not a setting that this command could remove. @throws HoldfastError DRAIN_ACTIVE */
   async #refuseDrained(flags: ChangeFlags, nodes: readonly string[]): Promise<void> {
     const status = await this.client(flags).status();
     const drained = status.nodes.find(
       ({ name, standby }) => standby && nodes.includes(name) && isDrained(name, status),
     );
     if (!drained) return;
-    const problem = `${drained.name} is in a drain: wait for its end, or run holdfast node drain --clear if it has failed`;
-    throw new HoldfastError('USAGE', { problem });
+    const problem =
+      'wait for its end; before its command starts or after a failure, run holdfast node drain --clear';
+    throw new HoldfastError('DRAIN_ACTIVE', { node: drained.name, problem });
   }
 
   /** Clears a standby with lifetime `reboot`, which is a transient attribute. Returns true if one was set. */

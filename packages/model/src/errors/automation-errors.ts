@@ -1,0 +1,23 @@
+import { type CatalogueEntry, EXIT } from './catalogue-entry.ts';
+
+/** The errors with which drains, deletion protection and waits back off. They are part of `CATALOGUE`. */
+export const AUTOMATION_ERRORS = {
+  DRAIN_FAILED: {
+    what: 'the drain of {node} failed: {problem}',
+    why: 'no node is drained until the failure is cleared',
+    action: 'check holdfast status and repair the node, then run: holdfast node drain --clear',
+    exitCode: EXIT.error,
+  },
+  DRAIN_REFUSED: {
+    what: 'cannot drain {node}: {problem}',
+    why: 'the command was not run',
+    action: '',
+    exitCode: EXIT.unavailable,
+  },
+  DRAIN_ACTIVE: {
+    what: '{node} is in a drain: {problem}',
+    why: '',
+    action: '',
+    exitCode: EXIT.unavailable,
+  },
+} as const satisfies Record<string, CatalogueEntry>;
