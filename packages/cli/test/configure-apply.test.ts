@@ -136,3 +136,45 @@ describe('what a built-in alert sends', () => {
     expect(shown()).toBe('alert a mail to x\n');
   });
 });
+
+describe('deletion protection', () => {
+  const SITE =
+    'primitive web Dummy\nprimitive power stonith:fence_x\nalert admins /bin/true\nprimitive other Dummy';
+  const HARM = 'the running resource web and the last fence device power and the last alert admins';
+  const part = () => write('part.crm', 'primitive other Dummy');
+
+  test.each<[string, Runnable, () => string[], string]>([
+    ['apply', ConfigureApply, () => [part()], '--yes'],
+    ['load replace', ConfigureLoad, () => ['replace', part()], '--yes'],
+    ['an erase', ConfigureLoad, () => ['replace', '/dev/null'], '--yes'],
+    ['rename', ConfigureRename, () => ['web', 'www', '--force'], '--yes'],
+    ['pcs', Pcs, () => ['resource', 'delete', 'web'], '--force'],
+  ])('%s needs consent, and leaves the option on', async (_name, command, argv, consent) => {
+    configure(`${SITE}\nproperty deletion-protection=true`);
+    const refused = await run(command, ...argv());
+    expect([refused.code, server.state.counter]).toEqual([107, 1]);
+    expect(refused.err).toContain('the running resource');
+    expect((await run(command, ...argv(), consent)).code).toBe(0);
+    expect(shown()).not.toContain('primitive web');
+    expect(shown()).toContain('deletion-protection=true');
+  });
+
+  test('a file that omits the option is no drift', async () => {
+    configure('primitive other Dummy\nproperty deletion-protection=true');
+    expect((await run(ConfigureApply, part(), '--check')).code).toBe(0);
+  });
+
+  test('without the option, a script gets a warning', async () => {
+    configure(SITE);
+    expect(await run(ConfigureApply, part())).toMatchObject({
+      code: 0,
+      err: expect.stringContaining(`warning: the change deletes ${HARM}\n`),
+    });
+  });
+});
+
+test('a timed maintenance outlasts a file that states maintenance=false', async () => {
+  configure('primitive db Dummy meta maintenance=true maintenance-until=2999-01-01T00:00:00Z');
+  const { out } = await run(ConfigureApply, write('a.crm', 'primitive db Dummy meta maintenance=false'));
+  expect(out).toBe('nothing to change\n');
+});

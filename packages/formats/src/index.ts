@@ -15,6 +15,7 @@ export { parseAgentMetadata } from './agent-metadata/parse-agent-metadata.ts';
 export { pidFileOf } from './agent-metadata/pid-file.ts';
 export { suggestAgent } from './agent-metadata/suggest-name.ts';
 export { declaredConfiguration } from './apply/declared-configuration.ts';
+export { withProtectionOf } from './apply/operational-state.ts';
 export { type CibWarning, childOf } from './cib-xml/element-reader.ts';
 export { formatCib, formatEntity } from './cib-xml/format-cib.ts';
 export { escapeAttribute, escapeText, formatXml, type XmlOutput, xml } from './cib-xml/format-xml.ts';

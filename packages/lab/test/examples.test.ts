@@ -146,7 +146,7 @@ describe.each(exampleNames())('the example %s', (name) => {
 test('examples can be loaded into one cluster, except those that share services', () => {
   const idsOf = (name: string): string[] =>
     loadExample(name)
-      .paragraphs.flatMap((each) => [...each.matchAll(/^(?!#)[a-z]+ (\S+)/gm)])
+      .paragraphs.flatMap((each) => [...each.matchAll(/^(?!#|property )[a-z]+ (\S+)/gm)])
       .map(([, id = '']) => id)
       .filter((id) => id !== 'power-{machine}');
   const ids = exampleNames().flatMap((name) => (name === 'mutual-takeover' ? [] : idsOf(name)));

@@ -4,6 +4,7 @@ export * from './change/apply-change.ts';
 export * from './change/configuration-change.ts';
 export * from './change/diff-configurations.ts';
 export * from './change/entity.ts';
+export * from './change/harmful-deletions.ts';
 export {
   configurationLists,
   listFromJsonChunks,

@@ -39,6 +39,8 @@ export interface StagedChangeRequest {
   readonly parts: number;
   /** Whether to validate the change without applying it. @default false */
   readonly dryRun?: boolean;
+  /** The consent that `deletion-protection` requires. @default false */
+  readonly allowDeletion?: boolean;
   /** A description of the request, for the audit record. */
   readonly origin: string;
 }

@@ -15,6 +15,8 @@ export interface ChangeOptions {
   readonly dryRun?: boolean;
   /** Whether a dry run skips validation by the agents. @default false */
   readonly force?: boolean;
+  /** The consent that `deletion-protection` requires. @default false */
+  readonly allowDeletion?: boolean;
 }
 
 /** The record of a configuration change or an action on a node, replicated to all nodes. */
@@ -52,7 +54,13 @@ type ApiRequestBody =
    */
   | { readonly kind: 'status'; readonly ofLeader?: true; readonly ofSelf?: true }
   | { readonly kind: 'configuration' }
-  | { readonly kind: 'change'; readonly change: unknown; readonly dryRun?: boolean; readonly origin: string }
+  | {
+      readonly kind: 'change';
+      readonly change: unknown;
+      readonly dryRun?: boolean;
+      readonly allowDeletion?: boolean;
+      readonly origin: string;
+    }
   /**
    * Uploads some operations of a change that is too large for one request or log entry. Parts are sent in order, each
    * after the previous response, and are idempotent. `changeStaged` applies them atomically.
@@ -70,6 +78,7 @@ type ApiRequestBody =
       readonly id: string;
       readonly parts: number;
       readonly dryRun?: boolean;
+      readonly allowDeletion?: boolean;
       readonly origin: string;
     }
   | {

@@ -77,9 +77,7 @@ export class ConfigurationFiles {
     if (this.#statements.length > 0) return;
     const what = this.#texts.size === 0 ? '*.crm files' : 'statements';
     throw new HoldfastError('USAGE', {
-      problem:
-        `${this.#path === '-' ? 'standard input' : this.#path} contains no ${what}; ` +
-        'to delete the whole configuration, use "holdfast configure load replace /dev/null"',
+      problem: `${this.#path === '-' ? 'standard input' : this.#path} contains no ${what}; check that it is the right input`,
     });
   }
 }

@@ -1,14 +1,18 @@
 import type { ControlClient } from '@holdfast/client';
-import { ConfigurationDraft, commitEdit } from '@holdfast/formats';
+import { ConfigurationDraft, commitEdit, withProtectionOf } from '@holdfast/formats';
 import {
   type Configuration,
   type ConfigurationChange,
   changeToJson,
+  DELETION_PROTECTION,
+  deletionsBy,
+  describeHarm,
   diffConfigurations,
   entityId,
   type Finding,
   findingsError,
   HoldfastError,
+  isDeletionProtected,
   MAINTENANCE_UNTIL,
   maintenanceTimers,
   type RevisionedConfiguration,
@@ -41,6 +45,10 @@ export interface CommitOptions {
    * applied, and throws to cancel it. Without it, only a dry run computes a preview.
    */
   readonly consent?: (plan: TransitionPreview | undefined) => Promise<void>;
+  /** Whether the user has agreed to delete running resources, the last fence device or the last alert. @default false */
+  readonly allowDeletion?: boolean;
+  /** Asks for that consent, in place of `consent`, and throws to cancel the change. */
+  readonly confirmDeletion?: (harm: string, plan: TransitionPreview | undefined) => Promise<void>;
   /** Callback for warnings about lost redundancy, called before the commit. Omit it to skip that check. */
   readonly warn?: (sentence: string) => void;
   /** Callback for progress messages while container images are pulled before the commit. */
@@ -124,8 +132,13 @@ async function commitChecked(
     (before) => {
       const draft = draftOf(before);
       const edited = withRecordsRenamed(before, draft.result(before));
-      const after = withoutExpiredTimers(before, edited, nowMs);
-      notes = after === edited ? draft.notes : [...draft.notes, TIMER_DROPPED];
+      const current = withoutExpiredTimers(before, edited, nowMs);
+      const after = withProtectionOf(before, current);
+      notes = [
+        ...draft.notes,
+        ...(current === edited ? [] : [TIMER_DROPPED]),
+        ...(after === current ? [] : [PROTECTION_KEPT]),
+      ];
       return after;
     },
   );
@@ -138,6 +151,7 @@ async function commitChecked(
   return { operations, notes, changed, applied: changed && !options.dryRun, ...findings };
 }
 
+const PROTECTION_KEPT = `${DELETION_PROTECTION} stays on until it is set to false`;
 const TIMER_DROPPED = `${MAINTENANCE_UNTIL} lies in the past and was left out, so that maintenance mode stays on`;
 
 /** Drops timers that return with a backup or an old version. They would end a maintenance that the preview keeps. */
@@ -156,8 +170,9 @@ async function checkAndSend(
   client: ControlClient,
   change: ConfigurationChange,
   { before, after }: { readonly before: Configuration; readonly after: Configuration },
-  { dryRun = false, force = false, consent, warn, progress }: CommitOptions,
+  options: CommitOptions,
 ): Promise<Pick<EditResult, 'warnings' | 'plan'>> {
+  const { dryRun = false, force = false, consent, confirmDeletion, warn, progress } = options;
   const warnings = await checkResult(client, before, after);
   const agents = await agentFindings(client, after, before);
   if (agents.errors.length > 0 && !force) throw agentError(agents.errors);
@@ -166,8 +181,17 @@ async function checkAndSend(
   if (warn && affectsPlacement(change, before))
     for (const sentence of await redundancyWarnings(client, () => previewChange(client, json)))
       warn(sentence);
+  const harm = options.allowDeletion ? undefined : await harmOf(client, before, change);
+  const isAsked = harm !== undefined && confirmDeletion !== undefined && !dryRun;
+  if (harm !== undefined && !isAsked) {
+    // The leader refuses such a change too, unless it runs a version without the option.
+    if (!dryRun && isDeletionProtected(before))
+      throw new HoldfastError('CONFIG_PROTECTED', { problem: harm });
+    warnings.push(`the change deletes ${harm}`);
+  }
   const plan = dryRun || consent ? await planChange(client, json) : undefined;
-  if (!dryRun) await consent?.(plan);
+  if (isAsked) await confirmDeletion(harm, plan);
+  else if (!dryRun) await consent?.(plan);
   if (!dryRun && configuredImages(after).size > 0) {
     const preview = await previewChange(client, json);
     const images = await pullImages(client, preview ? await neededImages(preview) : [], progress);
@@ -177,8 +201,21 @@ async function checkAndSend(
     if (!preview && [...configuredImages(after)].some((each) => !known.has(each))) warnings.push(NOT_PULLED);
   }
   // A dry run sets `force` because the agent metadata was already checked above.
-  await client.change({ change: json, ...(dryRun ? { dryRun, force: true } : {}) });
+  await client.change({
+    change: json,
+    ...(dryRun ? { dryRun, force: true } : {}),
+    ...(dryRun || isAsked || options.allowDeletion ? { allowDeletion: true } : {}),
+  });
   return { warnings, ...(dryRun && plan ? { plan } : {}) };
+}
+
+async function harmOf(
+  client: ControlClient,
+  before: Configuration,
+  { operations }: ConfigurationChange,
+): Promise<string | undefined> {
+  const deletions = deletionsBy(before, operations);
+  return describeHarm(deletions, deletions.services.length > 0 ? (await client.status()).resources : []);
 }
 
 /**

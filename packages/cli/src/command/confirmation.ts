@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import type { CommitOptions } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import type { PreviewStep, TransitionPreview } from '@holdfast/simulate';
 
@@ -50,5 +51,22 @@ export function consentFor({
     const shown = plan && isFencing ? planLines(plan) : lines;
     if (!isTerminal() || !(await prompt(`${shown.join('\n')}\nContinue?`)))
       throw new HoldfastError('NOT_CONFIRMED', { problem: lines.join('; ') });
+  };
+}
+
+/** Returns the options that decide on deleting running resources, the last fence device or the last alert. */
+export function deletionConsent(
+  isGiven: boolean,
+  prompt = confirm,
+): Pick<CommitOptions, 'allowDeletion' | 'confirmDeletion'> {
+  if (isGiven || !isTerminal()) return { allowDeletion: isGiven };
+  return {
+    confirmDeletion: async (harm, plan) => {
+      const { previewLines } = await import('@holdfast/simulate');
+      const problem = `it deletes ${harm}`;
+      const lines = [...(plan ? previewLines(plan) : []), `The change deletes ${harm}.`];
+      if (!(await prompt(`${lines.join('\n')}\nContinue?`)))
+        throw new HoldfastError('NOT_CONFIRMED', { problem });
+    },
   };
 }

@@ -3,7 +3,7 @@ import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
-import { consentFor } from './confirmation.ts';
+import { consentFor, deletionConsent } from './confirmation.ts';
 import { PreviewableCommand, type PreviewFlags } from './previewable-command.ts';
 
 /** Flags shared by all commands that change the configuration. */
@@ -77,10 +77,17 @@ export abstract class EditCommand extends PreviewableCommand {
 
   protected commitOptions(flags: ChangeFlags, isIntended?: (step: PreviewStep) => boolean): CommitOptions {
     // Editing a CIB file stops no resources, so it needs no confirmation.
-    if (this.fileOf(flags)) return { dryRun: flags['dry-run'], force: flags.force };
+    if (this.fileOf(flags)) return { dryRun: flags['dry-run'], force: flags.force, allowDeletion: true };
     const consent = consentFor({ ...flags, ...(isIntended ? { isIntended } : {}) });
     const warn = (message: string): void => this.logToStderr(`warning: ${message}`);
     const progress = (line: string): void => this.logToStderr(line);
-    return { dryRun: flags['dry-run'], force: flags.force, warn, progress, ...(consent ? { consent } : {}) };
+    return {
+      dryRun: flags['dry-run'],
+      force: flags.force,
+      warn,
+      progress,
+      ...deletionConsent(flags.yes),
+      ...(consent ? { consent } : {}),
+    };
   }
 }

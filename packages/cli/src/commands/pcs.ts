@@ -1,4 +1,5 @@
 import {
+  type CommitOptions,
   clusterTimeMs,
   type EditResult,
   editConfiguration,
@@ -177,6 +178,14 @@ export class Pcs extends EditCommand {
     if (unknownNode !== undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: unknownNode });
     return nodes;
+  }
+
+  /** In pcs, `--force` is the consent to a deletion. */
+  protected override commitOptions(
+    flags: ChangeFlags,
+    isIntended?: (step: PreviewStep) => boolean,
+  ): CommitOptions {
+    return { ...super.commitOptions(flags, isIntended), ...(flags.force ? { allowDeletion: true } : {}) };
   }
 
   protected override client(flags: ChangeFlags): ControlClient {

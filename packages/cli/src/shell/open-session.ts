@@ -12,7 +12,7 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import { shadowFile } from '@holdfast/crmsh-pcs';
 import { HoldfastError, withoutSecrets } from '@holdfast/model';
-import { consentFor } from '../command/confirmation.ts';
+import { consentFor, deletionConsent } from '../command/confirmation.ts';
 import { createClient } from '../command/create-client.ts';
 import { knownNames } from '../complete/known-names.ts';
 import type { ShellHost } from './shell-host.ts';
@@ -61,7 +61,8 @@ export async function openSession(
         asks && file === undefined
           ? consentFor({ ask: false, yes: false, confirm: options.confirm })
           : undefined;
-      return commitDraft(client, base, draft, { force, ...(consent ? { consent } : {}) });
+      const deletion = deletionConsent(force || !asks || file !== undefined, options.confirm);
+      return commitDraft(client, base, draft, { force, ...deletion, ...(consent ? { consent } : {}) });
     },
     agents: (configuration) => agentFindings(agentSource, configuration),
     advice: (agent) => advisedActions(agentSource, agent),

@@ -2,7 +2,9 @@ import {
   type AttributeBlock,
   type Configuration,
   type ConfiguredNode,
+  DELETION_PROTECTION,
   DRILLS_SET,
+  isDeletionProtected,
   isDrbdFence,
   isTrue,
   MAINTENANCE_UNTIL,
@@ -52,7 +54,7 @@ export function withOperationalState(present: Configuration, written: Configurat
   const inherited = [...declared.resourceDefaults, ...declared.templates.flatMap(({ meta }) => meta)];
   return withRecordsOf(present, {
     ...declared,
-    options: optionsWithState(present.options, declared.options),
+    options: optionsWithState(present.options, withProtectionOf(present, declared).options),
     nodes: nodesWithState(present.nodes, declared.nodes),
     resources: declared.resources.map((each) => {
       const related = [...inherited, ...treeOf(each).flatMap(({ meta }) => meta)];
@@ -60,6 +62,13 @@ export function withOperationalState(present: Configuration, written: Configurat
     }),
     constraints: [...stated, ...moves],
   });
+}
+
+/** Keeps `deletion-protection` on unless `wanted` states a value, so that no omission turns it off. */
+export function withProtectionOf(present: Configuration, wanted: Configuration): Configuration {
+  const isProtection = ({ name }: NameValue): boolean => name === DELETION_PROTECTION;
+  if (!isDeletionProtected(present) || pairsOf(wanted.options).some(isProtection)) return wanted;
+  return { ...wanted, options: withPairsOf(present.options, wanted.options, isProtection) };
 }
 
 /** Describes each stop, `unmanage` and maintenance of a remaining resource that `wanted` ends. */
@@ -128,11 +137,12 @@ function resourceWithState<T extends Resource>(
   const isTimed = pairsOf(before).some(({ name }) => name === MAINTENANCE_UNTIL);
   const isKept = (pair: NameValue): boolean =>
     isNormal(pair) || (isTimed && (pair.name === 'maintenance' || pair.name === MAINTENANCE_UNTIL));
+  const declared = isTimed ? withoutReleases(before, resource.meta, ['maintenance']) : resource.meta;
   const timedStop = before.filter(({ id }) => id === timedStopId(resource.id));
   const inner = <Member extends Resource>(each: Member): Member => resourceWithState(each, known, stated);
   return {
     ...resource,
-    meta: [...withPairsOf(before, resource.meta, isKept), ...timedStop],
+    meta: [...withPairsOf(before, declared, isKept), ...timedStop],
     ...('members' in resource ? { members: resource.members.map(inner) } : {}),
     ...('child' in resource && resource.child ? { child: inner(resource.child) } : {}),
   };

@@ -74,6 +74,7 @@ const ORIGINAL = {
 
 /** Options added after feature level 2. Nodes of that level accept any value for them: see `findProposalErrors`. */
 const LATER = {
+  'deletion-protection': ['boolean', 'false', 'Require consent to delete what runs, fences or alerts'],
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
   'incident-delay': [
     'duration',

@@ -20,4 +20,10 @@ export const AUTOMATION_ERRORS = {
     action: '',
     exitCode: EXIT.unavailable,
   },
+  CONFIG_PROTECTED: {
+    what: 'deletion-protection is on, and the change would delete {problem}',
+    why: 'nothing was applied',
+    action: 'if that is intended, confirm it with --yes (crm and pcs: --force; API: "allowDeletion")',
+    exitCode: EXIT.unsafe,
+  },
 } as const satisfies Record<string, CatalogueEntry>;

@@ -20,6 +20,7 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
+import { protectedDeletionError } from './protected-deletions.ts';
 import { orInternalError, refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
@@ -48,7 +49,7 @@ export class LeaderApi {
   }
 
   handle(leadership: Leadership, request: ApiRequest | ReadIndexRequest, respond: Respond): void {
-    const invalid = orInternalError(() => this.#validate(request));
+    const invalid = orInternalError(() => this.#validate(leadership, request));
     if (invalid) {
       respond(invalid);
       return;
@@ -174,14 +175,15 @@ export class LeaderApi {
   }
 
   /** Raft ReadIndex (S4): returns an index confirmed by a majority. The requesting node then reads its own state. */
-  #validate(request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
+  #validate(leadership: Leadership, request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
     const operations = operationsOf(request);
     const { configuration, featureLevel } = this.#context.replica.state;
     const error =
       proposalError(operations) ??
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
-      secretReferenceError(request, configuration.configuration, featureLevel);
+      secretReferenceError(request, configuration.configuration, featureLevel) ??
+      protectedDeletionError(this.#context, request, () => statusReport(this.#context, leadership).resources);
     return error ? { ok: false, error: error.toJSON() } : undefined;
   }
 

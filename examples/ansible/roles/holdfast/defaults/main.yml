@@ -13,3 +13,5 @@ holdfast_detection_timeout: ""
 
 # The text of the whole configuration. Empty to leave the configuration alone.
 holdfast_configuration: ""
+# The consent that deletion-protection requires. Give it for one run: -e holdfast_allow_deletion=true
+holdfast_allow_deletion: false

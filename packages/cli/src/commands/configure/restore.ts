@@ -7,7 +7,7 @@ import {
   planChange,
   secretParameters,
 } from '@holdfast/admin';
-import type { ConfigurationDraft } from '@holdfast/formats';
+import { type ConfigurationDraft, withProtectionOf } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations, withRecordsOf } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
@@ -35,7 +35,7 @@ export class ConfigureRestore extends EditCommand {
     const version = await fetchVersion(client, args.version);
     const namesAll = now.nodes.every(({ name }) => version.nodes.some((node) => node.name === name));
     const wasMember = namesAll ? () => true : await fetchMembership(client, args.version);
-    const wanted = withRecordsOf(now, withNodesOf(now, version, wasMember));
+    const wanted = withProtectionOf(now, withRecordsOf(now, withNodesOf(now, version, wasMember)));
     this.printLines(...configurationDifference(now, wanted, await secretParameters(client, now, wanted)));
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)

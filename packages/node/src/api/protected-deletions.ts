@@ -1,0 +1,45 @@
+import {
+  type ChangeOperation,
+  changeFromJson,
+  DELETION_PROTECTION,
+  deletionsBy,
+  describeHarm,
+  HoldfastError,
+  type Whereabouts,
+} from '@holdfast/model';
+import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
+import type { NodeContext } from '../node-context.ts';
+
+/**
+ * Refuses a change that deletes what `deletion-protection` protects, unless it carries the consent. Every change from
+ * outside passes here. The option as it is before the change decides.
+ */
+export function protectedDeletionError(
+  { replica }: NodeContext,
+  request: ApiRequest | ReadIndexRequest,
+  resources: () => readonly Whereabouts[],
+): HoldfastError | undefined {
+  if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
+  if (request.allowDeletion === true || !replica.facts.value(DELETION_PROTECTION)) return undefined;
+  const { configuration, staged } = replica.state;
+  let operations: readonly ChangeOperation[];
+  try {
+    const json =
+      request.kind === 'change' ? request.change : resultOf(staged.read(request.id, request.parts));
+    operations = changeFromJson(json).operations;
+  } catch (error) {
+    // A change that cannot be read here is not let through unchecked.
+    if (error instanceof HoldfastError) return error;
+    throw error;
+  }
+  const deletions = deletionsBy(configuration.configuration, operations);
+  const problem = describeHarm(deletions, deletions.services.length > 0 ? resources() : []);
+  return problem === undefined ? undefined : new HoldfastError('CONFIG_PROTECTED', { problem });
+}
+
+function resultOf<T>(slices: Generator<void, T>): T {
+  for (;;) {
+    const step = slices.next();
+    if (step.done) return step.value;
+  }
+}
