@@ -150,7 +150,7 @@ export class ControlClient {
    * large change is sent in parts, and the timeout applies to each part.
    */
   async change(body: Body<'change'> & ChangeOptions, options?: CallOptions): Promise<ResponseOf<'change'>> {
-    const { dryRun = false } = body;
+    const { dryRun = false, allowDeletion } = body;
     // Callers pass the change as JSON, which the daemon validates.
     const change = body.change as ConfigurationChange;
     const origin = this.#origin;
@@ -163,7 +163,13 @@ export class ControlClient {
         { staged, part, operations: operations as ConfigurationChange['operations'] },
         options,
       );
-    const whole = { staged, parts: parts.length, dryRun, origin };
+    const whole = {
+      staged,
+      parts: parts.length,
+      dryRun,
+      origin,
+      ...(allowDeletion ? { allowDeletion } : {}),
+    };
     return this.#call('change', whole, options);
   }
 

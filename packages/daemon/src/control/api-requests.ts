@@ -19,6 +19,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
           kind: 'change',
           change: fields.value('change'),
           dryRun: fields.flag('dryRun', false),
+          ...(fields.flag('allowDeletion', false) ? { allowDeletion: true } : {}),
           origin: fields.text('origin'),
         }
       : {
@@ -26,6 +27,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
           id: fields.text('staged'),
           parts: fields.count('parts', 0, MAX_PARTS),
           dryRun: fields.flag('dryRun', false),
+          ...(fields.flag('allowDeletion', false) ? { allowDeletion: true } : {}),
           origin: fields.text('origin'),
         },
   [CONTROL_PATHS.stage]: (fields) => ({
