@@ -20,6 +20,7 @@ import {
 } from './alert-gossip.ts';
 import type { AlertSender } from './alert-sender.ts';
 import { type AlertTarget, alertTargets, shownRecipient } from './alert-targets.ts';
+import { announceDeletion } from './deleted-alerts.ts';
 import { DeliveryQueue } from './delivery-queue.ts';
 
 export interface AlertDispatcherOptions {
@@ -91,6 +92,7 @@ export class AlertDispatcher {
     }
     if (name === 'member-lost' || name === 'member-left' || name === 'member-admitted')
       for (const left of this.#peers.takeOver(fields.node)) this.#enqueue(left, (each) => !each.everyMember);
+    this.#currentTargets();
     for (const facts of alertsOf(event, this.#options.isLeader())) this.raise(facts);
   }
 
@@ -273,7 +275,9 @@ export class AlertDispatcher {
     // the undelivered events.
     if (seen === EMPTY_REVISIONED_CONFIGURATION || alerts === this.#alerts) return this.#targets;
     this.#alerts = alerts;
+    const before = this.#targets;
     this.#targets = alertTargets(alerts);
+    if (this.#options.isLeader()) announceDeletion(before, alerts, this.#options);
     const wanted = new Map(this.#targets.map((target) => [target.key, target]));
     for (const [key, entry] of this.#queues) {
       const target = wanted.get(key);

@@ -312,3 +312,15 @@ test.each([[[]], [['busy@x.example']]])(
     ]);
   },
 );
+
+test('a deleted alert reports that once, and a renamed one does not', async () => {
+  const members = new TestNodes('alert a /x to one\nalert b /x to two');
+  const changed = () => {
+    for (const name of ['n1', 'n2']) members.event(name, 'configuration-changed', {});
+  };
+  changed();
+  members.seen = clusterWith('alert c /x to two');
+  changed();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(members.deliveries).toEqual(['n1 tells one: n1 alert-deleted']);
+});
