@@ -49,15 +49,25 @@ describe('cluster check', () => {
     expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
   });
 
-  test('reports a lossy link between any two nodes, and no other early warning', () => {
-    const lossy = 'b: 5 % of the heartbeats on link 1 to a are late or lost';
-    const warningDetails = [`${lossy}.`, 'b: 96 % of the memory is in use.'].map((text) => ({
-      code: 'EARLY_WARNING',
-      text,
-    }));
-    const status = { ...statusOf([LINK, LINK], {}), warningDetails } as unknown as StatusReport;
-    const findings = checkCluster({ status, machines: { machines: [machine('a')], unheard: [] } });
-    expect(textsOf(findings, 'links').slice(1)).toEqual([`problem: ${lossy}`]);
+  test('reports a lossy link between any two nodes', () => {
+    const findings = found([machine('a'), machine('b', { lossyLinks: [{ peer: 'a', link: 1 }] })]);
+    expect(textsOf(findings, 'links').slice(1)).toEqual([
+      'problem: b: heartbeats on link 1 to a are late or lost',
+    ]);
+  });
+
+  test('names the nodes on which a unit is enabled', () => {
+    const findings = found(['a', 'b'].map((name) => machine(name, { enabled: ['systemd:nginx'] })));
+    expect(findings.map(({ action }) => action)).toContainEqual(
+      expect.stringMatching(/^on a.* b, run: systemctl disable nginx$/),
+    );
+  });
+
+  test('does not call a device on a silent node broken', () => {
+    const resources = [{ id: 'power', agent: 'stonith:x', role: 'Unknown', reason: 'no report from b' }];
+    const status = { ...statusOf([LINK], {}), resources } as unknown as StatusReport;
+    const [first] = textsOf(checkCluster({ status, machines: { machines: [], unheard: [] } }), 'fencing');
+    expect(first).toBe('advice: the state of device power is unknown: no report from b');
   });
 
   test('points out a network that two voters share without a link on it', () => {

@@ -178,3 +178,9 @@ test('a timed maintenance outlasts a file that states maintenance=false', async 
   const { out } = await run(ConfigureApply, write('a.crm', 'primitive db Dummy meta maintenance=false'));
   expect(out).toBe('nothing to change\n');
 });
+
+test('loading a unit that is enabled warns', async () => {
+  server.machines = [{ node: 'n1' }, { node: 'n2', enabled: ['systemd:nginx'] }];
+  const { err } = await run(ConfigureLoad, write('a.crm', 'primitive web systemd:nginx'));
+  expect(err).toMatch(/warning: the unit nginx is enabled on n2, .*systemctl disable nginx/);
+});

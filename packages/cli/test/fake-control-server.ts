@@ -59,6 +59,7 @@ export class FakeControlServer {
   forecast: readonly LossForecast[] | undefined;
   /** The error that each node reports when it tests the witness object store, or null for success. */
   storeProblem: string | null = null;
+  machines: readonly object[] = [];
   state: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
   readonly #server = createServer((request, response) => void this.#handle(request, response));
@@ -110,7 +111,7 @@ export class FakeControlServer {
       const trials = ['n1', 'n2'].map((node) => ({ node, problem: this.storeProblem, tookMs: 7 }));
       return { trials, unheard: [] };
     }
-    if (path === '/v1/machines') return { machines: [], unheard: [] };
+    if (path === '/v1/machines') return { machines: this.machines, unheard: [] };
     if (path === '/v1/history') return this.history;
     if (path === '/v1/history/version' && this.version)
       return { ...this.version, base: revisionedConfigurationToJson(this.version.base) };

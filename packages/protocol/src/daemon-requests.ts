@@ -150,6 +150,10 @@ export interface MachineFacts {
   readonly wallMs: number;
   /** The requested agents that are not installed on the host. */
   readonly missing: readonly string[];
+  /** The requested agents whose systemd units are enabled on the host; absent if unknown, and before version 0.11.0. */
+  readonly enabled?: readonly string[];
+  /** The links on which the node often misses heartbeats of a peer; absent before version 0.11.0. */
+  readonly lossyLinks?: readonly { readonly peer: string; readonly link: number }[];
   /** The locally configured watchdog device and whether it exists; null if none is configured. */
   readonly watchdog: { readonly device: string; readonly present: boolean } | null;
   /** The host's firewall manager; null if no known one is in use. */

@@ -1,3 +1,4 @@
+import { enabledUnits } from '@holdfast/admin';
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
 import {
   clockSkews,
@@ -46,6 +47,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkTiming,
     checkTolerance,
     checkAgents,
+    checkUnits,
     checkSecrets,
     checkFencing,
     checkWatchdogs,
@@ -247,6 +249,10 @@ function checkAgents({ status, machines: { machines, unheard } }: CheckInput): F
   }));
 }
 
+function checkUnits({ machines }: CheckInput): Finding[] {
+  return enabledUnits(machines).map((each) => ({ level: 'advice', subject: 'agents', ...each }));
+}
+
 function checkFencing({ status }: CheckInput): Finding[] {
   const subject = 'fencing';
   const { configured, unsafe } = status.fencing;
@@ -267,7 +273,16 @@ function checkFencing({ status }: CheckInput): Finding[] {
         : 'configure a fence device: see the example in /usr/share/doc/holdfast/first-cluster.md';
     return [{ level: 'problem', subject, text, action }];
   }
-  const down = devices.filter(({ role }) => role !== 'Started');
+  const unknown = devices
+    .filter(({ role }) => role === 'Unknown')
+    .map(
+      ({ id, reason }): Finding => ({
+        level: 'advice',
+        subject,
+        text: `the state of device ${id} is unknown${reason ? `: ${reason}` : ''}`,
+      }),
+    );
+  const down = devices.filter(({ role }) => role !== 'Started' && role !== 'Unknown');
   const broken = down.map(
     ({ id, reason }): Finding => ({
       level: 'problem',
@@ -286,7 +301,12 @@ function checkFencing({ status }: CheckInput): Finding[] {
   });
   // A witness runs no resources, so it never needs to be fenced.
   const hosts = status.nodes.filter(({ witness }) => !witness);
-  return [...broken, ...unreached, ...hosts.map((node) => fencingOf(node, status, broken.length > 0))];
+  return [
+    ...broken,
+    ...unknown,
+    ...unreached,
+    ...hosts.map((node) => fencingOf(node, status, broken.length > 0)),
+  ];
 }
 
 /** Returns true if the forecast says every node's loss can be confirmed, which without devices means watchdogs. */

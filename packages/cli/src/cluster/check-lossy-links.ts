@@ -1,15 +1,27 @@
-import type { StatusReport } from '@holdfast/client';
+import { listed, type MachinesReport, type StatusReport } from '@holdfast/client';
 
-const LOSSY = /heartbeats on link \d+ to .* are late or lost/;
 const ACTION = 'check the cables, switch ports and error counters (ip -s link) on that path';
 
-/** Reports the broken, stalled and lossy links of all nodes. Nodes exchange only the texts of their early warnings. */
-export function checkLossyLinks({ status }: { readonly status: StatusReport }) {
+/** Reports the broken, stalled and lossy links of all nodes. */
+export function checkLossyLinks({
+  status,
+  machines,
+}: {
+  readonly status: StatusReport;
+  readonly machines: MachinesReport;
+}) {
   const problem = { level: 'problem', subject: 'links' } as const;
-  return (status.warningDetails ?? []).flatMap(({ code, text }) => {
-    if (code === 'LINK_STALLED' || code === 'PATH_DOWN') return { ...problem, text };
-    return code === 'EARLY_WARNING' && LOSSY.test(text)
-      ? { ...problem, text: text.slice(0, -1), action: ACTION }
-      : [];
-  });
+  const broken = (status.warningDetails ?? []).filter(
+    ({ code }) => code === 'LINK_STALLED' || code === 'PATH_DOWN',
+  );
+  const lossy = machines.machines.flatMap(({ node, lossyLinks = [] }) =>
+    [...Map.groupBy(lossyLinks, ({ link }) => link)].map(
+      ([link, peers]) =>
+        `${node}: heartbeats on link ${link} to ${listed(peers.map(({ peer }) => peer))} are late or lost`,
+    ),
+  );
+  return [
+    ...broken.map(({ text }) => ({ ...problem, text })),
+    ...lossy.map((text) => ({ ...problem, text, action: ACTION })),
+  ];
 }

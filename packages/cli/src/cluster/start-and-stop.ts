@@ -7,6 +7,8 @@ import { startInstalledDaemon } from './prepare-machine.ts';
 import { waitForShutdown } from './wait-for-shutdown.ts';
 
 const POLL_MS = 300;
+/** The errors of a socket that exists, so that its daemon may well be running. */
+const DENIED = ['EACCES', 'EPERM'];
 /** How long nodes may take to come online if `--wait` gives no time. */
 const ONLINE_MS = 60_000;
 /** A node that has no quorum after this time is waiting for other nodes to be started. */
@@ -96,7 +98,7 @@ async function localDaemon(client: ControlClient): Promise<DaemonReport | undefi
     return await client.daemon();
   } catch (error) {
     const isUnreachable = error instanceof HoldfastError && error.code === 'NOT_CONNECTED';
-    if (isUnreachable && !error.why.startsWith('permission denied')) return undefined;
+    if (isUnreachable && !DENIED.includes(String(error.details.errno))) return undefined;
     throw error;
   }
 }

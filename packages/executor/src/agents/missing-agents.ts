@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentDirectories, AgentLocator, isExecutable } from './agent-locator.ts';
-import { knownUnits, runningSystemctl } from './known-units.ts';
+import { knownUnits, runningSystemctl, unitOf } from './known-units.ts';
 import { unitName } from './systemd-unit.ts';
 
 /** Directories searched for agents of every class. */
@@ -34,7 +34,7 @@ export async function missingAgents(
 ): Promise<string[]> {
   const locator = new AgentLocator(directories);
   const { systemctl = runningSystemctl() } = directories;
-  const units = agents.flatMap((agent) => /^(?:systemd|service):(.+)$/.exec(agent)?.[1] ?? []).map(unitName);
+  const units = agents.flatMap((agent) => unitOf(agent) ?? []);
   const known = systemctl ? await knownUnits(systemctl, units) : undefined;
   const hasUnit = (name: string) => known?.has(unitName(name)) ?? hasUnitFile(name, directories);
   return agents.filter((agent) => {
