@@ -133,5 +133,5 @@ function describeFailure(error: Error, options: SocketRequestOptions, outgoing: 
   const lost = outgoing.reusedSocket || code === 'ECONNRESET' || code === 'EPIPE';
   const problem =
     known[code] ?? (lost ? 'the daemon closed the connection while processing the request' : code);
-  return new HoldfastError('NOT_CONNECTED', { socket, problem });
+  return new HoldfastError('NOT_CONNECTED', { socket, problem, errno: code });
 }

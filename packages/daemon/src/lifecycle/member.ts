@@ -211,6 +211,7 @@ export class Member implements MeasuredMember {
       history: options.history,
       drills: () => this.observers.drills,
       cluster: () => this.seen,
+      linkQuality: () => this.early.linkQuality(),
       applied,
       peers: () => this.#peers.peers,
       others: () => this.others,

@@ -1,3 +1,4 @@
+import { enabledAgents } from '@holdfast/executor';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import type { DrillCoordinator, History } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
@@ -13,7 +14,9 @@ import {
   HISTORY_PROTOCOL,
   IMAGE_PROTOCOL,
   JOIN_PROTOCOL,
+  type LinkQuality,
   MACHINE_PROTOCOL,
+  type MachineFacts,
   type MachinesReport,
   RELAY_PROTOCOL,
   STANDING_PROTOCOL,
@@ -46,6 +49,7 @@ export interface PeerRequestsOptions {
   readonly relay: RequestRelay;
   readonly history: History;
   readonly drills: () => DrillCoordinator;
+  readonly linkQuality: () => readonly LinkQuality[];
   readonly cluster: () => Cluster;
   /** Returns the configuration as applied by this node; undefined before it has started. */
   readonly applied: () => Configuration | undefined;
@@ -85,11 +89,7 @@ export class PeerRequests {
       queryPeer: (member, request) => this.#queryAgents(member, request),
     });
     this.#machines = new MachineDirectory({
-      facts: async (agents) => ({
-        ...machineFacts(configuration),
-        noDatagramsFrom: peersWithoutDatagrams(options.transport.links()),
-        missing: await adapters.missingAgents(configuration, agents),
-      }),
+      facts: (agents) => this.#facts(agents),
       secrets: async () => {
         const applied = options.applied();
         return applied && checkSecrets(applied);
@@ -154,6 +154,21 @@ export class PeerRequests {
     return handleJoinRequest(bytes, (joining) =>
       request({ kind: 'join', ticketPeerId: joiner.peerId, ...joining }),
     );
+  }
+
+  async #facts(agents: readonly string[]): Promise<MachineFacts> {
+    const { configuration, adapters, transport, linkQuality } = this.#options;
+    const [missing, enabled] = await Promise.all([
+      adapters.missingAgents(configuration, agents),
+      enabledAgents(agents),
+    ]);
+    return {
+      ...machineFacts(configuration),
+      noDatagramsFrom: peersWithoutDatagrams(transport.links()),
+      lossyLinks: linkQuality().flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
+      missing,
+      ...(enabled && { enabled }),
+    };
   }
 
   async #queryAgents(to: string, request: AgentsRequest): Promise<AgentsReport> {

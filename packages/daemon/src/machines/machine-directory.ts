@@ -112,9 +112,16 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...timingIn(timing),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
+    ...(isStringArray(more.enabled) && { enabled: more.enabled }),
+    ...(Array.isArray(more.lossyLinks) && { lossyLinks: more.lossyLinks.flatMap(linkIn) }),
     ...(secrets && { secrets }),
     ...(typeof more.data === 'string' && { data: more.data }),
   };
+}
+
+function linkIn(value: unknown): NonNullable<MachineFacts['lossyLinks']> {
+  const { peer, link } = (value ?? {}) as Record<string, unknown>;
+  return typeof peer === 'string' && typeof link === 'number' ? [{ peer, link }] : [];
 }
 
 function addressIn(value: unknown): NonNullable<MachineFacts['addresses']> {
