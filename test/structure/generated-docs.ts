@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { CATALOGUE, type CatalogueEntry, EXIT } from '@holdfast/model';
+import { CATALOGUE, type CatalogueEntry, EXIT, formatDuration } from '@holdfast/model';
 import { ROOT } from './source-files.ts';
 
 /** Generates the content of docs/reference/errors.md from the error catalogue. */
@@ -48,6 +48,7 @@ interface Flag {
   readonly default?: unknown;
   readonly type?: string;
   readonly helpGroup?: string;
+  readonly helpValue?: string;
 }
 
 const COMMANDS = 'packages/cli/src/commands';
@@ -87,7 +88,9 @@ accepts these flags:
   development cluster, the default is the socket of its first node.
 - \`--host [USER@]NODE\`: Operate on the cluster of another host [through ssh](../api.md#remote-access-with---host).
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
-- \`--timeout SECONDS\`: How long to wait for a response.
+- \`--timeout DURATION\`: How long to wait for a response.
+
+Durations take units: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`.
 
 The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is
 generated from the help of the commands.
@@ -138,8 +141,9 @@ function commandText(name: string, command: CommandClass): string {
 function flagText(name: string, flag: Flag): string {
   const short = flag.char ? `-${flag.char}, ` : '';
   const value = flag.type === 'boolean' ? '' : ' VALUE';
-  const usual =
-    flag.type !== 'boolean' && String(flag.default ?? '') !== '' ? ` (default: ${String(flag.default)})` : '';
+  const isMs = flag.helpValue === 'DURATION' && typeof flag.default === 'number';
+  const shown = isMs ? formatDuration(Number(flag.default)) : String(flag.default ?? '');
+  const usual = flag.type !== 'boolean' && shown !== '' ? ` (default: ${shown})` : '';
   return `\`${short}--${name}${value}\`: ${flag.description ?? ''}${usual}`;
 }
 

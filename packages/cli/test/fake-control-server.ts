@@ -59,6 +59,8 @@ export class FakeControlServer {
   forecast: readonly LossForecast[] | undefined;
   /** The error that each node reports when it tests the witness object store, or null for success. */
   storeProblem: string | null = null;
+  /** Changes each status, so that a test can show what the cluster made of a request. */
+  alter: (status: StatusReport) => StatusReport = (status) => status;
   machines: readonly object[] = [];
   state: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
@@ -141,7 +143,7 @@ export class FakeControlServer {
   status(): StatusReport {
     const object = findInBlocks(this.state.configuration.options, 'witness-object');
     const node = { peerId: 'p', voter: true, witness: false, incarnation: 1, maintenance: false, links: [] };
-    return {
+    return this.alter({
       cluster: { name: 'test', uuid: 'u' },
       answeredBy: 'n1',
       leader: 'n1',
@@ -157,7 +159,7 @@ export class FakeControlServer {
       transition: null,
       warnings: [],
       ...(this.forecast ? { forecast: this.forecast } : {}),
-    };
+    });
   }
 
   #report(resource: Resource): ResourceReport {

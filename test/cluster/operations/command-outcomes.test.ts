@@ -115,8 +115,8 @@ test('ticket revoke returns after the stop, and fails while the resource still r
 });
 
 test('a restart whose start fails does not exit with status 0', async () => {
-  const { code, out } = await shell('touch web.start; holdfast resource restart web --wait 2');
-  expect(code).toBe(124);
+  const { code, out } = await shell('touch web.start; holdfast resource restart web');
+  expect(code).toBe(1);
   expect(out).not.toContain('web is running');
 });
 

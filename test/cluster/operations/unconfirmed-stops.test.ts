@@ -69,9 +69,9 @@ test('commands that wait for a stop fail, and name the lost node that still runs
   await cluster.cut(cluster.machine('n3'));
   await until('the loss', 30_000, async () => (await status()).nodes[2]?.state === 'unclean');
   const err = expect.stringContaining('not confirmed stopped on n3');
-  expect(await run(Ticket, 'revoke', 'main', '--force', '--wait', '3')).toMatchObject({ code: 124, err });
+  expect(await run(Ticket, 'revoke', 'main', '--force', '--wait', '1m')).toMatchObject({ code: 1, err });
   for (const attempt of ['first', 'repeated'])
-    expect(await run(ResourceStop, 'apps', '--wait', '2'), attempt).toMatchObject({ code: 124, err });
+    expect(await run(ResourceStop, 'apps'), attempt).toMatchObject({ code: 1, err });
   expect(await run(ClusterStop, '--all', '--yes')).toMatchObject({
     code: 1,
     err: expect.stringContaining('may still be running on n3'),

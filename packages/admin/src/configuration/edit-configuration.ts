@@ -82,6 +82,8 @@ export interface EditResult {
   readonly warnings: readonly string[];
   /** The actions predicted by a dry run; absent if the cluster cannot predict them. */
   readonly plan?: TransitionPreview;
+  /** The log index of the applied change. */
+  readonly index?: number;
 }
 
 /**
@@ -121,7 +123,7 @@ async function commitChecked(
 ): Promise<EditResult> {
   const nowMs = await clusterTimeMs(client);
   let notes: readonly string[] = [];
-  let findings: Pick<EditResult, 'warnings' | 'plan'> = { warnings: [] };
+  let findings: Pick<EditResult, 'warnings' | 'plan' | 'index'> = { warnings: [] };
   const change = await commitEdit(
     {
       read: () => base ?? fetchConfiguration(client),
@@ -172,7 +174,7 @@ async function checkAndSend(
   change: ConfigurationChange,
   { before, after }: { readonly before: Configuration; readonly after: Configuration },
   options: CommitOptions,
-): Promise<Pick<EditResult, 'warnings' | 'plan'>> {
+): Promise<Pick<EditResult, 'warnings' | 'plan' | 'index'>> {
   const { dryRun = false, force = false, consent, confirmDeletion, warn, progress } = options;
   const warnings = await checkResult(client, before, after);
   const agents = await agentFindings(client, after, before);
@@ -203,12 +205,16 @@ async function checkAndSend(
     if (!preview && [...configuredImages(after)].some((each) => !known.has(each))) warnings.push(NOT_PULLED);
   }
   // A dry run sets `force` because the agent metadata was already checked above.
-  await client.change({
+  const answer = await client.change({
     change: json,
     ...(dryRun ? { dryRun, force: true } : {}),
     ...(dryRun || isAsked || options.allowDeletion ? { allowDeletion: true } : {}),
   });
-  return { warnings, ...(dryRun && plan ? { plan } : {}) };
+  return {
+    warnings,
+    ...(dryRun && plan ? { plan } : {}),
+    ...('index' in answer ? { index: answer.index } : {}),
+  };
 }
 
 async function harmOf(

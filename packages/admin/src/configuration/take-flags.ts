@@ -8,11 +8,17 @@ const KNOWN: readonly OptionRule[] = [
   ),
 ];
 
-/** Separates the command's flags from the tokens of a statement, which may also start with a hyphen. */
-export function takeFlags(argv: readonly string[]): { flags: string[]; words: string[] } {
+/** Separates the command's flags from the tokens of a statement, which may also start with a hyphen. `more` names further flags with a value. */
+export function takeFlags(
+  argv: readonly string[],
+  more: readonly string[] = [],
+): { flags: string[]; words: string[] } {
   const flags: string[] = [];
   const words: string[] = [];
-  for (const { start, end, option } of scanArguments(argv, KNOWN))
+  for (const { start, end, option } of scanArguments(argv, [
+    ...KNOWN,
+    ...more.map((name): OptionRule => ({ names: [name], value: 'text' })),
+  ]))
     (option?.rule ? flags : words).push(...argv.slice(start, end));
   return { flags, words };
 }

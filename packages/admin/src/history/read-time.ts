@@ -1,4 +1,5 @@
-import { HoldfastError, parseDurationMs } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { durationMs } from '../read-duration.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -10,7 +11,7 @@ const DAY_MS = 86_400_000;
 export function readTime(text: string, nowMs: number): number {
   const word = text.trim().toLowerCase();
   if (word === 'now') return nowMs;
-  const agoMs = /^[\d.]/.test(word) && !/[:/]|\d-\d/.test(word) ? parseDurationMs(word) : undefined;
+  const agoMs = durationMs(word.replace(/ ago$/, ''));
   if (agoMs !== undefined) return nowMs - agoMs;
   const clock = /^(?:(today|yesterday)\b)?\s*(?:(\d{1,2}):(\d{2})(?::(\d{2}))?)?$/.exec(word);
   if (clock && word !== '') {

@@ -3,6 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { MigrationWatch } from './migration-watch.ts';
 import { explainState, instancesOf, isRunning, isStopped, nodesOf, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
+import { obstacleTo } from './wait-obstacle.ts';
 
 /** The nodes that are being emptied. */
 export interface Evacuation {
@@ -48,6 +49,11 @@ export async function waitForGuests(client: ControlClient, evacuation: Evacuatio
     timeoutMs,
     operation: `migrating resources from ${nodes.join(' ')}`,
     problem: (last) => [...open.keys()].map((id) => explainState(last, id)).join('; '),
+    obstacle: (last) =>
+      obstacleTo(
+        last,
+        [...open.keys()].flatMap((id) => reportsOf(last, id)),
+      ),
   });
   const [first] = held;
   if (first === undefined) return;

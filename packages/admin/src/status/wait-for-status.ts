@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+import type { Obstacle } from './wait-obstacle.ts';
 
 export interface WaitOptions {
   readonly timeoutMs: number;
@@ -8,20 +9,26 @@ export interface WaitOptions {
   readonly operation: string;
   /** Describes the unmet condition, given the last status received. */
   readonly problem: (status: StatusReport | undefined) => string;
+  /** Returns why the condition can no longer be met, which ends the wait. @default it always can */
+  readonly obstacle?: (status: StatusReport) => Obstacle | undefined;
   /** Called once per outage of the daemon, after which the connection is retried. @default the error is thrown */
   readonly onUnreachable?: (error: HoldfastError) => void;
 }
 
 const RETRY_MS = 500;
+/** A longer timer fires at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Watches the cluster until a status satisfies the condition. @throws HoldfastError TIMEOUT, NOT_CONNECTED */
+/** Watches the cluster until a status satisfies the condition. @throws HoldfastError WAIT_FAILED, TIMEOUT, NOT_CONNECTED */
 export async function waitForStatus(
   client: ControlClient,
   condition: (status: StatusReport) => boolean,
   options: WaitOptions,
 ): Promise<StatusReport> {
   const { operation, timeoutMs, problem, onUnreachable } = options;
-  const signal = AbortSignal.timeout(timeoutMs);
+  const impasse = new Impasse();
+  const deadline = AbortSignal.timeout(Math.min(timeoutMs, MAX_TIMER_MS));
+  const signal = AbortSignal.any([deadline, impasse.signal]);
   let last: StatusReport | undefined;
   let connectionError: HoldfastError | undefined;
   while (!signal.aborted) {
@@ -31,6 +38,7 @@ export async function waitForStatus(
         if (item.kind !== 'status') continue;
         last = item.status;
         if (condition(last)) return last;
+        impasse.observe(options.obstacle?.(last));
       }
     } catch (error) {
       if (!onUnreachable || !(error instanceof HoldfastError) || error.code !== 'NOT_CONNECTED') throw error;
@@ -39,5 +47,27 @@ export async function waitForStatus(
       await sleep(RETRY_MS);
     }
   }
+  if (!deadline.aborted)
+    throw new HoldfastError('WAIT_FAILED', { operation, problem: impasse.signal.reason });
   throw connectionError ?? new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: problem(last) });
+}
+
+/** Aborts its signal, with the problem as the reason, once an obstacle has lasted. */
+class Impasse {
+  readonly #controller = new AbortController();
+  readonly signal = this.#controller.signal;
+  #obstacle: Obstacle | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  observe(obstacle: Obstacle | undefined): void {
+    const isSame = obstacle?.patienceMs === this.#obstacle?.patienceMs;
+    this.#obstacle = obstacle;
+    if (isSame) return;
+    clearTimeout(this.#timer);
+    if (obstacle)
+      this.#timer = setTimeout(
+        () => this.#controller.abort(this.#obstacle?.problem),
+        obstacle.patienceMs,
+      ).unref();
+  }
 }

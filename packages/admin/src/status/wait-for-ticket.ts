@@ -1,6 +1,7 @@
 import { type ControlClient, isUnheard, listed, type StatusReport } from '@holdfast/client';
 import { explainState, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
+import { obstacleTo } from './wait-obstacle.ts';
 
 /** Returns the primitives that use the ticket according to the status. */
 function ticketUsers({ tickets = [] }: StatusReport, ticket: string): readonly string[] {
@@ -40,17 +41,26 @@ export function isTicketReleased(status: StatusReport, ticket: string): boolean 
 
 /**
  * Waits until `isTicketReleased`.
- * @throws HoldfastError TIMEOUT with the resources that remain
+ * @throws HoldfastError WAIT_FAILED or TIMEOUT, with the resources that remain
  */
 export function waitForTicketRelease(
   client: ControlClient,
   ticket: string,
   timeoutMs: number,
 ): Promise<StatusReport> {
+  const problem = (status: StatusReport | undefined) =>
+    `${whyNotReleased(status, ticket)}; do not grant the ticket to another site yet`;
   return waitForStatus(client, (status) => isTicketReleased(status, ticket), {
     timeoutMs,
     operation: `stopping the resources of ticket ${ticket}`,
-    problem: (status) => `${whyNotReleased(status, ticket)}; do not grant the ticket to another site yet`,
+    problem,
+    obstacle: (status) => {
+      const found = obstacleTo(
+        status,
+        ticketUsers(status, ticket).flatMap((id) => reportsOf(status, id)),
+      );
+      return found && { ...found, problem: problem(status) };
+    },
   });
 }
 

@@ -2,8 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ControlClient, isUnheard, type StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
-import { explainState } from './resource-state.ts';
+import { explainState, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
+import { failureOnTarget, obstacleTo } from './wait-obstacle.ts';
 
 /** The state that a command waits for. */
 export interface StableWait {
@@ -12,6 +13,8 @@ export interface StableWait {
   readonly operation: string;
   readonly timeoutMs: number;
   readonly condition: (status: StatusReport) => boolean;
+  /** The node that has to take the resource. */
+  readonly target?: string | undefined;
   /** Returns true if the cluster has given up, so that actions which remain are not waited for. @default never */
   readonly isAbandoned?: (status: StatusReport) => boolean;
 }
@@ -21,7 +24,7 @@ const POLL_MS = 250;
 /**
  * Waits until a leader reports a state that satisfies the condition, and the policy engine has no further action for
  * the resource. For a user who may not see transitions, the condition alone decides.
- * @throws HoldfastError TIMEOUT with the unmet condition
+ * @throws HoldfastError WAIT_FAILED, or TIMEOUT with the unmet condition
  */
 export async function waitUntilStable(client: ControlClient, wait: StableWait): Promise<StatusReport> {
   const { resource, operation, timeoutMs, condition } = wait;
@@ -29,14 +32,23 @@ export async function waitUntilStable(client: ControlClient, wait: StableWait): 
   const isMet = (status: StatusReport) => status.quorate && !isUnheard(status) && condition(status);
   const timeout = (problem: unknown) =>
     new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: String(problem) });
+  const obstacle = (status: StatusReport) => {
+    const reports = reportsOf(status, resource);
+    return (
+      obstacleTo(status, reports, wait.target ? [wait.target] : []) ??
+      failureOnTarget(status, reports, wait.target)
+    );
+  };
   for (;;) {
     const leftMs = Math.max(POLL_MS, Math.ceil(deadlineMs - performance.now()));
     const problem = (status: StatusReport | undefined) => explainState(status, resource);
-    await waitForStatus(client, isMet, { timeoutMs: leftMs, operation, problem }).catch((error: unknown) => {
-      throw error instanceof HoldfastError && error.code === 'TIMEOUT'
-        ? timeout(error.details.problem)
-        : error;
-    });
+    await waitForStatus(client, isMet, { timeoutMs: leftMs, operation, problem, obstacle }).catch(
+      (error: unknown) => {
+        throw error instanceof HoldfastError && error.code === 'TIMEOUT'
+          ? timeout(error.details.problem)
+          : error;
+      },
+    );
     const missing = await describePendingAction(client, resource);
     // Check the condition again, because the policy engine may have seen a later state than the wait did.
     const status = await client.status();

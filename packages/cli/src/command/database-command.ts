@@ -1,6 +1,7 @@
 import { DatabaseProcedure, readCluster, readDatabases, reportsOf, requireKnownNode } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
+import { durationFlagOr } from './duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 import { exitFor, orInterrupted } from './interruption.ts';
 
@@ -10,9 +11,9 @@ export const DATABASE_ARGUMENT = Args.string({
 });
 
 /** Returns the flags of a command that acts on a database. */
-export function databaseFlags(waitSeconds: number) {
+export function databaseFlags(wait: string) {
   return {
-    wait: Flags.integer({ description: 'Seconds to wait for each step', default: waitSeconds, min: 1 }),
+    wait: durationFlagOr(wait, 'How long to wait for each step'),
     'dry-run': Flags.boolean({
       description: 'Check the preconditions and print the steps without changing anything',
       default: false,
@@ -57,7 +58,7 @@ export abstract class DatabaseCommand extends HoldfastCommand {
       name,
       id: database.id,
       clone: cloneOf(database.id),
-      waitMs: flags.wait * 1000,
+      waitMs: flags.wait,
       log: (line) => this.printLines(line),
     });
     const signal = await orInterrupted(() => work(procedure)).finally(() => procedure.close());

@@ -1,14 +1,23 @@
-import { type CommitOptions, type EditResult, editConfiguration, reportsOf } from '@holdfast/admin';
+import {
+  type CommitOptions,
+  type EditResult,
+  editConfiguration,
+  type Goal,
+  reportsOf,
+} from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
 import { consentFor, deletionConsent } from './confirmation.ts';
+import { waitFlag } from './duration-flag.ts';
 import { PreviewableCommand, type PreviewFlags } from './previewable-command.ts';
 
 /** Flags shared by all commands that change the configuration. */
 export interface ChangeFlags extends PreviewFlags {
   readonly force: boolean;
+  /** Milliseconds. */
+  readonly wait?: number | undefined;
 }
 
 /** Command-specific details of a configuration change. */
@@ -19,12 +28,15 @@ export interface ChangeDetails {
   readonly base?: RevisionedConfiguration;
   /** Returns true for steps that are the command's purpose and need no interactive confirmation. */
   readonly isIntended?: (step: PreviewStep) => boolean;
+  /** What `--wait` waits for. @default the resources that the change writes */
+  readonly goal?: Goal;
 }
 
 /** A command that changes the configuration in one transaction. */
 export abstract class EditCommand extends PreviewableCommand {
   static override baseFlags = {
     ...PreviewableCommand.baseFlags,
+    wait: waitFlag(),
     force: Flags.boolean({
       description: 'Apply the change even if agent validation fails, and report the errors as warnings',
       default: false,
@@ -32,13 +44,27 @@ export abstract class EditCommand extends PreviewableCommand {
     }),
   };
 
-  /** Applies an edit, commits it, and prints the resulting notes and warnings. */
-  protected async change(
+  /** Applies an edit, commits it, and prints the resulting notes and warnings. Waits if asked to. */
+  protected change(
     flags: ChangeFlags,
     edit: (draft: ConfigurationDraft) => void,
     details: string | ChangeDetails,
   ): Promise<EditResult> {
-    const { done, base, isIntended } = typeof details === 'string' ? { done: details } : details;
+    const given: ChangeDetails = typeof details === 'string' ? { done: details } : details;
+    const written = ({ operations }: EditResult): Goal => ({
+      resources: operations.flatMap(({ action, kind, id }) =>
+        action === 'put' && kind === 'resource' ? id : [],
+      ),
+    });
+    return this.carryOut(flags, () => this.commit(flags, edit, given), given.goal ?? written);
+  }
+
+  /** Works like `change`, but never waits. */
+  protected async commit(
+    flags: ChangeFlags,
+    edit: (draft: ConfigurationDraft) => void,
+    { done, base, isIntended }: ChangeDetails,
+  ): Promise<EditResult> {
     const result = await editConfiguration(this.client(flags), edit, {
       ...this.commitOptions(flags, isIntended),
       ...(base ? { base } : {}),

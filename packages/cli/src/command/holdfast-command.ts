@@ -1,4 +1,4 @@
-import { escapeForTerminal } from '@holdfast/admin';
+import { escapeForTerminal, type Goal, waitForOutcome } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
@@ -7,13 +7,22 @@ import { cibFileOf } from './cib-selection.ts';
 import { closest } from './closest-word.ts';
 import { typedCommand } from './command-line.ts';
 import { createClient } from './create-client.ts';
+import { durationFlag, withWaitValue } from './duration-flag.ts';
 import { reportError } from './explain-error.ts';
 
 /** Flags shared by all commands that connect to a daemon. */
 export interface ConnectionFlags {
   readonly socket?: string | undefined;
   readonly file?: string | undefined;
+  /** Milliseconds. */
   readonly timeout?: number | undefined;
+}
+
+/** The flags that decide whether a command waits for its result. */
+export interface WaitFlags extends ConnectionFlags {
+  /** Milliseconds. */
+  readonly wait?: number | undefined;
+  readonly 'dry-run'?: boolean;
 }
 
 /** Base class of all commands. Provides the daemon connection, JSON output, and error reporting with exit codes. */
@@ -37,19 +46,31 @@ export abstract class HoldfastCommand extends Command {
       description: 'Operate on a CIB XML or crmsh configuration file instead of a cluster (env: CIB_file)',
       helpGroup: 'GLOBAL',
     }),
-    timeout: Flags.integer({
-      description: 'Seconds to wait for a response (default: 10, or four detection timeouts if longer)',
-      min: 1,
-      helpGroup: 'GLOBAL',
-    }),
+    timeout: durationFlag(
+      'How long to wait for a response (default: 10s, or four detection timeouts if longer)',
+      {},
+      'GLOBAL',
+    ),
   };
 
   /** The source text that error positions refer to. */
   protected sourceText: string | undefined;
 
+  /** Whether `--wait` belongs to the syntax of another program. */
+  protected readonly hasForeignWait: boolean = false;
+
+  /** How long `--wait` without a value waits, if the usual time is too short. Milliseconds. */
+  protected readonly bareWaitMs: number | undefined;
+
   protected override async init(): Promise<void> {
     await super.init();
     if (this.ctor.args.value) this.argv = withValueLast(this.argv);
+    const { wait } = { ...this.ctor.baseFlags, ...this.ctor.flags } as Record<
+      string,
+      { helpValue?: unknown }
+    >;
+    if (wait?.helpValue === 'DURATION' && !this.hasForeignWait)
+      this.argv = withWaitValue(this.argv, this.bareWaitMs);
     const remote = remoteNode();
     if (!remote) return;
     // This is decided here and not in `main.ts`, because the shell, `crm` and `pcs` run other commands.
@@ -60,7 +81,7 @@ export abstract class HoldfastCommand extends Command {
 
   protected client(flags: ConnectionFlags): ControlClient {
     return createClient(flags, {
-      ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout * 1000 }),
+      ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout }),
       origin: typedCommand(),
     });
   }
@@ -68,6 +89,36 @@ export abstract class HoldfastCommand extends Command {
   /** Returns the CIB file that the command operates on, or undefined if it operates on a cluster. */
   protected fileOf(flags: ConnectionFlags): string | undefined {
     return cibFileOf(flags);
+  }
+
+  /** Returns how many milliseconds to wait for the result, which is 0 for a CIB file and a dry run. */
+  protected waitOf(flags: WaitFlags): number {
+    return this.fileOf(flags) === undefined && !flags['dry-run'] ? (flags.wait ?? 0) : 0;
+  }
+
+  /**
+   * Makes a request and, with `--wait`, waits until the cluster has carried it out. It waits even if nothing has
+   * changed, because an earlier request may not have been carried out. @throws HoldfastError WAIT_FAILED, TIMEOUT
+   */
+  protected async carryOut<T>(
+    flags: WaitFlags,
+    request: () => Promise<T>,
+    goal: Goal | ((result: T) => Goal) = {},
+  ): Promise<T> {
+    const timeoutMs = this.waitOf(flags);
+    if (timeoutMs === 0) return request();
+    const client = this.client(flags);
+    const before = await client.status();
+    const result = await request();
+    const { index } = (result ?? {}) as { readonly index?: number };
+    await waitForOutcome(client, {
+      ...(typeof goal === 'function' ? goal(result) : goal),
+      before,
+      index,
+      timeoutMs,
+    });
+    this.printLines('the cluster has carried out the request');
+    return result;
   }
 
   /** Prints a message, escaping control characters if the output is a terminal. */
@@ -103,7 +154,9 @@ export abstract class HoldfastCommand extends Command {
       if (known.oclif?.exit !== undefined && known.oclif.exit !== 0) known.oclif.exit = EXIT.usage;
       throw known;
     }
-    reportError(known, this, this.sourceText);
+    // oclif wraps the message of an error from the parser of a flag.
+    const isWrapped = known.code === 'USAGE' && known.position === undefined;
+    reportError(isWrapped ? new HoldfastError('USAGE', known.details) : known, this, this.sourceText);
   }
 }
 

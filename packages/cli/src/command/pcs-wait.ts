@@ -1,4 +1,4 @@
-import { readCondition, reportsOf, waitForStatus } from '@holdfast/admin';
+import { obstacleTo, readCondition, reportsOf, waitForStatus } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { usageError } from '@holdfast/crmsh-pcs';
 
@@ -21,6 +21,7 @@ export async function waitForEffect(
       timeoutMs: leftMs(),
       operation: `waiting for ${each}`,
       problem,
+      obstacle: (status) => obstacleTo(status, reportsOf(status, id)),
     });
     if (!isMet(last)) throw usageError(`the change was made, but ${id} is not ${state}, as it is unmanaged`);
     log(`${id} is ${state}`);

@@ -1,36 +1,31 @@
 import { waitUntilStable } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
-import { Flags } from '@oclif/core';
+import { waitFlag } from './duration-flag.ts';
 import { EditCommand } from './edit-command.ts';
-import type { ConnectionFlags } from './holdfast-command.ts';
+import type { WaitFlags } from './holdfast-command.ts';
 
-/** A resource command that can wait until the cluster has carried out the request. */
+/** How long a resource command waits without `--wait`. Milliseconds. */
+export const RESOURCE_WAIT_MS = 60_000;
+
+/** A command that by default waits until one resource has reached a state. It calls `commit` and then `waitFor`. */
 export abstract class ResourceCommand extends EditCommand {
   static override baseFlags = {
     ...EditCommand.baseFlags,
-    wait: Flags.integer({
-      description: 'Seconds to wait for completion (0: do not wait)',
-      default: 60,
-      min: 0,
-    }),
+    wait: waitFlag('How long to wait for the result (default: 1min)'),
   };
 
-  /**
-   * Returns the number of seconds to wait for completion, which is 0 for a CIB file and a dry run. A command waits even
-   * if it changes nothing, because an earlier request may not have been carried out yet.
-   */
-  protected waitOf(flags: ConnectionFlags & { readonly wait: number; readonly 'dry-run': boolean }): number {
-    return this.fileOf(flags) === undefined && !flags['dry-run'] ? flags.wait : 0;
+  protected override waitOf(flags: WaitFlags): number {
+    return super.waitOf({ ...flags, wait: flags.wait ?? RESOURCE_WAIT_MS });
   }
 
-  /** Waits until a condition on a resource is met and stable. @throws HoldfastError TIMEOUT */
+  /** Waits until a condition on a resource is met and stable. @throws HoldfastError WAIT_FAILED, TIMEOUT */
   protected async waitFor(
     client: ControlClient,
-    waitS: number,
+    timeoutMs: number,
     resource: string,
     operation: string,
     condition: (status: StatusReport) => boolean,
   ): Promise<StatusReport> {
-    return waitUntilStable(client, { resource, operation, timeoutMs: waitS * 1000, condition });
+    return waitUntilStable(client, { resource, operation, timeoutMs, condition });
   }
 }

@@ -4,6 +4,7 @@ import {
   type EditResult,
   editConfiguration,
   fetchConfiguration,
+  readDuration,
   takeFlags,
 } from '@holdfast/admin';
 import { type ControlClient, lacksMajority } from '@holdfast/client';
@@ -26,7 +27,7 @@ import {
   useLocalAgents,
 } from '@holdfast/crmsh-pcs';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
-import { HoldfastError, parseDurationMs } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
 import { nodeNumber } from '@holdfast/pacemaker-tools';
 import type { PreviewStep } from '@holdfast/simulate';
 import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
@@ -51,6 +52,8 @@ export class Pcs extends EditCommand {
   static override strict = false;
   static override usage = 'pcs [-f FILE] COMMAND...';
 
+  protected override readonly hasForeignWait = true;
+
   override async run(): Promise<unknown> {
     const [option, file = '', ...others] = this.argv;
     const { flags: typed, words } = takeFlags(option === '-f' ? [...others, '--file', file] : this.argv);
@@ -63,7 +66,7 @@ export class Pcs extends EditCommand {
     const { flags } = await this.parse(Pcs, own);
     if ('program' in translation) return this.#call(flags, translation);
     const wait = options.get('wait');
-    const waitMs = wait === undefined ? undefined : parseDurationMs(wait);
+    const waitMs = wait ? readDuration('wait', wait, { min: 0 }) : undefined;
     if ('edit' in translation) {
       if (option === '-f' && !flags['dry-run']) createCibFile(file);
       return this.#edit(flags, translation, wait === undefined ? undefined : (waitMs ?? DEFAULT_WAIT_MS));

@@ -2,6 +2,7 @@ import { liveScores, readCondition, showStatus, waitForStatus } from '@holdfast/
 import type { StatusReport } from '@holdfast/client';
 import { escapeControlCharacters } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import { durationFlagOr } from '../command/duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
 import { reportStatus, type StatusOptions } from '../status/report-status.ts';
 
@@ -49,7 +50,7 @@ export class Status extends HoldfastCommand {
         'RESOURCE=running|stopped|promoted, RESOURCE@NODE (running on that node), NODE=online, or NODE=offline ' +
         '(offline or fenced)',
     }),
-    within: Flags.integer({ description: 'Timeout for --wait, in seconds', default: 60, min: 1 }),
+    within: durationFlagOr('1min', 'Timeout for --wait'),
   };
 
   override async run(): Promise<StatusReport | undefined> {
@@ -67,7 +68,7 @@ export class Status extends HoldfastCommand {
     if (wait === undefined) return client.status();
     const { isMet, problem } = readCondition(wait);
     return waitForStatus(client, isMet, {
-      timeoutMs: within * 1000,
+      timeoutMs: within,
       operation: `waiting for ${wait}`,
       problem,
       onUnreachable: ({ why }) => this.logToStderr(`waiting for the daemon, which is unreachable: ${why}`),

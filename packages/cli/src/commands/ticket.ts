@@ -1,11 +1,15 @@
 import { releasedResources, waitForTicketRelease } from '@holdfast/admin';
-import { listed, type StatusReport, ticketStateText } from '@holdfast/client';
+import { listed, type ResourceReport, type StatusReport, ticketStateText } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
 import { typedCommand } from '../command/command-line.ts';
-import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
+import { waitFlag } from '../command/duration-flag.ts';
+import { HoldfastCommand, type WaitFlags } from '../command/holdfast-command.ts';
 import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
+
+/** How long `revoke` and `standby` wait without `--wait`. Milliseconds. */
+const RELEASE_MS = 60_000;
 
 /** The `crm_ticket` options for each action. */
 const ACTIONS = {
@@ -53,12 +57,7 @@ export class Ticket extends HoldfastCommand {
       description: 'Confirm the change, which may start or stop resources',
       default: false,
     }),
-    wait: Flags.integer({
-      description:
-        'Seconds that revoke and standby wait for resources to stop or be demoted; 0 disables waiting',
-      default: 60,
-      min: 0,
-    }),
+    wait: waitFlag('Wait for the resources (default: 1min for revoke and standby)'),
   };
 
   override async run(): Promise<unknown> {
@@ -111,7 +110,7 @@ export class Ticket extends HoldfastCommand {
 
   /** Prints the ticket's new state. After `revoke` and `standby`, waits for its resources and lists them. */
   async #report(
-    flags: ConnectionFlags & { readonly wait: number },
+    flags: WaitFlags,
     { ticket, action, before }: { ticket: string; action: Change; before: StatusReport },
   ): Promise<void> {
     const known = before.tickets?.find(({ id }) => id === ticket);
@@ -121,8 +120,15 @@ export class Ticket extends HoldfastCommand {
       this.logToStderr(
         `warning: booth manages ticket ${ticket}, does not know of this change and may undo it`,
       );
-    if ((action !== 'revoke' && action !== 'standby') || flags.wait === 0) return;
-    const after = await waitForTicketRelease(this.client(flags), ticket, flags.wait * 1000);
+    if (action === 'grant' || action === 'activate') {
+      const waits = ({ awaitsTicket, promotionAwaitsTicket }: ResourceReport) =>
+        awaitsTicket === ticket || promotionAwaitsTicket === ticket;
+      const resources = [...before.resources.filter(waits).map(({ id }) => id), ...(known?.usedBy ?? [])];
+      await this.carryOut(flags, async () => undefined, { resources, isReached: (each) => !waits(each) });
+      return;
+    }
+    if (flags.wait === 0) return;
+    const after = await waitForTicketRelease(this.client(flags), ticket, flags.wait ?? RELEASE_MS);
     const { stopped, demoted } = releasedResources(before, after, ticket);
     if (stopped.length > 0) this.printLines(`stopped: ${listed(stopped)}`);
     if (demoted.length > 0) this.printLines(`demoted: ${listed(demoted)}`);

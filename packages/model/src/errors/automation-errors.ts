@@ -26,4 +26,10 @@ export const AUTOMATION_ERRORS = {
     action: 'if that is intended, confirm it with --yes (crm and pcs: --force; API: "allowDeletion")',
     exitCode: EXIT.unsafe,
   },
+  WAIT_FAILED: {
+    what: '{operation} failed: {problem}',
+    why: 'the request was accepted, but the cluster cannot carry it out',
+    action: 'see holdfast status',
+    exitCode: EXIT.error,
+  },
 } as const satisfies Record<string, CatalogueEntry>;

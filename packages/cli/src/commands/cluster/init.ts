@@ -7,6 +7,7 @@ import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
 import { addressesBeside, firstOwnAddress } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { readTiming } from '../../cluster/read-timing.ts';
+import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster init`. */
@@ -38,11 +39,10 @@ export class ClusterInit extends HoldfastCommand {
       min: 0,
       max: TOKEN_LIMITS.machines,
     }),
-    'valid-for': Flags.integer({
-      description: 'Minutes until the join token expires',
-      default: 60,
-      min: 1,
-      max: TOKEN_LIMITS.minutes,
+    'valid-for': durationFlagOr('1h', 'Lifetime of the join token, in minutes unless it has a unit', {
+      unit: 'min',
+      min: 60_000,
+      max: TOKEN_LIMITS.minutes * 60_000,
     }),
     defaults: Flags.boolean({
       description:
@@ -114,8 +114,9 @@ export class ClusterInit extends HoldfastCommand {
     return chosen;
   }
 
-  async #printJoinCommand(client: ControlClient, machines: number, minutes: number): Promise<void> {
-    const { token } = await client.token({ machines, validMs: minutes * 60_000 });
+  async #printJoinCommand(client: ControlClient, machines: number, validMs: number): Promise<void> {
+    const { token } = await client.token({ machines, validMs });
+    const minutes = Math.floor(validMs / 60_000);
     this.printLines(
       `to add nodes (at most ${machines}), run this on each new host within ` +
         `${minutes} minute${minutes === 1 ? '' : 's'}; keep the token secret until then:`,

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
-import { Args, Flags } from '@oclif/core';
+import { Args } from '@oclif/core';
+import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const POLL_MS = 500;
@@ -12,11 +13,7 @@ export class ClusterRemove extends HoldfastCommand {
     'A lost node must first be fenced, or confirmed off with "holdfast node confirm".';
   static override args = { node: Args.string({ description: 'Node to remove', required: true }) };
   static override flags = {
-    within: Flags.integer({
-      description: 'Seconds to wait for resources to move off the node',
-      default: 600,
-      min: 1,
-    }),
+    within: durationFlagOr('10min', 'How long to wait for resources to move off the node'),
   };
 
   override async run(): Promise<unknown> {
@@ -25,7 +22,7 @@ export class ClusterRemove extends HoldfastCommand {
     const file = this.fileOf(flags);
     if (file !== undefined) return this.config.runCommand('configure:delete', [args.node, '--file', file]);
     const client = this.client(flags);
-    const untilMs = performance.now() + flags.within * 1000;
+    const untilMs = performance.now() + flags.within;
     let isAnnounced = false;
     while (performance.now() < untilMs) {
       const answer = await client.removeMember(args.node).catch((error: unknown) => {
@@ -49,7 +46,7 @@ export class ClusterRemove extends HoldfastCommand {
     const problem = `resources have not moved off ${args.node}`;
     throw new HoldfastError('TIMEOUT', {
       operation: 'node removal',
-      timeoutMs: flags.within * 1000,
+      timeoutMs: flags.within,
       problem,
     });
   }

@@ -1,8 +1,10 @@
-import { withEverythingStopped, withoutNode } from '@holdfast/admin';
-import type { ControlClient, ResourceReport } from '@holdfast/client';
+import { explainState, obstacleTo, waitForStatus, withEverythingStopped, withoutNode } from '@holdfast/admin';
+import type { ControlClient, ResourceReport, StatusReport } from '@holdfast/client';
+import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
 import { type ShutdownOutcome, waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
+import { durationFlagOr, waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** How long to wait for the shutdown: more than any reasonable sum of stop timeouts. Milliseconds. */
@@ -14,17 +16,11 @@ export class ClusterStop extends PreviewableCommand {
     'Move resources off this node and stop its daemon, or stop the whole cluster with --all.';
   static override flags = {
     all: Flags.boolean({ description: 'Stop all resources and the daemons of all nodes', default: false }),
-    within: Flags.integer({
-      description: 'Seconds to allow for resources to move off this node',
-      default: 60,
-      min: 1,
-    }),
-    wait: Flags.boolean({
-      description: 'With --all, wait until the daemon on this node has exited',
-      default: true,
-      allowNo: true,
-    }),
+    within: durationFlagOr('1min', 'Time allowed for resources to move off this node'),
+    wait: waitFlag('Wait until the daemon on this node has exited (default: 1h with --all)'),
   };
+
+  protected override readonly bareWaitMs = SHUTDOWN_TIMEOUT_MS;
 
   override async run(): Promise<unknown> {
     const { flags } = await this.parse(ClusterStop);
@@ -38,10 +34,38 @@ export class ClusterStop extends PreviewableCommand {
       flags.all ? withEverythingStopped(now) : withoutNode(now, answeredBy),
     );
     if (!proceeds) return undefined;
-    if (flags.all) return flags.wait ? this.#stopAllAndWait(client, unmanaged) : this.#stopAll(client);
-    const answer = await client.leave({ timeoutMs: flags.within * 1000 });
+    if (flags.all)
+      return flags.wait === 0 ? this.#stopAll(client) : this.#stopAllAndWait(client, unmanaged, flags.wait);
+    const answer = await client.leave({ timeoutMs: flags.within });
     this.printLines('moving resources off this node; the daemon will then exit');
+    if (flags.wait) await this.#waitForLeave(client, answeredBy, flags.wait);
     return answer;
+  }
+
+  /** The daemon's exit is the last thing that this node can observe. @throws HoldfastError TIMEOUT, WAIT_FAILED */
+  async #waitForLeave(client: ControlClient, node: string, timeoutMs: number): Promise<void> {
+    const operation = `stopping ${node}`;
+    const own = ({ resources }: StatusReport) =>
+      resources.filter(({ nodes, managed, blocked }) => nodes.includes(node) && (managed || blocked));
+    let last: StatusReport | undefined;
+    const observe = (status: StatusReport): boolean => {
+      last = status;
+      return false;
+    };
+    await waitForStatus(client, observe, {
+      timeoutMs,
+      operation,
+      problem: () => 'the daemon is still running',
+      obstacle: (status) => obstacleTo(status, own(status)),
+    }).catch((error: unknown) => {
+      if (!(error instanceof HoldfastError) || error.code !== 'NOT_CONNECTED') throw error;
+    });
+    const stuck = last && own(last).find(({ blocked }) => blocked);
+    if (stuck) throw new HoldfastError('WAIT_FAILED', { operation, problem: explainState(last, stuck.id) });
+    const { ended } = await waitForShutdown(client, { withinMs: timeoutMs, log: () => undefined });
+    if (!ended)
+      throw new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: 'the daemon is still running' });
+    this.printLines('the daemon has exited');
   }
 
   async #stopAll(client: ControlClient): Promise<unknown> {
@@ -53,13 +77,14 @@ export class ClusterStop extends PreviewableCommand {
   async #stopAllAndWait(
     client: ControlClient,
     unmanaged: readonly ResourceReport[],
+    withinMs = SHUTDOWN_TIMEOUT_MS,
   ): Promise<ShutdownOutcome> {
     const listening = new AbortController();
     try {
       const confirm = await expectStopConfirmation(client, listening.signal);
       await this.#stopAll(client);
       const outcome = await waitForShutdown(client, {
-        withinMs: SHUTDOWN_TIMEOUT_MS,
+        withinMs,
         log: (line) => this.printLines(line),
       });
       if (!outcome.ended)

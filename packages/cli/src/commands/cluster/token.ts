@@ -1,5 +1,6 @@
 import { TOKEN_LIMITS, type TokenAnswer } from '@holdfast/client';
 import { Flags } from '@oclif/core';
+import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster token`. */
@@ -21,11 +22,10 @@ export class ClusterToken extends HoldfastCommand {
       description: 'Add a non-voting node, which runs resources but does not vote',
       default: false,
     }),
-    'valid-for': Flags.integer({
-      description: 'Minutes until the join token expires',
-      default: 60,
-      min: 1,
-      max: TOKEN_LIMITS.minutes,
+    'valid-for': durationFlagOr('1h', 'Lifetime of the join token, in minutes unless it has a unit', {
+      unit: 'min',
+      min: 60_000,
+      max: TOKEN_LIMITS.minutes * 60_000,
     }),
   };
 
@@ -36,11 +36,11 @@ export class ClusterToken extends HoldfastCommand {
       voter: !flags['no-vote'],
       witness: flags.witness,
       machines: flags.machines,
-      validMs: flags['valid-for'] * 60_000,
+      validMs: flags['valid-for'],
     });
     // Only the join command goes to standard output, so that scripts can capture it.
     const where = flags.machines === 1 ? 'the new host' : `up to ${flags.machines} new hosts`;
-    const minutes = flags['valid-for'];
+    const minutes = Math.floor(flags['valid-for'] / 60_000);
     this.logToStderr(`run this on ${where} within ${minutes} minute${minutes === 1 ? '' : 's'}:`);
     this.printLines(`holdfast cluster join ${answer.token}`);
     return answer;

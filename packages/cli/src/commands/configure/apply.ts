@@ -47,7 +47,11 @@ export class ConfigureApply extends EditCommand {
     const result = await this.change(
       { ...flags, 'dry-run': flags['dry-run'] || flags.check },
       (draft) => draft.resetTo(wanted),
-      { done: `applied ${args.path === '-' ? 'standard input' : args.path}`, base },
+      {
+        done: `applied ${args.path === '-' ? 'standard input' : args.path}`,
+        base,
+        goal: { resources: 'all' },
+      },
     );
     return { ...result, ...(this.#plan ? { plan: this.#plan } : {}), notes, difference };
   }

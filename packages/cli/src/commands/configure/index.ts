@@ -22,7 +22,7 @@ export class Configure extends EditCommand {
 
   override async run(): Promise<EditResult> {
     // Tokens such as `-inf:` belong to the statement, so only known flags are extracted.
-    const { flags: own, words } = takeFlags(this.argv);
+    const { flags: own, words } = takeFlags(this.argv, ['wait']);
     const { flags } = await this.parse(Configure, own);
     const fromInput = words.length === 0 && process.stdin.isTTY !== true;
     refuseDraftCommand(words[0] ?? '');

@@ -67,7 +67,12 @@ export class ConfigureLoad extends EditCommand {
           if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
           else draft.update(statements);
         }),
-      `loaded ${file}`,
+      {
+        done: `loaded ${file}`,
+        goal: {
+          resources: isReplace ? 'all' : statements.flatMap(({ statement }) => statementId(statement) ?? []),
+        },
+      },
     );
   }
 

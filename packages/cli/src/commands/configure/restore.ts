@@ -45,7 +45,7 @@ export class ConfigureRestore extends EditCommand {
       draft.resetTo(wanted);
       draft.keepExact();
     };
-    return this.change(flags, edit, { done, base });
+    return this.change(flags, edit, { done, base, goal: { resources: 'all' } });
   }
 }
 

@@ -1,6 +1,7 @@
 import type { ControlClient, PageTokenReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
+import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const DAY_MS = 86_400_000;
@@ -31,7 +32,11 @@ export class DashboardToken extends HoldfastCommand {
         'be repeated (default: the permissions of acl_target NAME)',
       multiple: true,
     }),
-    days: Flags.integer({ description: 'Days until the token expires', default: 30, min: 1, max: 366 }),
+    days: durationFlagOr('30d', 'Lifetime of the token, in days unless it has a unit', {
+      unit: 'd',
+      min: 3_600_000,
+      max: 366 * DAY_MS,
+    }),
   };
 
   override async run(): Promise<unknown> {
@@ -55,7 +60,7 @@ export class DashboardToken extends HoldfastCommand {
     const made = await client.addPageToken({
       name: subject,
       roles: flags.role ?? [],
-      validMs: flags.days * DAY_MS,
+      validMs: flags.days,
     });
     this.printLines(made.token);
     this.logToStderr(

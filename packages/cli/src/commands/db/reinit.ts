@@ -12,7 +12,7 @@ export class DbReinit extends DatabaseCommand {
     node: Args.string({ description: 'Node of the replica', required: true }),
     id: DATABASE_ARGUMENT,
   };
-  static override flags = databaseFlags(3600);
+  static override flags = databaseFlags('1h');
 
   override async run(): Promise<{ node: string }> {
     const { args, flags } = await this.parse(DbReinit);

@@ -8,7 +8,7 @@ export class DbRestart extends DatabaseCommand {
     'The replicas restart first, unless a changed setting requires the primary to restart first. The command stops ' +
     'at the first server that does not come back. It exits with 0 only if no restart is pending afterwards.';
   static override args = { id: DATABASE_ARGUMENT };
-  static override flags = databaseFlags(300);
+  static override flags = databaseFlags('5min');
 
   override async run(): Promise<{ steps: readonly RestartStep[] }> {
     const { args, flags } = await this.parse(DbRestart);

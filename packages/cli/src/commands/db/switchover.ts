@@ -11,7 +11,7 @@ export class DbSwitchover extends DatabaseCommand {
   static override args = { id: DATABASE_ARGUMENT };
   static override flags = {
     to: Flags.string({ description: 'Node of the new primary (default: the best replica)' }),
-    ...databaseFlags(120),
+    ...databaseFlags('2min'),
   };
 
   override async run(): Promise<{ primary: string }> {

@@ -64,8 +64,8 @@ export class ImportPacemaker extends ImportCommand {
     return this.outputResult(result, flags.out, path === undefined ? [cib] : []);
   }
 
-  #ownCib(timeoutSeconds = 10): ForeignFile {
-    const { text, isLive } = readLocalCib(timeoutSeconds * 1000);
+  #ownCib(timeoutMs = 10_000): ForeignFile {
+    const { text, isLive } = readLocalCib(timeoutMs);
     if (!isLive)
       this.logToStderr(
         'Pacemaker is not responding on this host: using its saved CIB, which has no promotion scores',

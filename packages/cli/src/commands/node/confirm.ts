@@ -2,6 +2,7 @@ import { userInfo } from 'node:os';
 import { withoutNode } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
+import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast node confirm NODE`: manually confirms that a node is fenced. */
@@ -13,6 +14,7 @@ export class NodeConfirm extends PreviewableCommand {
     'confirmation is recorded with your user name.';
   static override args = { node: Args.string({ description: 'Node name', required: true }) };
   static override flags = {
+    wait: waitFlag(),
     reason: Flags.string({ description: 'How you know that the node is off', required: true }),
     'powered-off': Flags.boolean({
       description: 'Confirm that you have seen that the host is powered off',
@@ -32,12 +34,14 @@ export class NodeConfirm extends PreviewableCommand {
     if (isPlanned && !(await this.previewOrConfirm(flags, (now) => withoutNode(now, args.node))))
       return undefined;
     const operator = userInfo().username;
-    const answer = await this.client(flags).confirmFenced({
-      node: args.node,
-      operator,
-      reason: flags.reason,
+    return this.carryOut(flags, async () => {
+      const answer = await this.client(flags).confirmFenced({
+        node: args.node,
+        operator,
+        reason: flags.reason,
+      });
+      this.printLines(`recorded: ${operator} confirmed that ${args.node} is powered off`);
+      return answer;
     });
-    this.printLines(`recorded: ${operator} confirmed that ${args.node} is powered off`);
-    return answer;
   }
 }

@@ -3,7 +3,7 @@ import type { ControlClient, DrainAnswer } from '@holdfast/client';
 import { setNodeSwitch } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { durationFlagMs } from '../../command/duration-flag.ts';
+import { durationFlagOr, SECOND_TO_WEEK } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { DrainSession } from '../../drain/drain-session.ts';
 import { isShutdownPending } from '../../drain/pending-shutdown.ts';
@@ -25,11 +25,11 @@ export class NodeDrain extends HoldfastCommand {
   ];
   static override strict = false;
   static override flags = {
-    within: Flags.string({
-      description: 'Timeout of each phase; the time spent behind other drains does not count',
-      helpValue: 'DURATION',
-      default: '30min',
-    }),
+    within: durationFlagOr(
+      '30min',
+      'Timeout of each phase; the time spent behind other drains does not count',
+      SECOND_TO_WEEK,
+    ),
     reboots: Flags.boolean({
       description: 'Keep the lock until the host has rebooted, even if systemd knows of no pending reboot',
       default: false,
@@ -50,14 +50,13 @@ export class NodeDrain extends HoldfastCommand {
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a drain', path });
     if (argv.length > 0 || flags.clear === Boolean(program))
       throw new HoldfastError('USAGE', { problem: 'give either a command after --, or --clear' });
-    const timeoutMs = durationFlagMs('within', flags.within);
     const client = this.client(flags);
     if (!program) return this.#clear(client);
     const log = (line: string): void => this.logToStderr(line);
     // Progress may have nowhere to go once a shutdown has closed the terminal.
     process.stderr.on('error', () => undefined);
     await pullImagesElsewhere(client, log);
-    const session = new DrainSession(client, timeoutMs, log);
+    const session = new DrainSession(client, flags.within, log);
     return { state: await runDrain(session, { program, args, reboots: flags.reboots, log }) };
   }
 

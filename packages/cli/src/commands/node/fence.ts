@@ -1,6 +1,7 @@
 import { withoutNode } from '@holdfast/admin';
 import { Args, Flags } from '@oclif/core';
 import { followFencing } from '../../cluster/follow-fencing.ts';
+import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast node fence NODE`. */
@@ -11,6 +12,7 @@ export class NodeFence extends PreviewableCommand {
     'not cancel the fencing.';
   static override args = { node: Args.string({ description: 'Node to fence', required: true }) };
   static override flags = {
+    wait: waitFlag(),
     off: Flags.boolean({ description: 'Power the node off instead of resetting it', default: false }),
   };
 
@@ -21,19 +23,21 @@ export class NodeFence extends PreviewableCommand {
     const reboots = { kind: 'fence', subject: node, to: action, hurts: true } as const;
     await this.warnAboutNodeLoss(flags, node, 'fenced');
     if (!(await this.previewOrConfirm(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
-    const { device, tookMs } = await followFencing(
-      this.client(flags),
-      { node, action },
-      {
-        // Progress goes only to a terminal. Other readers, such as the dashboard, need only the result.
-        log: (line) => process.stderr.isTTY && this.logToStderr(line),
-        ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout * 1000 }),
-      },
-    );
-    const verb = flags.off ? 'powered off' : 'reset';
-    this.printLines(
-      `${node} was ${verb}${device === null ? '' : ` by ${device}`} after ${(tookMs / 1000).toFixed(1)} s`,
-    );
-    return { node, action, device, tookMs };
+    return this.carryOut(flags, async () => {
+      const { device, tookMs } = await followFencing(
+        this.client(flags),
+        { node, action },
+        {
+          // Progress goes only to a terminal. Other readers, such as the dashboard, need only the result.
+          log: (line) => process.stderr.isTTY && this.logToStderr(line),
+          ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout }),
+        },
+      );
+      const verb = flags.off ? 'powered off' : 'reset';
+      this.printLines(
+        `${node} was ${verb}${device === null ? '' : ` by ${device}`} after ${(tookMs / 1000).toFixed(1)} s`,
+      );
+      return { node, action, device, tookMs };
+    });
   }
 }

@@ -23,7 +23,7 @@ export class NodeOnline extends NodeEditCommand {
     const edit = (draft: ConfigurationDraft): void => {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', false);
     };
-    return this.change(flags, edit, `${nodes.join(' ')}: online`);
+    return this.change(flags, edit, { done: `${nodes.join(' ')}: online`, goal: { online: nodes } });
   }
 
   /** The standby of a drain is not a setting that this command could remove. @throws HoldfastError DRAIN_ACTIVE */

@@ -5,11 +5,14 @@ import { Flags } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
+/** How long to wait for live migrations without `--wait`. Milliseconds. */
+const MIGRATION_MS = 1_800_000;
+
 /** `holdfast node standby [NODE]...`. */
 export class NodeStandby extends NodeEditCommand {
   static override summary = 'Put a node in standby and move its resources away.';
   static override description =
-    'If the node runs resources that may be live-migrated, the command waits for them and shows their progress. It ' +
+    'Without --wait, the command waits only for live migrations, for 30 minutes, and shows their progress. It ' +
     'exits with 1 if one of them stays on the node because its migration failed. The node remains in standby.';
   static override args = NODE_ARGS;
   static override strict = false;
@@ -21,23 +24,22 @@ export class NodeStandby extends NodeEditCommand {
       description: 'Keep the node in standby only until it restarts',
       default: false,
     }),
-    wait: Flags.integer({
-      description: 'Seconds to wait for live migrations (0: do not wait)',
-      default: 1800,
-      min: 0,
-    }),
   };
+
+  protected override readonly bareWaitMs = MIGRATION_MS;
 
   override async run(): Promise<EditResult | undefined> {
     const { argv, flags } = await this.parse(NodeStandby);
     const nodes = await this.nodesNamed(flags, argv);
-    const waits = flags.wait > 0 && !flags['dry-run'] && this.fileOf(flags) === undefined;
-    const before = waits ? await this.client(flags).status() : undefined;
-    const result = await this.#putInStandby(flags, nodes);
-    if (before === undefined || (!flags['until-reboot'] && result?.changed && !result.applied)) return result;
-    const print = (line: string): void => this.printLines(line);
-    await waitForGuests(this.client(flags), { nodes, before, timeoutMs: flags.wait * 1000, print });
-    return result;
+    const timeoutMs = this.waitOf({ ...flags, wait: flags.wait ?? MIGRATION_MS });
+    const request = async (): Promise<EditResult | undefined> => {
+      const before = timeoutMs > 0 ? await this.client(flags).status() : undefined;
+      const result = await this.#putInStandby(flags, nodes);
+      const print = (line: string): void => this.printLines(line);
+      if (before) await waitForGuests(this.client(flags), { nodes, before, timeoutMs, print });
+      return result;
+    };
+    return this.carryOut(flags, request, { emptied: nodes });
   }
 
   async #putInStandby(
@@ -58,16 +60,14 @@ export class NodeStandby extends NodeEditCommand {
       const edit = (draft: ConfigurationDraft): void => {
         for (const { name } of permanent) setNodeAttribute(draft, name, 'standby', null);
       };
-      return this.change(
-        flags,
-        edit,
-        `${permanent.map(({ name }) => name).join(' ')}: cleared the permanent standby`,
-      );
+      return this.commit(flags, edit, {
+        done: `${permanent.map(({ name }) => name).join(' ')}: cleared the permanent standby`,
+      });
     }
     // Change all nodes in one transaction, so that no resource moves to a node that is about to be drained.
     const edit = (draft: ConfigurationDraft): void => {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', true);
     };
-    return this.change(flags, edit, `${nodes.join(' ')}: standby`);
+    return this.commit(flags, edit, { done: `${nodes.join(' ')}: standby` });
   }
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
-import { Args, Flags } from '@oclif/core';
+import { Args } from '@oclif/core';
+import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const POLL_MS = 200;
@@ -16,14 +17,14 @@ export class NodeVote extends HoldfastCommand {
     state: Args.string({ description: 'Whether the node votes', options: ['on', 'off'], required: true }),
   };
   static override flags = {
-    within: Flags.integer({ description: 'Seconds to wait for the new voter list', default: 60, min: 1 }),
+    within: durationFlagOr('1min', 'How long to wait for the new voter list'),
   };
 
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(NodeVote);
     const client = this.client(flags);
     const voter = args.state === 'on';
-    const timeoutMs = flags.within * 1000;
+    const timeoutMs = flags.within;
     let problem = 'the voter list has not changed yet';
     for (const untilMs = performance.now() + timeoutMs; performance.now() < untilMs; await sleep(POLL_MS)) {
       const answer = await client.memberVote(args.node, voter).catch((error: unknown) => {

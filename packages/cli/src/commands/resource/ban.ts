@@ -32,15 +32,13 @@ export class ResourceBan extends ResourceCommand {
     if (node === undefined)
       throw new HoldfastError('USAGE', { problem: `${args.id} is not running: specify a node` });
     const expiry = expiryOf(flags.for, await clusterTimeMs(client));
-    const edit = await this.change(
-      flags,
-      (draft) => banNode(draft, args.id, { node, ...expiry }),
-      `${args.id} is banned from ${node}`,
-    );
+    const edit = await this.commit(flags, (draft) => banNode(draft, args.id, { node, ...expiry }), {
+      done: `${args.id} is banned from ${node}`,
+    });
     if (this.waitOf(flags) > 0)
       await this.waitFor(
         client,
-        flags.wait,
+        this.waitOf(flags),
         args.id,
         `moving ${args.id} away from ${node}`,
         (each) =>

@@ -1,5 +1,6 @@
 import { withoutFailures } from '@holdfast/admin';
 import { Args } from '@oclif/core';
+import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast resource cleanup [ID] [NODE]`. */
@@ -9,6 +10,7 @@ export class ResourceCleanup extends PreviewableCommand {
     id: Args.string({ description: 'Resource ID (default: all resources)' }),
     node: Args.string({ description: 'Node name (default: all nodes)' }),
   };
+  static override flags = { wait: waitFlag() };
 
   /** Whether to also probe on nodes where the resource is not known to run. */
   protected readonly refresh: boolean = false;
@@ -19,13 +21,16 @@ export class ResourceCleanup extends PreviewableCommand {
     // An empty id means all resources, so that a node can be named without a resource.
     const id = args.id || undefined;
     if (!(await this.previewOrConfirm(flags, (now) => withoutFailures(now, id, node)))) return undefined;
-    const answer = await this.client(flags).cleanup({
-      ...(id === undefined ? {} : { resource: id }),
-      ...(node === undefined ? {} : { node }),
-      ...(this.refresh ? { refresh: true } : {}),
-    });
-    const probes = this.refresh ? ' and requested new probes' : '';
-    this.printLines(`cleared the failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'}${probes}`);
-    return answer;
+    const request = async () => {
+      const answer = await this.client(flags).cleanup({
+        ...(id === undefined ? {} : { resource: id }),
+        ...(node === undefined ? {} : { node }),
+        ...(this.refresh ? { refresh: true } : {}),
+      });
+      const probes = this.refresh ? ' and requested new probes' : '';
+      this.printLines(`cleared the failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'}${probes}`);
+      return answer;
+    };
+    return this.carryOut(flags, request, { resources: id === undefined ? 'all' : [id] });
   }
 }

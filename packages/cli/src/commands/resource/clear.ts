@@ -23,6 +23,9 @@ export class ResourceClear extends EditCommand {
       if (cleared.length === 0 && status && node !== undefined) knownNodeName(status, node);
     };
     const where = node === undefined ? '' : ` on ${node}`;
-    return this.change(flags, edit, `cleared the move and ban constraints of ${args.id}${where}`);
+    return this.change(flags, edit, {
+      done: `cleared the move and ban constraints of ${args.id}${where}`,
+      goal: { resources: [args.id] },
+    });
   }
 }

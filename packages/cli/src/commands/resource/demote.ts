@@ -1,4 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
+import { type EditResult, instancesOf } from '@holdfast/admin';
 import { setPromotion } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
@@ -12,10 +12,12 @@ export class ResourceDemote extends EditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourceDemote);
-    return this.change(
-      flags,
-      (draft) => setPromotion(draft, args.id, 'Unpromoted'),
-      `${args.id}: target role set to Unpromoted`,
-    );
+    return this.change(flags, (draft) => setPromotion(draft, args.id, 'Unpromoted'), {
+      done: `${args.id}: target role set to Unpromoted`,
+      goal: {
+        resources: [args.id],
+        isReached: (each) => !instancesOf(each).some(({ role }) => role === 'Promoted'),
+      },
+    });
   }
 }

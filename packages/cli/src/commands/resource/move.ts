@@ -75,7 +75,7 @@ export class ResourceMove extends ResourceCommand {
       else banNode(draft, id, { node: source ?? '', ...expiry });
     };
     if (!flags.force && !this.fileOf(flags)) await refuseImpossibleMove(client, place, target);
-    const edit = await this.change(flags, place, `${id}: move requested`);
+    const edit = await this.commit(flags, place, { done: `${id}: move requested` });
     // An earlier command may have left the same constraint although the resource has not moved.
     const isThere = node !== undefined && from.length === 1 && source === node && isRunning(status, id);
     if (flags['dry-run'] || (!edit.applied && isThere))
@@ -105,7 +105,7 @@ export class ResourceMove extends ResourceCommand {
 
   /** Waits for the move. On failure, rolls back the constraint so that it cannot cause a move weeks later. */
   async #waitForMove(
-    flags: ChangeFlags & { readonly wait: number },
+    flags: ChangeFlags,
     { id, node, source }: Destination,
     { before, migration }: { before: readonly Statement[]; migration: MigrationWatch },
   ): Promise<readonly string[]> {
@@ -127,7 +127,7 @@ export class ResourceMove extends ResourceCommand {
     try {
       // Wait for the whole group: it moves together, and moves back if one member fails to start.
       const [resource = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
-      const wait = { resource, operation: `moving ${id}`, timeoutMs: flags.wait * 1000 };
+      const wait = { resource, operation: `moving ${id}`, timeoutMs: this.waitOf(flags), target: node };
       status = await waitUntilStable(client, { ...wait, condition, isAbandoned });
     } catch (error) {
       if (migration.problem === undefined) {

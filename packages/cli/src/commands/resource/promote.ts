@@ -12,10 +12,9 @@ export class ResourcePromote extends EditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourcePromote);
-    return this.change(
-      flags,
-      (draft) => setPromotion(draft, args.id, 'Promoted'),
-      `${args.id}: target role set to Promoted`,
-    );
+    return this.change(flags, (draft) => setPromotion(draft, args.id, 'Promoted'), {
+      done: `${args.id}: target role set to Promoted`,
+      goal: { resources: [args.id], isReached: ({ role }) => role === 'Promoted' },
+    });
   }
 }

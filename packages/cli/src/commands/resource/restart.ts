@@ -12,7 +12,7 @@ import type { PreviewStep } from '@holdfast/simulate';
 import { Args } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { exitFor, orInterrupted } from '../../command/interruption.ts';
-import { ResourceCommand } from '../../command/resource-command.ts';
+import { RESOURCE_WAIT_MS, ResourceCommand } from '../../command/resource-command.ts';
 
 /** How much longer than the wait timeout the temporary stop lasts. Milliseconds. */
 const MARGIN_MS = 30_000;
@@ -31,7 +31,7 @@ export class ResourceRestart extends ResourceCommand {
     const client = this.client(flags);
     const path = this.fileOf(flags);
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a restart', path });
-    const waitS = flags.wait > 0 ? flags.wait : 60;
+    const waitMs = flags.wait || RESOURCE_WAIT_MS;
     const draft = new ConfigurationDraft((await fetchConfiguration(client)).configuration);
     const target = commandTarget(draft, args.id);
     if (flags['dry-run']) {
@@ -41,8 +41,8 @@ export class ResourceRestart extends ResourceCommand {
     const wasPromoted = isPromoted(await client.status(), args.id);
     const stop = new TemporaryStop(client, target);
     const signal = await orInterrupted(async () => {
-      await stop.begin(waitS * 1000 + MARGIN_MS);
-      await this.waitFor(client, waitS, args.id, `stopping ${args.id}`, (status) =>
+      await stop.begin(waitMs + MARGIN_MS);
+      await this.waitFor(client, waitMs, args.id, `stopping ${args.id}`, (status) =>
         isStopped(status, args.id),
       );
       this.printLines(`${args.id} is stopped`);
@@ -58,7 +58,7 @@ export class ResourceRestart extends ResourceCommand {
     }
     await this.waitFor(
       client,
-      waitS,
+      waitMs,
       args.id,
       `waiting for ${args.id} to start`,
       (status) => isRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),

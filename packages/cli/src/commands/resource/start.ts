@@ -21,19 +21,19 @@ export class ResourceStart extends ResourceCommand {
     const ids = argv.map(String);
     if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing resource ID' });
     let named = ids;
-    const edit = await this.change(
+    const edit = await this.commit(
       flags,
       (draft) => {
         named = ids.flatMap((id) => resourcesNamed(draft, id));
         for (const id of ids) setTargetRole(draft, id, 'Started', { keepMembers: flags['keep-members'] });
       },
-      `${ids.join(' ')}: start requested`,
+      { done: `${ids.join(' ')}: start requested` },
     );
     if (this.waitOf(flags) > 0)
       for (const id of named) {
         const reached = await this.waitFor(
           this.client(flags),
-          flags.wait,
+          this.waitOf(flags),
           id,
           `waiting for ${id} to start`,
           (status) => isRunning(status, id),

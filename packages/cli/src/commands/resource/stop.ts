@@ -21,7 +21,7 @@ export class ResourceStop extends ResourceCommand {
     const ids = argv.map(String);
     if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing resource ID' });
     let named = ids;
-    const edit = await this.change(
+    const edit = await this.commit(
       flags,
       (draft) => {
         named = ids.flatMap((id) => resourcesNamed(draft, id));
@@ -34,7 +34,7 @@ export class ResourceStop extends ResourceCommand {
     );
     if (this.waitOf(flags) > 0)
       for (const id of named) {
-        await this.waitFor(this.client(flags), flags.wait, id, `stopping ${id}`, (status) =>
+        await this.waitFor(this.client(flags), this.waitOf(flags), id, `stopping ${id}`, (status) =>
           isStopped(status, id),
         );
         this.printLines(`${id} is stopped`);

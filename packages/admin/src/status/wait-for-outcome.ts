@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type ControlClient,
+  isUnheard,
+  type ResourceReport,
+  type StatusReport,
+  warningsOf,
+} from '@holdfast/client';
+import { HoldfastError, resourceIdOf } from '@holdfast/model';
+import { explainState, isRunning, isStopped } from './resource-state.ts';
+import { waitForStatus } from './wait-for-status.ts';
+import { CERTAIN_MS, type Obstacle, obstacleTo, unfencedNode } from './wait-obstacle.ts';
+
+/** What a request is meant to achieve, beyond that the cluster comes to rest and no service fails on the way. */
+export interface Goal {
+  /** The resources that must end up as configured, even if they were down before. */
+  readonly resources?: readonly string[] | 'all';
+  /** Whether a report of those resources also shows what only this request asks for. @default it does */
+  readonly isReached?: (resource: ResourceReport) => boolean;
+  /** The nodes on which nothing may be left. */
+  readonly emptied?: readonly string[];
+  /** The nodes that must be online and out of standby. */
+  readonly online?: readonly string[];
+}
+
+/** A request that the cluster has accepted. */
+export interface Accepted extends Goal {
+  readonly before: StatusReport;
+  /** The log index of the request, if it has one. */
+  readonly index?: number | undefined;
+  readonly timeoutMs: number;
+}
+
+/** A request without a log index shows in the status only after a moment, so a result must last. Milliseconds. */
+const CONFIRM_MS = 1000;
+const OPERATION = 'waiting for the result';
+
+/** Waits until the cluster has carried out a request. @throws HoldfastError WAIT_FAILED, TIMEOUT */
+export async function waitForOutcome(client: ControlClient, request: Accepted): Promise<void> {
+  const { timeoutMs, index = 0 } = request;
+  const deadlineMs = performance.now() + timeoutMs;
+  const isMet = (status: StatusReport) => whyOpen(status, request) === undefined;
+  const problem = (status: StatusReport | undefined) =>
+    (status && whyOpen(status, request)) ?? 'no current status was received';
+  const obstacle = (status: StatusReport) => obstacleOf(status, request);
+  for (let leftMs = timeoutMs; ; ) {
+    await waitForStatus(client, isMet, { timeoutMs: leftMs, operation: OPERATION, problem, obstacle });
+    await sleep(CONFIRM_MS);
+    const status = await client.status();
+    if (status.appliedIndex >= index && isMet(status)) return;
+    leftMs = Math.ceil(deadlineMs - performance.now());
+    if (leftMs <= 0)
+      throw new HoldfastError('TIMEOUT', { operation: OPERATION, timeoutMs, problem: problem(status) });
+  }
+}
+
+function whyOpen(status: StatusReport, request: Accepted): string | undefined {
+  if (!status.quorate || isUnheard(status)) return 'no current status is available from a leader';
+  const [open] = openResources(status, request);
+  if (open) return explainState(status, open.id);
+  const node = status.nodes.find(({ name, state, standby, witness }) =>
+    request.online?.includes(name)
+      ? state !== 'online' || standby
+      : !witness && (state === 'unclean' || state === 'unknown' || state === 'pending'),
+  );
+  if (node) return `${node.name} is ${node.state === 'online' ? 'in standby' : node.state}`;
+  // `blocked` is also the state between a change and its transition, and lasts only while a start is refused.
+  const { state = 'idle' } = status.transition ?? {};
+  const isRefusing = state === 'blocked' && warningsOf(status).some(({ code }) => code === 'START_REFUSED');
+  return state === 'idle' || isRefusing ? undefined : `the cluster is ${state}`;
+}
+
+function obstacleOf(status: StatusReport, request: Accepted): Obstacle | undefined {
+  const lost = unfencedNode(status, (name) =>
+    status.nodes.some((each) => each.name === name && !each.witness),
+  );
+  if (lost !== undefined) return { problem: lost, patienceMs: CERTAIN_MS };
+  return obstacleTo(status, openResources(status, request), request.online);
+}
+
+/** Returns the resources for which the request has not had its effect. */
+function openResources(status: StatusReport, request: Accepted): ResourceReport[] {
+  const { resources = [], emptied = [], before, isReached } = request;
+  const names = new Set(resources === 'all' ? [] : resources);
+  const keyOf = ({ resource, node, atMs }: StatusReport['failures'][number]) => `${resource} ${node} ${atMs}`;
+  const known = new Set(before.failures.map(keyOf));
+  const failed = new Set(
+    status.failures.flatMap((each) => (known.has(keyOf(each)) ? [] : resourceIdOf(each.resource))),
+  );
+  const earlier = new Map(before.resources.map((each) => [each.id, each]));
+  const isAllStopped = warningsOf(status).some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
+  return status.resources.filter((each) => {
+    const { id, parents, nodes, mayRunOn = [], lacksPromoted, missing } = each;
+    if ([...nodes, ...mayRunOn].some((node) => emptied.includes(node))) return true;
+    const isNamed = [id, ...parents].some((name) => names.has(name));
+    if (isNamed && isReached?.(each) === false) return true;
+    // The configuration asks for nothing while the cluster does not manage a resource.
+    if (!each.managed && !each.blocked) return false;
+    if (each.removed) return true;
+    const losesPrimary = lacksPromoted === true && earlier.get(id)?.role === 'Promoted';
+    if (!(isNamed || resources === 'all' || failed.has(id) || !earlier.has(id) || losesPrimary)) return false;
+    const alone = { ...status, resources: [each] };
+    if (isAllStopped || each.disabled || each.awaitsTicket !== undefined) return !isStopped(alone, id);
+    return !isRunning(alone, id) || lacksPromoted === true || missing !== undefined;
+  });
+}

@@ -1,0 +1,122 @@
+import {
+  describeFailed,
+  isUnheard,
+  type ResourceReport,
+  type StatusReport,
+  warningsOf,
+} from '@holdfast/client';
+import { resourceIdOf } from '@holdfast/model';
+import { explainState } from './resource-state.ts';
+
+/** Why an awaited result cannot come without an operator. */
+export interface Obstacle {
+  readonly problem: string;
+  /** For how long the status must show it, in milliseconds. */
+  readonly patienceMs: number;
+}
+
+/** Outlasts a status that predates the request. Milliseconds. */
+export const CERTAIN_MS = 2000;
+/** An agent that has just started may yet set the attribute that gives a resource a place. Milliseconds. */
+const UNPLACED_MS = 15_000;
+
+/**
+ * Returns what keeps the cluster from acting on some resources, whose awaited state has not been reached.
+ * @param targets the nodes that have to take resources
+ */
+export function obstacleTo(
+  status: StatusReport,
+  resources: readonly ResourceReport[],
+  targets: readonly string[] = [],
+): Obstacle | undefined {
+  if (!status.quorate || isUnheard(status) || status.transition?.state === 'computing') return undefined;
+  const problem = nodeObstacle(status, resources, targets) ?? resourceObstacle(status, resources);
+  if (problem !== undefined) return { problem, patienceMs: CERTAIN_MS };
+  const mayGainPlace =
+    isBusy(status) ||
+    status.nodes.some(({ state }) => state === 'pending' || state === 'unclean' || state === 'unknown') ||
+    status.resources.some(({ lacksPromoted }) => lacksPromoted);
+  const unplaced = mayGainPlace ? undefined : resources.find(hasNoPlace);
+  return unplaced && { problem: explainState(status, unplaced.id), patienceMs: UNPLACED_MS };
+}
+
+/** Returns the failed start that has sent a resource away from the node that it should move to. */
+export function failureOnTarget(
+  status: StatusReport,
+  resources: readonly ResourceReport[],
+  target: string | undefined,
+): Obstacle | undefined {
+  if (status.transition?.state !== 'idle') return undefined;
+  const failure = status.failures.find(
+    ({ node, operation, resource }) =>
+      node === target && operation === 'start' && resources.some(({ id }) => id === resourceIdOf(resource)),
+  );
+  return failure && { problem: describeFailed(failure), patienceMs: CERTAIN_MS };
+}
+
+/** Describes a lost node that stays unconfirmed, because there is no fencing or its fencing has failed. */
+export function unfencedNode(
+  status: StatusReport,
+  isConcerned: (node: string) => boolean,
+): string | undefined {
+  const { unsafe, history } = status.fencing;
+  const hasNoFencing = warningsOf(status).some(({ code }) => code === 'NO_FENCING');
+  const hasFailed = (name: string, life: number) =>
+    history.some(
+      ({ target, targetIncarnation, state }) =>
+        target === name && targetIncarnation === life && state === 'failed',
+    );
+  const lost = status.nodes.find(
+    ({ name, state, incarnation }) =>
+      state === 'unclean' && !unsafe && isConcerned(name) && (hasNoFencing || hasFailed(name, incarnation)),
+  );
+  return lost && `${lost.name} is lost and has not been fenced, so what runs there is unknown`;
+}
+
+function nodeObstacle(
+  status: StatusReport,
+  resources: readonly ResourceReport[],
+  targets: readonly string[],
+): string | undefined {
+  const down = status.nodes.find(
+    ({ name, state }) => targets.includes(name) && ['unclean', 'fenced', 'offline'].includes(state),
+  );
+  if (down) return `${down.name} is ${down.state === 'unclean' ? 'lost' : down.state}`;
+  const stalled = warningsOf(status).find(
+    ({ code, nodes }) =>
+      code === 'COMMITS_STALLED' ||
+      ((code === 'DISK_STALLED' || code === 'LINK_STALLED') && nodes.some((name) => targets.includes(name))),
+  );
+  if (stalled) return stalled.text;
+  const isOn = (name: string) => (each: ResourceReport) =>
+    [...each.nodes, ...(each.mayRunOn ?? [])].includes(name);
+  const held = resources.find((each) => unfencedNode(status, (name) => isOn(name)(each)));
+  return held && `${explainState(status, held.id)}; ${unfencedNode(status, (name) => isOn(name)(held))}`;
+}
+
+function resourceObstacle(status: StatusReport, resources: readonly ResourceReport[]): string | undefined {
+  const failed = Map.groupBy(status.failures, ({ resource }) => resourceIdOf(resource));
+  const hasFailed = (each: ResourceReport): boolean => {
+    const failures = failed.get(each.id) ?? [];
+    const isTried = (name: string) =>
+      failures.some(({ node, operation }) => node === name && operation === 'promote');
+    return each.lacksPromoted ? each.nodes.every(isTried) : failures.length > 0 && hasNoPlace(each);
+  };
+  // A group with a member that cannot start may still be on its way off a node.
+  const givenUp = resources.some(({ role }) => role === 'Stopping') ? undefined : resources.find(hasFailed);
+  if (givenUp)
+    return `${explainState(status, givenUp.id)}${givenUp.lacksPromoted ? ', and its promotion has failed' : ''}`;
+  // A fencing in progress ends the block that the lost node causes.
+  if (isBusy(status) || status.nodes.some(({ state }) => state === 'unclean')) return undefined;
+  const stuck = resources.find(({ blocked, managed, maintenance }) => blocked || !managed || maintenance);
+  const state = stuck?.blocked ? 'blocked' : stuck?.maintenance ? 'in maintenance mode' : 'unmanaged';
+  return stuck && `${explainState(status, stuck.id)}; it is ${state}`;
+}
+
+function isBusy({ transition }: StatusReport): boolean {
+  return transition?.state === 'running';
+}
+
+function hasNoPlace({ reasonParts, disabled }: ResourceReport): boolean {
+  return !disabled && reasonParts?.byNode !== undefined;
+}
