@@ -165,7 +165,7 @@ describe('a drain gives the node back', () => {
       world
         .leader()
         ?.node?.status()
-        .resources.flatMap(({ copies = [] }) => copies)
+        ?.resources.flatMap(({ copies = [] }) => copies)
         .find(({ role }) => role === 'Promoted')?.node;
     expect(world.run(9000, () => primary() !== undefined)).toBe(true);
     const host = primary() ?? '';

@@ -47,6 +47,30 @@ describe('nodes joining and leaving', () => {
     });
   });
 
+  test('a removed node is not reported as never joined', () => {
+    const world = running();
+    world.configure('n1', { nodes: [{ id: 'n3', name: 'n3', attributes: [], utilization: [] }] });
+    for (let attempt = 0; attempt < 2; attempt++) {
+      world.request('n1', { kind: 'removeMember', node: 'n3', origin: 'test' });
+      world.run(8000);
+    }
+    const status = world.leader()?.node?.status();
+    expect(status?.nodes.map(({ name }) => name)).toEqual(['n1', 'n2']);
+    expect(status?.warnings.join()).not.toContain('never joined');
+  });
+
+  test.each(['cleanup', 'explain'] as const)('%s reports an unknown resource', (kind) => {
+    const world = running();
+    const requests = ['web', 'wbe'].map((resource) =>
+      world.request('n2', { kind, resource, origin: 'test' }),
+    );
+    world.run(1000);
+    expect(requests.map((each) => world.answers.get(each))).toMatchObject([
+      { ok: true },
+      { error: { code: 'NO_SUCH_OBJECT' } },
+    ]);
+  });
+
   test('a node that left regains its vote when it returns', () => {
     const world = running();
     world.request('n3', { kind: 'leave', timeoutMs: 20_000 });

@@ -7,7 +7,12 @@ import type {
   SiteTicketChange,
 } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
-import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/resource-cleanup.ts';
+import {
+  clearFailures,
+  historyIdsOf,
+  isKnownResource,
+  orderReprobe,
+} from '../leader/transitions/resource-cleanup.ts';
 import type { NodeContext } from '../node-context.ts';
 import { claimReport } from '../replicated/claims.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
@@ -163,7 +168,13 @@ export class LeaderApi {
         return;
       case 'explain':
       case 'transition':
-        respond(explainTransition(leadership.planner, request));
+        if (
+          request.kind === 'explain' &&
+          request.resource !== undefined &&
+          !isKnownResource(this.#context, leadership.reports, request.resource)
+        )
+          respond(refusal('NO_SUCH_OBJECT', { kind: 'resource', id: request.resource }));
+        else respond(explainTransition(leadership.planner, request));
         return;
       default:
         respond(
@@ -234,6 +245,10 @@ export class LeaderApi {
       return;
     }
     const { resource: wanted, operation, node } = request;
+    if (wanted !== undefined && !isKnownResource(this.#context, leadership.reports, wanted)) {
+      respond(refusal('NO_SUCH_OBJECT', { kind: 'resource', id: wanted }));
+      return;
+    }
     const targets = wanted === undefined ? [null] : historyIdsOf(this.#context, leadership.reports, wanted);
     for (const resource of targets) {
       clearFailures(this.#context, { resource, operation, node });

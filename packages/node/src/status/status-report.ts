@@ -337,7 +337,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
       { nodes: [name] },
     );
   }
-  for (const name of neverJoined(state))
+  for (const name of neverJoined(state).filter((each) => ![...state.removed.names].includes(each)))
     warn(
       'NODE_NEVER_JOINED',
       `${name} is configured as a node but has never joined: join it, or delete it from the configuration.`,

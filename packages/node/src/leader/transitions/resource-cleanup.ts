@@ -75,3 +75,16 @@ function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
     )
   );
 }
+
+/** Returns whether an id names a configured resource or one of its instances, or a deleted one that has left traces. */
+export function isKnownResource({ replica }: NodeContext, reports: ReportRegistry, id: string): boolean {
+  const { facts, state } = replica;
+  const { resource } = holdingSubject(id);
+  return (
+    facts.definitionOf(resource) !== undefined ||
+    state.retired.get(resource) !== undefined ||
+    state.configuration.configuration.resources.some((each) => each.id === resource) ||
+    [...facts.primitives.values()].some(({ parents }) => parents.includes(resource)) ||
+    [...state.members.keys()].some((name) => reports.get(name)?.histories.has(id))
+  );
+}
