@@ -1,6 +1,6 @@
 import { type ApiRequest, CONTROL_PATHS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { API_REQUESTS } from '../src/control/api-requests.ts';
+import { API_REQUESTS, readRequest } from '../src/control/api-requests.ts';
 import { RequestFields } from '../src/control/request-fields.ts';
 
 /** Request kinds whose routes have their own parser, or that only nodes send to each other. */
@@ -65,4 +65,10 @@ test.each([[undefined], [null]])('a claim request may have the value %s', (value
   const asked = { name: 'speaker', ...(value === undefined ? {} : { value }), origin };
   const read = API_REQUESTS[CONTROL_PATHS.claim]?.(new RequestFields(asked));
   expect(read).toEqual({ kind: 'claim', copy: '', ...asked });
+});
+
+test('a misspelt field is refused, and those of released clients are not', () => {
+  const read = (body: object) => readRequest(CONTROL_PATHS.cleanup, new RequestFields({ origin, ...body }));
+  expect(() => read({ resorce: 'web' })).toThrow('unknown field "resorce"');
+  expect(read({ kind: 'cleanup', resource: 'web', node: null })).toMatchObject({ resource: 'web' });
 });

@@ -136,6 +136,13 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
   [CONTROL_PATHS.transition]: (fields) => ({ kind: 'transition', ...fields.optionalText('id') }),
 };
 
+/** Parses the body or query of a route. A body must have no unknown fields. @throws HoldfastError REQUEST_INVALID */
+export function readRequest(route: string, fields: RequestFields): ApiRequest {
+  const request = API_REQUESTS[route]!(fields);
+  if (route.startsWith('POST ')) fields.refuseOthers();
+  return request;
+}
+
 /** Validates `host:port`, with an IPv6 host in brackets. @throws HoldfastError REQUEST_INVALID */
 function readAddress(text: string): string {
   const port = /^(?:\[[0-9a-f:.]+\]|[^:[\]/\s]+):(\d{1,5})$/i.exec(text)?.[1];

@@ -21,7 +21,7 @@ import { createJoinToken } from '../join/create-join-token.ts';
 import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
-import { API_REQUESTS } from './api-requests.ts';
+import { API_REQUESTS, readRequest } from './api-requests.ts';
 import { chunkedString } from './chunked-string.ts';
 import type { ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
@@ -121,9 +121,11 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       (peer, command) => authorFor(parts, peer, command),
     ),
   };
-  for (const [route, read] of Object.entries(API_REQUESTS)) {
+  for (const route of Object.keys(API_REQUESTS)) {
     handlers[route] = async (body, { peer }) =>
-      access.request(read(new RequestFields(body)), peer, (request) => sendWithAuthor(request, peer));
+      access.request(readRequest(route, new RequestFields(body)), peer, (request) =>
+        sendWithAuthor(request, peer),
+      );
   }
   handlers[CONTROL_PATHS.configuration] = async (body, { peer }) => {
     const isLocal = new RequestFields(body).value('local') === 'true';
@@ -170,7 +172,7 @@ async function changeConfiguration(
   fields: RequestFields,
   peer: PeerIdentity | null,
 ): Promise<ApiResponse> {
-  const wanted = API_REQUESTS[CONTROL_PATHS.change]!(fields);
+  const wanted = readRequest(CONTROL_PATHS.change, fields);
   return access.request(wanted, peer, async (request) => {
     const answer = await send(request, peer);
     if (request.kind !== 'change' || !request.dryRun || fields.flag('force', false)) return answer;

@@ -2,9 +2,13 @@ import { codec, HoldfastError } from '@holdfast/model';
 
 const { accepts, flag, lenient, list, number, oneOf, string, where } = codec;
 
+/** Released clients send these with requests that do not use them. */
+const TOLERATED = ['kind', 'origin', 'by', 'force', 'incarnation'];
+
 /** Reads the fields of a request body, and throws REQUEST_INVALID for any that is malformed. */
 export class RequestFields {
   readonly #record: Readonly<Record<string, unknown>>;
+  readonly #read = new Set<string>();
 
   constructor(body: unknown) {
     if (!accepts(lenient({}), body)) refuse('the body must be an object');
@@ -12,7 +16,16 @@ export class RequestFields {
   }
 
   value(name: string): unknown {
+    this.#read.add(name);
     return this.#record[name];
+  }
+
+  /** Refuses a field that has not been read. If a misspelt `resource` were ignored, a request would apply to all. */
+  refuseOthers(): void {
+    const other = Object.keys(this.#record).find(
+      (name) => !this.#read.has(name) && !TOLERATED.includes(name),
+    );
+    if (other !== undefined) refuse(`unknown field "${other}"; expected: ${[...this.#read].join(', ')}`);
   }
 
   text(name: string): string {
@@ -21,13 +34,13 @@ export class RequestFields {
 
   /** Reads an optional string as an object to spread, which is empty if the field is absent. */
   optionalText<K extends string>(name: K): { readonly [P in K]?: string } {
-    if (this.#record[name] === undefined || this.#record[name] === null) return {};
+    if ((this.value(name) ?? null) === null) return {};
     return { [name]: this.text(name) } as { readonly [P in K]?: string };
   }
 
   /** Reads an optional number in the same way. */
   optionalNumber<K extends string>(name: K): { readonly [P in K]?: number } {
-    if (this.#record[name] === undefined || this.#record[name] === null) return {};
+    if ((this.value(name) ?? null) === null) return {};
     return { [name]: this.read(name, number, 'a number') } as { readonly [P in K]?: number };
   }
 
@@ -53,7 +66,7 @@ export class RequestFields {
   }
 
   read<T>(name: string, shape: codec.Codec<T>, expected: string, fallback?: T): T {
-    const value = this.#record[name] ?? fallback;
+    const value = this.value(name) ?? fallback;
     return accepts(shape, value) ? value : refuse(`"${name}" must be ${expected}`);
   }
 }
