@@ -92,8 +92,7 @@ accepts these flags:
 
 Durations take units: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`.
 
-The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is
-generated from the help of the commands.
+The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others.
 
 ${list.join('\n')}
 - Others: ${others.join(', ')}
@@ -102,12 +101,12 @@ ${list.join('\n')}
 
 Every command that changes where or whether resources run accepts these flags:
 
-- \`--dry-run\`: Change nothing, and show what would happen: which resources stop, where they start again, which nodes are fenced, and
-  which resources cannot run afterwards.
+- \`--dry-run\`: Change nothing, and show what would stop, start or be fenced.
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
   terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
-- \`--force\`: For configuration changes. Apply the change even if agent validation fails (an unknown parameter, a missing required
-  parameter or a value of the wrong type), and report each error as a warning.
+- \`--force\`: For configuration changes. Turn the errors of agent validation, such as an unknown parameter, into warnings.
+- \`--wait [DURATION]\`: Wait for the result, without a value for 10 minutes. Exit with 1 as soon as it cannot come, and with 124 after the
+  time. \`--no-wait\` overrides a default.
 
 ${blocks.join('\n')}`;
 }

@@ -46,7 +46,7 @@ export interface CommitOptions {
    * applied, and throws to cancel it. Without it, only a dry run computes a preview.
    */
   readonly consent?: (plan: TransitionPreview | undefined) => Promise<void>;
-  /** Whether the user has agreed to delete running resources, the last fence device or the last alert. @default false */
+  /** Whether the user agrees to delete running resources, the last fence device or the last alert. @default false */
   readonly allowDeletion?: boolean;
   /** Asks for that consent, in place of `consent`, and throws to cancel the change. */
   readonly confirmDeletion?: (harm: string, plan: TransitionPreview | undefined) => Promise<void>;
@@ -213,7 +213,7 @@ async function checkAndSend(
   return {
     warnings,
     ...(dryRun && plan ? { plan } : {}),
-    ...('index' in answer ? { index: answer.index } : {}),
+    ...(answer && 'index' in answer ? { index: answer.index } : {}),
   };
 }
 

@@ -19,7 +19,10 @@ const RETRY_MS = 500;
 /** A longer timer fires at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Watches the cluster until a status satisfies the condition. @throws HoldfastError WAIT_FAILED, TIMEOUT, NOT_CONNECTED */
+/**
+ * Watches the cluster until a status satisfies the condition.
+ * @throws HoldfastError WAIT_FAILED, TIMEOUT, NOT_CONNECTED
+ */
 export async function waitForStatus(
   client: ControlClient,
   condition: (status: StatusReport) => boolean,

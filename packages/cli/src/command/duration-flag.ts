@@ -31,11 +31,10 @@ export function durationFlagOr(byDefault: string, description: string, limits: D
   })({ description, helpValue: 'DURATION', default: readDuration('', byDefault, limits) });
 }
 
-/** Defines the flag with which a command waits for its result. */
-export function waitFlag(
-  description = 'Wait for the result, and fail once it cannot come (without a value: 10min)',
-) {
-  return durationFlag(description, { min: 0 }, 'CHANGE');
+/** Defines the flag with which a command waits for its result. A description states the command's own default. */
+export function waitFlag(description?: string) {
+  const usual = 'Wait for the result, and fail once it cannot come (without a value: 10min)';
+  return durationFlag(description ?? usual, { min: 0 }, description === undefined ? 'CHANGE' : undefined);
 }
 
 /** Gives a value to `--wait` if it has none, and turns `--no-wait` into `--wait=0`. */

@@ -11,7 +11,7 @@ export const RESOURCE_WAIT_MS = 60_000;
 export abstract class ResourceCommand extends EditCommand {
   static override baseFlags = {
     ...EditCommand.baseFlags,
-    wait: waitFlag('How long to wait for the result (default: 1min)'),
+    wait: waitFlag('How long to wait (default: 1min)'),
   };
 
   protected override waitOf(flags: WaitFlags): number {

@@ -28,8 +28,8 @@ export const AUTOMATION_ERRORS = {
   },
   WAIT_FAILED: {
     what: '{operation} failed: {problem}',
-    why: 'the request was accepted, but the cluster cannot carry it out',
-    action: 'see holdfast status',
+    why: 'the cluster cannot carry out the request',
+    action: '',
     exitCode: EXIT.error,
   },
 } as const satisfies Record<string, CatalogueEntry>;

@@ -6,7 +6,7 @@ import { type AlertEvent, incidentAlert, nodeAlert } from './alert-event.ts';
 import type { AlertSender } from './alert-sender.ts';
 import { type AlertTarget, alertTargets } from './alert-targets.ts';
 
-/** Tells the recipients of deleted alerts that they will hear nothing more. There is one attempt, as no queue is left. */
+/** Tells the recipients of deleted alerts that they will hear nothing more. No queue is left for a retry. */
 export function announceDeletion(
   before: readonly AlertTarget[],
   alerts: readonly RawElement[],
