@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { CATALOGUE, type CatalogueEntry, EXIT } from '@holdfast/model';
+import { CATALOGUE, type CatalogueEntry, EXIT, formatDuration } from '@holdfast/model';
 import { ROOT } from './source-files.ts';
 
 /** Generates the content of docs/reference/errors.md from the error catalogue. */
@@ -48,6 +48,7 @@ interface Flag {
   readonly default?: unknown;
   readonly type?: string;
   readonly helpGroup?: string;
+  readonly helpValue?: string;
 }
 
 const COMMANDS = 'packages/cli/src/commands';
@@ -87,10 +88,11 @@ accepts these flags:
   development cluster, the default is the socket of its first node.
 - \`--host [USER@]NODE\`: Operate on the cluster of another host [through ssh](../api.md#remote-access-with---host).
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
-- \`--timeout SECONDS\`: How long to wait for a response.
+- \`--timeout DURATION\`: How long to wait for a response.
 
-The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is
-generated from the help of the commands.
+Durations take units: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`.
+
+The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others.
 
 ${list.join('\n')}
 - Others: ${others.join(', ')}
@@ -99,12 +101,12 @@ ${list.join('\n')}
 
 Every command that changes where or whether resources run accepts these flags:
 
-- \`--dry-run\`: Change nothing, and show what would happen: which resources stop, where they start again, which nodes are fenced, and
-  which resources cannot run afterwards.
+- \`--dry-run\`: Change nothing, and show what would stop, start or be fenced.
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
   terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
-- \`--force\`: For configuration changes. Apply the change even if agent validation fails (an unknown parameter, a missing required
-  parameter or a value of the wrong type), and report each error as a warning.
+- \`--force\`: For configuration changes. Turn the errors of agent validation, such as an unknown parameter, into warnings.
+- \`--wait [DURATION]\`: Wait for the result, without a value for 10 minutes. Exit with 1 as soon as it cannot come, and with 124 after the
+  time. \`--no-wait\` overrides a default.
 
 ${blocks.join('\n')}`;
 }
@@ -138,8 +140,9 @@ function commandText(name: string, command: CommandClass): string {
 function flagText(name: string, flag: Flag): string {
   const short = flag.char ? `-${flag.char}, ` : '';
   const value = flag.type === 'boolean' ? '' : ' VALUE';
-  const usual =
-    flag.type !== 'boolean' && String(flag.default ?? '') !== '' ? ` (default: ${String(flag.default)})` : '';
+  const isMs = flag.helpValue === 'DURATION' && typeof flag.default === 'number';
+  const shown = isMs ? formatDuration(Number(flag.default)) : String(flag.default ?? '');
+  const usual = flag.type !== 'boolean' && shown !== '' ? ` (default: ${shown})` : '';
   return `\`${short}--${name}${value}\`: ${flag.description ?? ''}${usual}`;
 }
 

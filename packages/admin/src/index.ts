@@ -13,6 +13,7 @@ export {
   pullImagesFor,
 } from './configuration/edit-configuration.ts';
 export { type EditedText, editText } from './configuration/edit-text.ts';
+export { enabledUnits } from './configuration/enabled-units.ts';
 export { isUnconfigured, writeInitialDefaults } from './configuration/initial-defaults.ts';
 export {
   adviceOf,
@@ -101,6 +102,7 @@ export { fetchHistoricalState } from './history/historical-state.ts';
 export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
 export { collectSupportBundle } from './history/support-bundle.ts';
+export { type DurationLimits, readDuration } from './read-duration.ts';
 export { readSimulationInput } from './simulation/read-input.ts';
 export type { SimulationRequest } from './simulation/simulation-request.ts';
 export { spawnDashboard } from './spawn-dashboard.ts';
@@ -129,7 +131,9 @@ export { type StatusView, showStatus } from './status/show-status.ts';
 export { paint, wantsColour } from './status/terminal-colours.ts';
 export { readCondition } from './status/wait-condition.ts';
 export { waitForGuests } from './status/wait-for-guests.ts';
+export { type Goal, waitForOutcome } from './status/wait-for-outcome.ts';
 export { waitForStatus } from './status/wait-for-status.ts';
 export { isTicketReleased, releasedResources, waitForTicketRelease } from './status/wait-for-ticket.ts';
+export { obstacleTo } from './status/wait-obstacle.ts';
 export { waitUntilStable } from './status/wait-until-stable.ts';
 export { wrapText } from './status/wrap-text.ts';

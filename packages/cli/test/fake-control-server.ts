@@ -59,6 +59,9 @@ export class FakeControlServer {
   forecast: readonly LossForecast[] | undefined;
   /** The error that each node reports when it tests the witness object store, or null for success. */
   storeProblem: string | null = null;
+  /** Changes each status, so that a test can show what the cluster made of a request. */
+  alter: (status: StatusReport) => StatusReport = (status) => status;
+  machines: readonly object[] = [];
   state: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
   readonly #server = createServer((request, response) => void this.#handle(request, response));
@@ -110,7 +113,7 @@ export class FakeControlServer {
       const trials = ['n1', 'n2'].map((node) => ({ node, problem: this.storeProblem, tookMs: 7 }));
       return { trials, unheard: [] };
     }
-    if (path === '/v1/machines') return { machines: [], unheard: [] };
+    if (path === '/v1/machines') return { machines: this.machines, unheard: [] };
     if (path === '/v1/history') return this.history;
     if (path === '/v1/history/version' && this.version)
       return { ...this.version, base: revisionedConfigurationToJson(this.version.base) };
@@ -140,7 +143,7 @@ export class FakeControlServer {
   status(): StatusReport {
     const object = findInBlocks(this.state.configuration.options, 'witness-object');
     const node = { peerId: 'p', voter: true, witness: false, incarnation: 1, maintenance: false, links: [] };
-    return {
+    return this.alter({
       cluster: { name: 'test', uuid: 'u' },
       answeredBy: 'n1',
       leader: 'n1',
@@ -156,7 +159,7 @@ export class FakeControlServer {
       transition: null,
       warnings: [],
       ...(this.forecast ? { forecast: this.forecast } : {}),
-    };
+    });
   }
 
   #report(resource: Resource): ResourceReport {

@@ -11,6 +11,7 @@ export {
 } from './drain/drain-obstacles.ts';
 export { drainView } from './drain/drain-view.ts';
 export { LeaveForecast } from './drain/leave-forecast.ts';
+export { StrandedServices } from './drain/stranded-services.ts';
 export type { LeaderView } from './leader-view.ts';
 export { type ForecastSources, LossForecaster } from './loss-forecaster.ts';
 export { NewestReport } from './newest-report.ts';

@@ -1,5 +1,5 @@
 import type { ResourceReport, StatusReport } from '@holdfast/client';
-import { assessResource, instancesOf, isServing } from '@holdfast/health';
+import { assessResource, instancesOf, isServing, problemsOf, sentenceOf } from '@holdfast/health';
 import { HoldfastError, matchNodeName } from '@holdfast/model';
 
 export { instancesOf };
@@ -71,6 +71,9 @@ function explainReported(status: StatusReport | undefined, id: string): string {
     reportsOf(status, id).find(
       (each) => each.reason !== null || !isActive(each, status) || each.lacksPromoted,
     );
+  const partial = status && reportsOf(status, id).find((each) => each.lacking && isActive(each, status));
+  const problem = partial && problemsOf(status).find(({ subjects }) => subjects.includes(partial.id));
+  if (problem && !report) return [sentenceOf(problem), problem.cause].filter(Boolean).join(': ');
   if (!report)
     return status ? `${id} is running on ${nodesOf(status, id).join(' ')}` : 'no status was received';
   const why = report.reason ? `: ${report.reason}` : '';

@@ -19,6 +19,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
           kind: 'change',
           change: fields.value('change'),
           dryRun: fields.flag('dryRun', false),
+          ...(fields.flag('allowDeletion', false) ? { allowDeletion: true } : {}),
           origin: fields.text('origin'),
         }
       : {
@@ -26,6 +27,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
           id: fields.text('staged'),
           parts: fields.count('parts', 0, MAX_PARTS),
           dryRun: fields.flag('dryRun', false),
+          ...(fields.flag('allowDeletion', false) ? { allowDeletion: true } : {}),
           origin: fields.text('origin'),
         },
   [CONTROL_PATHS.stage]: (fields) => ({
@@ -133,6 +135,13 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
   [CONTROL_PATHS.explain]: (fields) => ({ kind: 'explain', ...fields.optionalText('resource') }),
   [CONTROL_PATHS.transition]: (fields) => ({ kind: 'transition', ...fields.optionalText('id') }),
 };
+
+/** Parses the body or query of a route. A body must have no unknown fields. @throws HoldfastError REQUEST_INVALID */
+export function readRequest(route: string, fields: RequestFields): ApiRequest {
+  const request = API_REQUESTS[route]!(fields);
+  if (route.startsWith('POST ')) fields.refuseOthers();
+  return request;
+}
 
 /** Validates `host:port`, with an IPv6 host in brackets. @throws HoldfastError REQUEST_INVALID */
 function readAddress(text: string): string {

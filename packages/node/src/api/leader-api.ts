@@ -11,7 +11,12 @@ import {
 } from '@holdfast/protocol';
 import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
 import type { Leadership } from '../leader/leadership.ts';
-import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/resource-cleanup.ts';
+import {
+  clearFailures,
+  historyIdsOf,
+  isKnownResource,
+  orderReprobe,
+} from '../leader/transitions/resource-cleanup.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { changesNothing, claimCommand } from './claim-requests.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
@@ -21,6 +26,7 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
+import { protectedDeletionError } from './protected-deletions.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
@@ -47,7 +53,7 @@ export class LeaderApi {
   }
 
   handle(leadership: Leadership, request: ApiRequest | ReadIndexRequest, respond: Respond): void {
-    const invalid = orInternalError(() => this.#validate(request));
+    const invalid = orInternalError(() => this.#validate(leadership, request));
     if (invalid) {
       respond(invalid);
       return;
@@ -165,7 +171,13 @@ export class LeaderApi {
         return;
       case 'explain':
       case 'transition':
-        respond(explainTransition(leadership.view.planner, request));
+        if (
+          request.kind === 'explain' &&
+          request.resource !== undefined &&
+          !isKnownResource(this.#context, leadership.reports, request.resource)
+        )
+          respond(refusal('NO_SUCH_OBJECT', { kind: 'resource', id: request.resource }));
+        else respond(explainTransition(leadership.view.planner, request));
         return;
       default:
         respond(
@@ -177,14 +189,19 @@ export class LeaderApi {
   }
 
   /** Raft ReadIndex (S4): returns an index confirmed by a majority. The requesting node then reads its own state. */
-  #validate(request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
+  #validate(leadership: Leadership, request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
     const operations = operationsOf(request);
     const { configuration, featureLevel } = this.#context.replica.state;
     const error =
       proposalError(operations) ??
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
-      secretReferenceError(request, configuration.configuration, featureLevel);
+      secretReferenceError(request, configuration.configuration, featureLevel) ??
+      protectedDeletionError(
+        this.#context,
+        request,
+        () => statusReport(this.#context, leadership.view).resources,
+      );
     return error ? { ok: false, error: error.toJSON() } : undefined;
   }
 
@@ -235,6 +252,10 @@ export class LeaderApi {
       return;
     }
     const { resource: wanted, operation, node } = request;
+    if (wanted !== undefined && !isKnownResource(this.#context, leadership.reports, wanted)) {
+      respond(refusal('NO_SUCH_OBJECT', { kind: 'resource', id: wanted }));
+      return;
+    }
     const targets = wanted === undefined ? [null] : historyIdsOf(this.#context, leadership.reports, wanted);
     for (const resource of targets) {
       clearFailures(this.#context, { resource, operation, node });

@@ -1,9 +1,9 @@
 import { pullImagesFor } from '@holdfast/admin';
-import type { ControlClient } from '@holdfast/client';
+import type { ControlClient, DrainAnswer } from '@holdfast/client';
 import { setNodeSwitch } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { durationFlagMs } from '../../command/duration-flag.ts';
+import { durationFlagOr, SECOND_TO_WEEK } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { DrainSession } from '../../drain/drain-session.ts';
 import { isShutdownPending } from '../../drain/pending-shutdown.ts';
@@ -25,17 +25,18 @@ export class NodeDrain extends HoldfastCommand {
   ];
   static override strict = false;
   static override flags = {
-    within: Flags.string({
-      description: 'Timeout of each phase; the time spent behind other drains does not count',
-      helpValue: 'DURATION',
-      default: '30min',
-    }),
+    within: durationFlagOr(
+      '30min',
+      'Timeout of each phase; the time spent behind other drains does not count',
+      SECOND_TO_WEEK,
+    ),
     reboots: Flags.boolean({
       description: 'Keep the lock until the host has rebooted, even if systemd knows of no pending reboot',
       default: false,
     }),
     clear: Flags.boolean({
-      description: "End a failed drain of any node, or the local node's wait for a reboot",
+      description:
+        "Cancel a drain before its command starts, or end a failed drain or the local node's wait for a reboot",
       default: false,
     }),
   };
@@ -49,35 +50,41 @@ export class NodeDrain extends HoldfastCommand {
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a drain', path });
     if (argv.length > 0 || flags.clear === Boolean(program))
       throw new HoldfastError('USAGE', { problem: 'give either a command after --, or --clear' });
-    const timeoutMs = durationFlagMs('within', flags.within);
     const client = this.client(flags);
     if (!program) return this.#clear(client);
     const log = (line: string): void => this.logToStderr(line);
     // Progress may have nowhere to go once a shutdown has closed the terminal.
     process.stderr.on('error', () => undefined);
     await pullImagesElsewhere(client, log);
-    const session = new DrainSession(client, timeoutMs, log);
+    const session = new DrainSession(client, flags.within, log);
     return { state: await runDrain(session, { program, args, reboots: flags.reboots, log }) };
   }
 
   async #clear(client: ControlClient): Promise<{ readonly state: string }> {
     if (await isShutdownPending())
-      throw new HoldfastError('USAGE', {
+      throw new HoldfastError('DRAIN_ACTIVE', {
+        node: (await client.status()).answeredBy,
         problem: 'this host is about to shut down: cancel that first (shutdown -c)',
       });
-    const { state, node, reason } = await client.drain({ step: 'clear', id: 'clear' });
-    if (state !== 'none') {
-      const obstacle =
-        state === 'rebooting'
-          ? `it waits for a reboot; to call that off, run this command on ${node}`
-          : state === 'refused'
-            ? reason
-            : 'it is in progress';
-      throw new HoldfastError('USAGE', { problem: `the drain of ${node} cannot be cleared: ${obstacle}` });
+    const answer = await client.drain({ step: 'clear', id: 'clear' });
+    const { state, node, cancelled = [] } = answer;
+    if (cancelled.length > 0 && state === 'failed') {
+      this.printLines(`cancelled the drain of ${node}; to release its lock, repeat this command`);
+      return { state: 'cancelled' };
     }
+    if (state !== 'none') throw new HoldfastError('DRAIN_ACTIVE', { node, problem: whyNotCleared(answer) });
+    this.printLines(...cancelled.map((each) => `cancelled the drain of ${each}`));
     this.printLines('the lock is free: nodes can be drained');
     return { state: 'cleared' };
   }
+}
+
+function whyNotCleared({ state, node, reason }: DrainAnswer): string {
+  if (state === 'refused') return reason ?? '';
+  if (state === 'rebooting') return `it waits for a reboot; to call that off, run this command on ${node}`;
+  if (state === 'moving')
+    return `the leader is too old to cancel it; interrupt holdfast node drain on ${node}`;
+  return 'its command has started, so wait for its end';
 }
 
 /** Makes sure that the containers of the local node can start elsewhere. @throws HoldfastError DRAIN_REFUSED */

@@ -22,13 +22,13 @@ export class ResourceStart extends ResourceCommand {
     const ids = argv.map(String);
     if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing resource ID' });
     let named = ids;
-    const edit = await this.change(
+    const edit = await this.commit(
       flags,
       (draft) => {
         named = ids.flatMap((id) => resourcesNamed(draft, id));
         for (const id of ids) setTargetRole(draft, id, 'Started', { keepMembers: flags['keep-members'] });
       },
-      `${ids.join(' ')}: start requested`,
+      { done: `${ids.join(' ')}: start requested` },
     );
     if (!edit.changed && this.fileOf(flags) === undefined && !flags['dry-run'])
       await endBackoff(this.client(flags), named);
@@ -36,7 +36,7 @@ export class ResourceStart extends ResourceCommand {
       for (const id of named) {
         const reached = await this.waitFor(
           this.client(flags),
-          flags.wait,
+          this.waitOf(flags),
           id,
           `waiting for ${id} to start`,
           (status) => isRunning(status, id),
