@@ -155,8 +155,8 @@ export class AlertDispatcher {
         const send = (each: AlertEvent) => sender.deliver({ ...target, timeoutMs }, [each]);
         // The test incident is resolved at once, so that nothing stays open at the receiver.
         const problem = target.getsIncidents
-          ? ((await send(incidentAlert(incident, seen.self))) ??
-            (await send(incidentAlert({ ...incident, resolvedMs: Date.now() }, seen.self))))
+          ? ((await send(incidentAlert(incident, 'opened', seen.self))) ??
+            (await send(incidentAlert({ ...incident, resolvedMs: Date.now() }, 'resolved', seen.self))))
           : await send(event);
         const tookMs = Math.round(performance.now() - startMs);
         return { alert: target.alert, recipient: shownRecipient(target), problem: problem ?? null, tookMs };

@@ -4,6 +4,9 @@ import type { EventFields, Incident, TypedEvent } from '@holdfast/protocol';
 /** Alert kinds, as in Pacemaker's `CRM_alert_kind`. Only built-in alerts receive the kind `incident`. */
 export type AlertKind = 'node' | 'fencing' | 'resource' | 'attribute' | 'incident';
 
+/** What a message says about an incident. */
+export type IncidentPhase = 'opened' | 'acknowledged' | 'resolved';
+
 /** An event to be delivered to alert recipients. Nodes gossip it as JSON. */
 export interface AlertEvent {
   /** Unique in the cluster, so that a recipient can detect duplicates. */
@@ -17,8 +20,9 @@ export interface AlertEvent {
   readonly fields: Readonly<Record<string, string>>;
   /** One-line description of the event. */
   readonly text: string;
-  /** For the kind `incident`. The event is the "resolved" message if `resolvedMs` is set. */
+  /** For the kind `incident`. */
   readonly incident?: Incident;
+  readonly phase?: IncidentPhase;
   /** Key of the only recipient to deliver to. If absent, the event goes to all that select it. */
   readonly to?: string;
 }
@@ -67,12 +71,13 @@ export function nodeAlert(node: string, state: string, atMs: number): AlertFacts
   return { kind: 'node', atMs, node, fields: { desc: state }, text: `Node ${node} is now ${state}` };
 }
 
-/** Builds the message that an incident has opened or, if it has an end, that it is resolved. */
-export function incidentAlert(incident: Incident, node: string): AlertEvent {
+/** Builds a message about an incident. Only "resolved" contains its end. */
+export function incidentAlert(whole: Incident, phase: IncidentPhase, node: string): AlertEvent {
+  const { resolvedMs: _, ...open } = whole;
+  const incident: Incident = phase === 'resolved' ? whole : open;
   const { id, summary, sinceMs, resolvedMs } = incident;
-  const phase = resolvedMs === undefined ? 'opened' : 'resolved';
   const atMs = resolvedMs ?? sinceMs;
-  return { id: `${id}-${phase}`, kind: 'incident', atMs, node, fields: {}, text: summary, incident };
+  return { id: `${id}-${phase}`, kind: 'incident', atMs, node, fields: {}, text: summary, incident, phase };
 }
 
 function fencingAlert(

@@ -5,7 +5,7 @@ import { alertEnvironment } from './alert-environment.ts';
 import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';
 import type { DeliveryAttempt } from './delivery-queue.ts';
-import type { RefusedAddresses } from './program/message.ts';
+import type { Refusal } from './program/message.ts';
 
 export interface AlertSenderOptions {
   readonly seen: Cluster;
@@ -86,9 +86,9 @@ export class AlertSender {
 }
 
 /** Returns undefined if the program has printed nothing, or was killed while it printed. */
-function parseRefused(stdout: string): RefusedAddresses | undefined {
+function parseRefused(stdout: string): Refusal | undefined {
   try {
-    return JSON.parse(stdout) as RefusedAddresses;
+    return JSON.parse(stdout) as Refusal;
   } catch {
     return undefined;
   }

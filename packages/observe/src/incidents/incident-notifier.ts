@@ -67,8 +67,7 @@ export class IncidentNotifier {
     const key = `${incident.id} ${target.key}`;
     if (this.#queued.has(key)) return;
     this.#queued.add(key);
-    const { resolvedMs: _, ...opened } = incident;
-    const event = incidentAlert(progress === PROGRESS.opened ? opened : incident, this.#self);
+    const event = incidentAlert(incident, progress === PROGRESS.opened ? 'opened' : 'resolved', this.#self);
     this.#delivery.sendIncident(target, event, (isLost) => {
       this.#queued.delete(key);
       const entry = this.#replicator.ledger.get(incident.id);

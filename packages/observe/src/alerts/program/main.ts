@@ -2,7 +2,7 @@
 import { writeSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
-import type { AlertMessage, RefusedAddresses } from './message.ts';
+import type { AlertMessage, Refusal } from './message.ts';
 
 const message = JSON.parse(await text(process.stdin)) as AlertMessage;
 // Private CAs are installed in the system trust store, which Node.js does not use by default.
@@ -13,10 +13,12 @@ try {
 } catch (error) {
   // A failed connection to a host with several addresses has one error for each, and no message of its own.
   const errors = (error instanceof AggregateError ? error.errors : [error]) as Error[];
+  const { refusal, syscall } = errors[0] as { refusal?: Refusal; syscall?: string };
+  if (refusal || syscall) printRefused(refusal ?? { isUnavailable: true });
   process.stderr.write(`${errors.map((each) => each.message).join('; ')}\n`);
   process.exit(1);
 }
 
-function printRefused(refused: RefusedAddresses): void {
+function printRefused(refused: Refusal): void {
   writeSync(1, JSON.stringify(refused));
 }

@@ -25,7 +25,16 @@ export interface AlertMessage {
   }[];
 }
 
-/** Output of the built-in alert program if a mail server refuses addresses: JSON on standard output. */
+/** Output of the built-in alert program if the receiver has given details of a failure: JSON on standard output. */
+export interface Refusal extends Partial<RefusedAddresses> {
+  /** Whether the receiver refuses this message, and would accept others. */
+  readonly isInvalid?: boolean;
+  /** Whether the receiver would not accept any other message either. */
+  readonly isUnavailable?: boolean;
+  readonly retryAfterMs?: number;
+}
+
+/** The addresses that a mail server has refused. */
 export interface RefusedAddresses {
   /** Addresses refused temporarily (4xx). */
   readonly deferred: readonly string[];

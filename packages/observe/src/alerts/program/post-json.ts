@@ -1,11 +1,15 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { unescape as percentDecoded } from 'node:querystring';
+import type { Refusal } from './message.ts';
 
 /** Characters of an error response that are read, and that are shown. */
 const MAX_READ_CHARS = 64 * 1024;
 const MAX_SHOWN_CHARS = 200;
 const MAX_REDIRECTS = 5;
+/** Bad Request, Content Too Large and Unprocessable Content concern the body. */
+const INVALID_BODY: ReadonlySet<number> = new Set([400, 413, 422]);
+const UNAVAILABLE: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
 /** Shorter parts of a path or query are taken for ordinary words, such as `api`. */
 const MIN_SECRET_PART_CHARS = 6;
 
@@ -33,7 +37,7 @@ interface JsonRequest {
 /**
  * Posts a value as JSON and returns the headers of the response. `fetch` is not used, because it refuses URLs with a
  * login and some ports, and tunnels plain HTTP through a proxy.
- * @throws Error if the response status is not 2xx. The message contains no credentials and no path.
+ * @throws Error if the response status is not 2xx, with a `refusal`. The message contains no credentials and no path.
  */
 export async function postJson(target: HttpTarget, value: unknown): Promise<http.IncomingHttpHeaders> {
   const url = parseUrl(target.recipient, 'the recipient');
@@ -47,14 +51,28 @@ export async function postJson(target: HttpTarget, value: unknown): Promise<http
     const response = await post(request);
     const { statusCode: status = 0, headers } = response;
     const isRedirect = status >= 300 && status < 400;
-    if (status >= 300 && !(isRedirect && headers.location))
-      throw new Error(`${status} ${excerptOf(await readStart(response), secrets)}`.trim());
+    if (status >= 300 && !(isRedirect && headers.location)) {
+      const error = new Error(`${status} ${excerptOf(await readStart(response), secrets)}`.trim());
+      throw Object.assign(error, { refusal: refusalOf(status, headers) });
+    }
     response.destroy();
     if (!isRedirect) return headers;
     request = redirected(request, status, headers.location ?? '');
     secrets.push(...secretsOf(request.url));
   }
   throw new Error(`the server redirected the request more than ${MAX_REDIRECTS} times`);
+}
+
+/** `Retry-After` is a number of seconds, or a date on the server's clock (RFC 9110, 10.2.3). */
+function refusalOf(
+  status: number,
+  { 'retry-after': after = '', date = '' }: http.IncomingHttpHeaders,
+): Refusal {
+  const retryAfterMs = /^\d+$/.test(after)
+    ? Math.min(Number(after) * 1000, Number.MAX_SAFE_INTEGER)
+    : Date.parse(after) - (Date.parse(date) || Date.now());
+  if (retryAfterMs > 0) return { retryAfterMs };
+  return { isInvalid: INVALID_BODY.has(status), isUnavailable: UNAVAILABLE.has(status) };
 }
 
 function pathEndingIn(endpoint: string, path: string): string {
