@@ -49,7 +49,7 @@ function watch(configuration: string, version = '8.4.11') {
       },
     },
     readProcDrbd: async () => (host.isLoaded ? procDrbd() : undefined),
-  }).wake();
+  }).onActivity();
   return host;
 }
 

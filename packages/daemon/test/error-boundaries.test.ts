@@ -60,7 +60,7 @@ async function startCluster(): Promise<{ client: ControlClient; fatal: unknown[]
 test('exceptions in all side features at once leave the node running, and are reported and open an incident', async () => {
   vi.spyOn(AlertDispatcher.prototype, 'onEvent').mockImplementation(fail);
   vi.spyOn(DowntimeMeter.prototype, 'observe').mockImplementation(fail);
-  vi.spyOn(DrbdWatcher.prototype, 'wake').mockImplementation(fail);
+  vi.spyOn(DrbdWatcher.prototype, 'onActivity').mockImplementation(fail);
   vi.spyOn(EarlyWarningMonitor.prototype, 'warnings').mockImplementation(fail);
   vi.spyOn(History.prototype, 'configured').mockImplementation(fail);
   vi.spyOn(WatchStreams.prototype, 'activity').mockImplementation(fail);

@@ -50,7 +50,7 @@ export class DrbdWatcher {
   }
 
   /** Starts to poll if the configuration has a DRBD resource. Cheap enough to call whenever it may have changed. */
-  wake(): void {
+  onActivity(): void {
     if (this.#timer !== undefined || this.#isStopped || this.#resources().size === 0) return;
     this.#timer = setTimeout(() => void this.#poll(), POLL_MS);
   }
@@ -78,7 +78,7 @@ export class DrbdWatcher {
 
   #pollAgain(): void {
     this.#timer = undefined;
-    this.wake();
+    this.onActivity();
   }
 
   async #refresh(): Promise<void> {

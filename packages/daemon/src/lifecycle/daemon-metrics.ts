@@ -1,5 +1,4 @@
 import { ConfigurationFacts } from '@holdfast/model';
-import { STATUS_TOPIC } from '@holdfast/node';
 import {
   AgentMeter,
   type ClusterView,
@@ -10,20 +9,15 @@ import {
   haClusterExporterMetrics,
   holdfastMetrics,
   linkMetrics,
+  logOutages,
   type MetricFamily,
   measuredStore,
   type Sample,
   writeMetrics,
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { LinkState, LogRecord, Store } from '@holdfast/ports';
-import {
-  type AuditRecord,
-  isOutdated,
-  type Outage,
-  type StatusReport,
-  type TypedEvent,
-} from '@holdfast/protocol';
+import type { LinkState, Logger, LogRecord, Store } from '@holdfast/ports';
+import type { AuditRecord, StatusReport, TypedEvent } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 
 /** The parts of a running node from which metrics are computed. */
@@ -54,7 +48,6 @@ export class DaemonMetrics {
   readonly #writes = new Histogram(WRITE_BOUNDS);
   readonly #leaders = new Counter();
   #expiredLeases = 0;
-  #newest: StatusReport | undefined;
   #facts: { readonly of: unknown; readonly facts: ConfigurationFacts } | undefined;
 
   constructor(options: { readonly configuration: LocalConfiguration; readonly version: string }) {
@@ -71,17 +64,10 @@ export class DaemonMetrics {
     if (event === 'lifecycle' && fields.to === 'lostQuorum') this.#expiredLeases++;
   }
 
-  /** Returns the status that a leader, which may be this node, has published, unless the payload is not the newest. */
-  newestStatusIn(topic: string, payload: unknown): StatusReport | undefined {
-    const report = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
-    if (!report || (this.#newest && isOutdated(report, this.#newest))) return undefined;
-    this.#newest = report;
-    return report;
-  }
-
-  /** Updates the downtime metrics from a new status, and returns the outages that it ends. */
-  countDowntime(report: StatusReport, wallMs = Date.now()): Outage[] {
-    return this.#downtime.observe(report, performance.now(), wallMs);
+  /** Updates the downtime metrics from a new status. The leader records the outages that it ends in the history. */
+  countDowntime(report: StatusReport, seen: Cluster, logger: Logger): void {
+    const outages = this.#downtime.observe(report, performance.now(), seen.timeMs?.() ?? Date.now());
+    if (report.answeredBy === seen.self) logOutages(logger, outages);
   }
 
   /** Wraps a store so that its write latency is measured. */
@@ -173,16 +159,4 @@ export class DaemonMetrics {
       },
     ];
   }
-}
-
-/** Returns the status report in a peer's gossip payload, or undefined if it is malformed. */
-function reportIn(payload: unknown): StatusReport | undefined {
-  const report = payload as Partial<StatusReport> | null;
-  const isReport =
-    typeof report?.term === 'number' &&
-    Array.isArray(report.nodes) &&
-    Array.isArray(report.resources) &&
-    report.nodes.every((node) => Array.isArray(node?.links)) &&
-    report.resources.every((each) => typeof each?.agent === 'string' && Array.isArray(each.nodes));
-  return isReport ? (report as StatusReport) : undefined;
 }

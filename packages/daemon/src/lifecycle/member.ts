@@ -314,7 +314,7 @@ export class Member implements MeasuredMember {
   }
 
   #withIncidents(response: ApiResponse): ApiResponse {
-    const incidents = this.observers.openIncidents;
+    const incidents = this.observers.incidents.open;
     if (!response.ok || incidents.length === 0) return response;
     return { ...response, value: { ...(response.value as StatusReport), incidents } };
   }
@@ -373,7 +373,7 @@ export class Member implements MeasuredMember {
     const { logger } = this.#options;
     this.#agentCommands.stop();
     this.#replacementWatch.stop();
-    const incidentsSaved = this.observers.stop();
+    const observersStopped = this.observers.stop();
     await stopPart(logger, 'driver', () => this.#driver.stop());
     this.#peers.stop();
     await stopPart(logger, 'policy thread', () => this.#policy.stop());
@@ -381,7 +381,7 @@ export class Member implements MeasuredMember {
     await stopPart(logger, 'alert runner', () => this.#runners.alerts.stop());
     await stopPart(logger, 'fence runner', () => this.#runners.fences.stop());
     await stopPart(logger, 'agent runner', () => this.#runners.agents.stop());
-    await stopPart(logger, 'incidents', () => incidentsSaved);
+    await stopPart(logger, 'observers', () => observersStopped);
   }
 
   async #start(): Promise<void> {
@@ -403,11 +403,10 @@ export class Member implements MeasuredMember {
       onLinkChange: () => this.#options.onActivity(),
     });
     this.#runners.alerts.start();
-    this.observers.listen();
+    this.observers.start();
     this.#agentCommands.start();
     this.#driver.start(this.#options.stored);
     this.#replacementWatch.start();
-    this.observers.start();
   }
 
   /** Counts the running nodes with which this node keeps no links, because neither has a vote. */

@@ -1,20 +1,20 @@
 import { join } from 'node:path';
-import { SPARSE_MESH_LEVEL } from '@holdfast/node';
+import { SPARSE_MESH_LEVEL, STATUS_TOPIC } from '@holdfast/node';
 import {
   AlertDispatcher,
   DrillCoordinator,
   type EarlyWarningMonitor,
   IncidentManager,
   LeaderlessWatch,
+  type Observer,
   type OutOfBandRunner,
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
 import {
-  type Incident,
+  isOutdated,
   type StatusReport,
   type StatusWarning,
-  statusWarning,
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
@@ -34,15 +34,16 @@ export interface ObservedNode {
   readonly queryPeer: Transport['request'];
 }
 
-/** The features that watch a node. No decision of the node depends on them, so each has an error boundary. */
+/** Passes what happens on a node to its observers, each inside an error boundary. */
 export class Observers {
   readonly alerts: AlertDispatcher;
   readonly drills: DrillCoordinator;
+  readonly incidents: IncidentManager;
+  /** Each observer, with the name under which its exceptions are reported. */
+  readonly #all: readonly (readonly [string, Observer])[];
   readonly #options: MemberOptions;
   readonly #node: ObservedNode;
-  readonly #leaderless: LeaderlessWatch;
-  readonly #incidents: IncidentManager;
-  readonly #drbd: DrbdWatcher;
+  #newest: StatusReport | undefined;
   #unsubscribe: (() => void) | undefined;
 
   constructor(options: MemberOptions, node: ObservedNode) {
@@ -79,12 +80,12 @@ export class Observers {
       socket: configuration.socket,
       logger,
     });
-    this.#leaderless = new LeaderlessWatch({
+    const leaderless = new LeaderlessWatch({
       seen,
       raise: (facts) => this.alerts.raise(facts),
       hasOlderNodes: () => core.inspect().featureLevel < SPARSE_MESH_LEVEL,
     });
-    this.#incidents = new IncidentManager({
+    this.incidents = new IncidentManager({
       seen,
       delivery: this.alerts,
       warnings: () => this.#warnings(),
@@ -93,45 +94,35 @@ export class Observers {
       publish,
       logger,
     });
-    this.#drbd = new DrbdWatcher({ seen, runner });
+    this.#all = [
+      ['alerts', this.alerts],
+      ['alerts', leaderless],
+      ['metrics', { onStatus: (status) => metrics.countDowntime(status, seen, logger) }],
+      ['incidents', this.incidents],
+      ['drills', this.drills],
+      ['early warnings', node.early],
+      ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
+      ['gossip', options.faults],
+    ];
   }
 
-  /** Subscribes to the node's events. Call it before the node starts. */
-  listen(): void {
+  /** Call it before the node starts, so that no event is missed. */
+  start(): void {
     const { events, faults, first } = this.#options;
     const { seen, core, publish } = this.#node;
-    this.#unsubscribe = events.subscribe((event) => {
-      faults.guard('alerts', () => this.alerts.onEvent(event));
-      faults.guard('alerts', () => this.#leaderless.onEvent(event));
-      faults.guard('incidents', () => this.#incidents.onEvent(event));
-    });
+    this.#unsubscribe = events.subscribe((event) => this.#each((each) => each.onEvent?.(event)));
     const recordsExitOf = (peer: string) =>
       seen.nodes().find(({ name, online }) => online && name !== peer && core.inspect().voters.includes(name))
         ?.name === first.name;
     faults.connect({ publish, nodes: () => seen.nodes(), recordsExitOf });
+    this.#each((each) => each.start?.());
   }
 
-  start(): void {
-    this.drills.start();
-    this.#node.early.start();
-    this.#incidents.start();
-  }
-
-  /** Stops all observers at once, and resolves when the incidents are saved. */
-  stop(): Promise<void> {
+  /** Stops all observers at once, and resolves when their files are written. */
+  async stop(): Promise<void> {
     this.#options.faults.connect(undefined);
     this.#unsubscribe?.();
-    this.#leaderless.stop();
-    const incidentsSaved = this.#incidents.stop();
-    this.#drbd.stop();
-    this.alerts.stop();
-    this.drills.stop();
-    this.#node.early.stop();
-    return incidentsSaved;
-  }
-
-  get openIncidents(): readonly Incident[] {
-    return this.#incidents.open;
+    await Promise.all(this.#each((each) => each.stop?.()));
   }
 
   /** Adds to the leader's status what only the daemons know: their warnings, and this node's links. */
@@ -147,40 +138,45 @@ export class Observers {
     return { ...status, ...warningFields(warnings), linkQuality };
   }
 
-  #warnings(): StatusWarning[] {
-    const { faults } = this.#options;
-    const undelivered = faults.guard('alerts', () => this.alerts.warnings()) ?? [];
-    return [
-      ...undelivered.map((text) => statusWarning('ALERT_UNDELIVERED', text)),
-      ...(faults.guard('early warnings', () => this.#node.early.warnings()) ?? []),
-      ...faults.warnings(),
-    ];
-  }
-
   onActivity(): void {
-    this.#options.faults.guard('the DRBD watcher', () => this.#drbd.wake());
+    this.#each((each) => each.onActivity?.());
   }
 
   /** Takes what another node has published. */
   onGossip(from: string, topic: string, payload: unknown): void {
-    const { faults } = this.#options;
     this.onPublished(topic, payload);
-    faults.guard('alerts', () => this.alerts.onGossip(from, topic, payload));
-    faults.guard('early warnings', () => this.#node.early.onGossip(from, topic, payload));
-    faults.guard('gossip', () => faults.onGossip(from, topic, payload));
+    this.#each((each) => each.onGossip?.(from, topic, payload));
   }
 
   /** Takes what this node or another has published. */
   onPublished(topic: string, payload: unknown): void {
-    const { faults, metrics } = this.#options;
-    faults.guard('incidents', () => {
-      const status = metrics.newestStatusIn(topic, payload);
-      if (status)
-        this.#incidents.onStatus(
-          status,
-          faults.guard('metrics', () => metrics.countDowntime(status, this.#node.seen.timeMs?.())) ?? [],
-        );
-      else this.#incidents.onGossip(topic, payload);
-    });
+    const status = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
+    if (
+      !status ||
+      this.#options.faults.guard('gossip', () => this.#newest && isOutdated(status, this.#newest))
+    )
+      return;
+    this.#newest = status;
+    this.#each((each) => each.onStatus?.(status));
   }
+
+  #warnings(): StatusWarning[] {
+    return this.#each((each) => each.warnings?.()).flatMap((warnings) => warnings ?? []);
+  }
+
+  #each<T>(call: (observer: Observer) => T): (T | undefined)[] {
+    return this.#all.map(([part, observer]) => this.#options.faults.guard(part, () => call(observer)));
+  }
+}
+
+/** Returns the status report in a peer's gossip payload, or undefined if it is malformed. */
+function reportIn(payload: unknown): StatusReport | undefined {
+  const report = payload as Partial<StatusReport> | null;
+  const isReport =
+    typeof report?.term === 'number' &&
+    Array.isArray(report.nodes) &&
+    Array.isArray(report.resources) &&
+    report.nodes.every((node) => Array.isArray(node?.links)) &&
+    report.resources.every((each) => typeof each?.agent === 'string' && Array.isArray(each.nodes));
+  return isReport ? (report as StatusReport) : undefined;
 }

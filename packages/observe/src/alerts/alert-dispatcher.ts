@@ -2,7 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
-import type { AlertTest, Incident, TypedEvent } from '@holdfast/protocol';
+import {
+  type AlertTest,
+  type Incident,
+  type StatusWarning,
+  statusWarning,
+  type TypedEvent,
+} from '@holdfast/protocol';
 import {
   type AlertEvent,
   type AlertFacts,
@@ -165,7 +171,7 @@ export class AlertDispatcher {
   }
 
   /** Returns a warning for each recipient to which any node fails to deliver. */
-  warnings(): string[] {
+  warnings(): StatusWarning[] {
     const messages = new Map<string, string>();
     const online = this.#online();
     for (const error of [...this.#deliveryErrors(), ...this.#peers.troubles((name) => online.has(name))]) {
@@ -180,7 +186,7 @@ export class AlertDispatcher {
         );
       }
     }
-    return [...messages.values()];
+    return [...messages.values()].map((text) => statusWarning('ALERT_UNDELIVERED', text));
   }
 
   stop(): void {

@@ -1,12 +1,10 @@
 import { randomInt } from 'node:crypto';
-import { durationText, listed } from '@holdfast/client';
+import { durationText } from '@holdfast/client';
 import { type Configuration, ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { Logger, LogRecord } from '@holdfast/ports';
+import type { Logger } from '@holdfast/ports';
 import {
-  type EventFields,
   type Incident,
-  type Outage,
   type StatusReport,
   type StatusWarning,
   type TypedEvent,
@@ -15,6 +13,7 @@ import {
 } from '@holdfast/protocol';
 import { reportsWithoutLeader } from '../alerts/leaderless-reporter.ts';
 import { type IncidentDelays, IncidentDetector, type Moment } from './incident-detector.ts';
+import { logEvent } from './incident-events.ts';
 import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
 
@@ -110,16 +109,12 @@ export class IncidentManager {
     else this.#resync();
   }
 
-  /** Takes each new status that a leader publishes, with the outages that it shows to have ended. */
-  onStatus(status: StatusReport, outages: readonly Outage[]): void {
+  onStatus(status: StatusReport): void {
     this.#status = status;
     this.#schedule(CHECK_MS);
-    if (outages.length === 0 || status.answeredBy !== this.#options.seen.self) return;
-    const message = `the outage of ${listed(outages.map(({ resource }) => resource))} is over`;
-    this.#log('info', 'outages-ended', message, { outages });
   }
 
-  onGossip(topic: string, payload: unknown): void {
+  onGossip(_from: string, topic: string, payload: unknown): void {
     if (topic === INCIDENTS_TOPIC) this.#replicator.receive(payload);
   }
 
@@ -211,20 +206,13 @@ export class IncidentManager {
     const { id, severity, summary, sinceMs, resolvedMs } = incident;
     if (resolvedMs !== undefined) {
       const message = `incident ${id} was resolved after ${durationText(resolvedMs - sinceMs)}: ${summary}`;
-      this.#log('info', 'incident-resolved', message, { incident });
+      logEvent(this.#options.logger, 'info', 'incident-resolved', message, { incident });
     } else if (isNew) {
       const level = severity === 'critical' ? 'error' : 'warn';
-      this.#log(level, 'incident-opened', `incident ${id} was opened: ${summary}`, { incident });
+      logEvent(this.#options.logger, level, 'incident-opened', `incident ${id} was opened: ${summary}`, {
+        incident,
+      });
     }
-  }
-
-  #log<Name extends 'incident-opened' | 'incident-resolved' | 'outages-ended'>(
-    level: LogRecord['level'],
-    event: Name,
-    message: string,
-    fields: EventFields[Name],
-  ): void {
-    this.#options.logger.log({ level, event, message, fields });
   }
 }
 

@@ -157,7 +157,11 @@ test('a failed delivery is retried immediately when the alert configuration chan
   members.respond = async ({ environment }) => (environment.server === 'old' ? 'no route' : undefined);
   members.event('n2', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(80_000);
-  const warnings = () => members.dispatchers.get('n2')?.warnings();
+  const warnings = () =>
+    members.dispatchers
+      .get('n2')
+      ?.warnings()
+      .map(({ text }) => text);
   expect(warnings()).toEqual([expect.stringContaining('no route')]);
   members.seen = clusterWith('alert a /x attributes server=new to one');
   expect(warnings()).toHaveLength(1);
@@ -216,7 +220,7 @@ test('a failed delivery is retried and then abandoned, and every node warns abou
   expect(members.deliveries).toHaveLength(93);
   expect(members.counted).toEqual(['a given_up']);
   for (const dispatcher of members.dispatchers.values())
-    expect(dispatcher.warnings()).toEqual([
+    expect(dispatcher.warnings().map(({ text }) => text)).toEqual([
       expect.stringMatching(
         new RegExp(
           '^Alert a to chat\\.example\\.com/\\.\\.\\.: 1 event was dropped as undeliverable, ' +
@@ -235,7 +239,9 @@ test('every node warns about a failing recipient before the event is abandoned',
   members.event('n1', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(20_000);
   for (const dispatcher of members.dispatchers.values())
-    expect(dispatcher.warnings()).toEqual([expect.stringContaining('connection refused')]);
+    expect(dispatcher.warnings().map(({ text }) => text)).toEqual([
+      expect.stringContaining('connection refused'),
+    ]);
 });
 
 test('the queue of undelivered events is bounded', async () => {
@@ -307,8 +313,11 @@ test.each([[[]], [['busy@x.example']]])(
     await vi.advanceTimersByTimeAsync(60_000);
     expect(attempts).toEqual(['all: n3', ...deferred.map((address) => `${address}: n3`)]);
     expect(members.counted).toEqual(['a given_up']);
-    expect(members.dispatchers.get('n1')?.warnings()).toEqual([
-      expect.stringMatching(/1 event was dropped as undeliverable.*: refused\.$/),
-    ]);
+    expect(
+      members.dispatchers
+        .get('n1')
+        ?.warnings()
+        .map(({ text }) => text),
+    ).toEqual([expect.stringMatching(/1 event was dropped as undeliverable.*: refused\.$/)]);
   },
 );

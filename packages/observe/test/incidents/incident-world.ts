@@ -91,7 +91,7 @@ export class IncidentWorld {
         this.gossipCount += 1;
         const copy = JSON.parse(JSON.stringify(payload));
         for (const other of this.#reachedBy(name))
-          if (other !== name) this.#running.get(other)?.manager.onGossip(topic, copy);
+          if (other !== name) this.#running.get(other)?.manager.onGossip(name, topic, copy);
       },
       logger,
     });
@@ -126,7 +126,7 @@ export class IncidentWorld {
     if (leader === null) return;
     const nodes = NAMES.map((name) => node(name));
     const status = statusOf({ nodes, forecast: [], ...facts, leader, answeredBy: leader, term: this.#term });
-    for (const name of this.#reachedBy(leader)) this.#running.get(name)?.manager.onStatus(status, []);
+    for (const name of this.#reachedBy(leader)) this.#running.get(name)?.manager.onStatus(status);
   }
 
   /** Lets time pass, in which the leader repeats its status. */
