@@ -353,7 +353,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
     const instance = action.slice(RUNNING_TWICE.length + 1);
     const what = `${instance} was active on more than one node at ${new Date(atMs).toISOString()}: ${reason}`;
-    warn('RAN_TWICE', `${what}. Make sure that only the cluster starts it.`, { resources: [instance] });
+    const about = { resources: [instance], key: `${instance} ${atMs}`, atMs };
+    warn('RAN_TWICE', `${what}. Make sure that only the cluster starts it.`, about);
   }
   for (const { problem } of findSharedAddresses(state.configuration.configuration))
     warn('SHARED_ADDRESS', `${problem}.`);

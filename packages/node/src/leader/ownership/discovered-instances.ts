@@ -21,7 +21,7 @@ export class DiscoveredInstances {
   readonly #reports: ReportRegistry;
   /** Grants that are in flight. */
   readonly #granting = new Set<string>();
-  /** Duplicate instances that have already been audited. */
+  /** Duplicate instances that have been audited, until the log names their node as an owner. */
   readonly #audited = new Set<string>();
   readonly #ownership: OwnershipTracker;
 
@@ -51,7 +51,10 @@ export class DiscoveredInstances {
     const found: Holding[] = [];
     for (const instance of instances) {
       const holders = state.holders.get(instance) ?? [];
-      if (holders.some((each) => each.node === member && each.incarnation === incarnation)) continue;
+      if (holders.some((each) => each.node === member && each.incarnation === incarnation)) {
+        this.#audited.delete(`${instance} ${member}`);
+        continue;
+      }
       const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
       if (!isActiveOnNode(entry, instance, isKnown)) continue;
       const holding = { instance, node: member, incarnation };
