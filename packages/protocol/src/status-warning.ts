@@ -72,13 +72,22 @@ export interface StatusWarning {
   readonly text: string;
   /** The part of `text` that gives the cause, for clients that show it next to the resource. */
   readonly cause?: string;
+  /** Tells this warning from others of its code, if its subjects do not. It does not change with the text. */
+  readonly key?: string;
+  /** Set if the warning only records a past event: its time in epoch milliseconds. An acknowledgement removes it. */
+  readonly atMs?: number;
+}
+
+/** Identifies a warning across status reports. The nodes of one about a resource change as its instances move. */
+export function warningKey({ code, key, nodes, resources }: StatusWarning): string {
+  return [code, ...(key !== undefined ? [key] : resources.length > 0 ? resources : nodes)].join(' ');
 }
 
 /** Builds a warning with the level of its code. */
 export function statusWarning(
   code: WarningCode,
   text: string,
-  about: Partial<Pick<StatusWarning, 'nodes' | 'resources' | 'cause'>> = {},
+  about: Partial<Pick<StatusWarning, 'nodes' | 'resources' | 'cause' | 'key' | 'atMs'>> = {},
 ): StatusWarning {
   return { code, level: WARNING_LEVELS[code], nodes: [], resources: [], ...about, text };
 }

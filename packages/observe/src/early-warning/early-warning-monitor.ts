@@ -7,7 +7,16 @@ import { measuredStore } from '../metrics/measured-store.ts';
 import type { MetricFamily } from '../metrics/metric-family.ts';
 import { LinkMonitor, type LinkMonitorOptions } from './link-monitor.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
-import { diskErrorText, type Health, healthOf, statusWarnings, warningText } from './warning-messages.ts';
+import {
+  diskErrorText,
+  type EarlyWarning,
+  earlyWarning,
+  gossipOf,
+  type Health,
+  healthOf,
+  statusWarnings,
+  warningsIn,
+} from './warning-messages.ts';
 
 /** Gossip topic on which nodes publish their early warnings. */
 export const WARNINGS_TOPIC = 'warnings';
@@ -24,13 +33,12 @@ const PEER_EXPIRY_MS = 3.5 * CHECK_INTERVAL_MS;
 /** Number of checks after which a restarted daemon has rediscovered any existing problem. */
 const WARM_UP_CHECKS = 10;
 const MAX_TEXTS = 20;
-const MAX_CHARS = 300;
 /** Health attribute for `node-health-strategy`. Set only if `early-warning-health` is enabled. */
 const HEALTH = '#health-early-warning';
 const OPTION = 'early-warning-health';
 
 interface PeerWarnings {
-  readonly texts: readonly string[];
+  readonly warnings: readonly EarlyWarning[];
   readonly atMs: number;
 }
 
@@ -42,7 +50,7 @@ export class EarlyWarningMonitor {
   readonly #peers = new Map<string, PeerWarnings>();
   #trends: readonly Finding[] = [];
   #findings: readonly Finding[] = [];
-  #texts: readonly string[] = [];
+  #warnings: readonly EarlyWarning[] = [];
   #alerted = new Set<string>();
   #checks = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -101,8 +109,7 @@ export class EarlyWarningMonitor {
 
   onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== WARNINGS_TOPIC || !Array.isArray(payload)) return;
-    const texts = payload.filter((each) => typeof each === 'string').slice(0, MAX_TEXTS);
-    this.#peers.set(from, { texts: texts.map((each) => each.slice(0, MAX_CHARS)), atMs: performance.now() });
+    this.#peers.set(from, { warnings: warningsIn(payload).slice(0, MAX_TEXTS), atMs: performance.now() });
   }
 
   /** The early warnings of this node and of every node that has reported recently. */
@@ -116,8 +123,8 @@ export class EarlyWarningMonitor {
     const others = [...this.#peers].filter(
       ([name, { atMs }]) => members.has(name) && performance.now() - atMs < PEER_EXPIRY_MS,
     );
-    const all = [[this.#options.seen().self, { texts: this.#texts }] as const, ...others];
-    return statusWarnings(all.flatMap(([node, { texts }]) => texts.map((text) => ({ node, text }))));
+    const all = [[this.#options.seen().self, { warnings: this.#warnings }] as const, ...others];
+    return statusWarnings(all.flatMap(([node, { warnings }]) => warnings.map((each) => ({ node, ...each }))));
   }
 
   families(): MetricFamily[] {
@@ -156,22 +163,22 @@ export class EarlyWarningMonitor {
     const { publish, raise } = this.#options;
     const seen = this.#options.seen();
     this.#findings = [...this.#links.findings(), ...this.#trends];
-    const before = this.#texts.length;
+    const before = this.#warnings.length;
     const own = seen.attributesOf(seen.self);
     // Health agents such as ocf:pacemaker:HealthSMART report through `#health` attributes.
     const agentWarnings = Object.entries(own)
       .filter(
         ([name, value]) => name.startsWith('#health') && name !== HEALTH && /^(red|yellow)$/.test(value),
       )
-      .map(([name, value]) => `${seen.self}: a health agent reports ${name}=${value}.`);
-    const found = this.#findings.map((finding) => ({
-      key: `${finding.kind} ${finding.subject}`,
-      text: warningText(seen.self, finding),
-    }));
+      .map(([name, value]) => ({
+        key: name,
+        text: `${seen.self}: a health agent reports ${name}=${value}.`,
+      }));
+    const found = this.#findings.map((finding) => earlyWarning(seen.self, finding));
     const { diskError } = this.#measurements;
     if (diskError !== undefined) found.unshift({ key: 'refusal', text: diskErrorText(seen.self, diskError) });
-    this.#texts = [...found.map(({ text }) => text), ...agentWarnings].slice(0, MAX_TEXTS);
-    if (this.#texts.length > 0 || before > 0) publish(WARNINGS_TOPIC, this.#texts);
+    this.#warnings = [...found, ...agentWarnings].slice(0, MAX_TEXTS);
+    if (this.#warnings.length > 0 || before > 0) publish(WARNINGS_TOPIC, gossipOf(this.#warnings));
     // Health attributes raise attribute alerts, so only the findings need an alert here.
     for (const { key, text } of found)
       if (!this.#alerted.has(key))

@@ -3,6 +3,7 @@ import type { Finding } from './measurements.ts';
 import type { Outlook } from './trend.ts';
 
 const HOUR_MS = 3_600_000;
+const MAX_CHARS = 300;
 /** Findings that concern the host itself, so that moving resources to another node helps. */
 const HOST_KINDS: ReadonlySet<Finding['kind']> = new Set(['write', 'late', 'memory', 'disk']);
 /** A node turns red at this fraction of the limit, or with this little time left. */
@@ -12,7 +13,7 @@ const URGENT = { ratio: 0.97, leftMs: HOUR_MS };
 export const MAX_LISTED_PEERS = 4;
 
 /** Formats a finding: `n2: the disk of the state directory is 91 % full and will be full in about 5 hours.` */
-export function warningText(node: string, { kind, subject, outlook }: Finding): string {
+function warningText(node: string, { kind, subject, outlook }: Finding): string {
   const { ratio, leftMs } = outlook;
   const percent = Math.round(ratio * 100);
   const left = leftMs === undefined ? '' : ` in about ${roughly(leftMs)}`;
@@ -29,21 +30,56 @@ export function warningText(node: string, { kind, subject, outlook }: Finding): 
   return `${node}: ${texts[kind]}.`;
 }
 
-/** Converts the texts of all nodes to warnings. Every node reports a voter's lossy link, so those are merged. */
-export function statusWarnings(texts: readonly { node: string; text: string }[]): StatusWarning[] {
-  const groups = Map.groupBy(texts, (each) => /heartbeats on link \d+ to .*/.exec(each.text)?.[0] ?? each);
+/** An early warning of one node. */
+export interface EarlyWarning {
+  /** What is measured, such as `agent monitor of web`. It stays the same while the warning lasts. */
+  readonly key: string;
+  readonly text: string;
+  /** For a lossy link: the text to show instead if many nodes report the same key. */
+  readonly manyText?: string;
+}
+
+export function earlyWarning(node: string, finding: Finding): EarlyWarning {
+  const warning = { key: `${finding.kind} ${finding.subject}`, text: warningText(node, finding) };
+  return finding.kind === 'loss' ? { ...warning, manyText: warningText('Many nodes', finding) } : warning;
+}
+
+/** Converts the warnings of all nodes for the status. Every node reports a voter's lossy link, so those are merged. */
+export function statusWarnings(all: readonly (EarlyWarning & { readonly node: string })[]): StatusWarning[] {
+  const groups = Map.groupBy(all, (each) => (each.manyText === undefined ? each : each.key));
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
-    if (!first || group.length <= MAX_LISTED_PEERS)
-      return group.map(({ node, text }) => statusWarning('EARLY_WARNING', text, { nodes: [node] }));
-    const text = first.text.replace(/^[^:]*/, 'Many nodes');
-    return statusWarning('EARLY_WARNING', text, { nodes: group.map(({ node }) => node) });
+    if (first?.manyText === undefined || group.length <= MAX_LISTED_PEERS)
+      return group.map(({ node, key, text }) =>
+        statusWarning('EARLY_WARNING', text, { nodes: [node], key: `${node} ${key}` }),
+      );
+    return statusWarning('EARLY_WARNING', first.manyText, {
+      nodes: group.map(({ node }) => node),
+      key: first.key,
+    });
   });
 }
 
-/** Returns the part of a warning that stays the same while it lasts. Nodes gossip only the texts. */
-export function withoutMeasurements(text: string): string {
-  return text.replace(/(( and will|, rising|=).*|\.)$/, '').replace(/\d+ %/, '');
+/** Returns the gossip for a node's warnings. 0.10.0 reads only the strings in it. */
+export function gossipOf(warnings: readonly EarlyWarning[]): unknown[] {
+  return warnings.flatMap((each) => [each.text, each]);
+}
+
+/** Validates a node's gossip. The warnings of a node that sends no keys share one, and thus one incident. */
+export function warningsIn(payload: readonly unknown[]): EarlyWarning[] {
+  const keyed = (payload as (Partial<EarlyWarning> | null)[]).filter((each): each is EarlyWarning =>
+    [each?.key, each?.text, each?.manyText ?? ''].every((part) => typeof part === 'string'),
+  );
+  const bounded = (text: string) => text.slice(0, MAX_CHARS);
+  if (keyed.length === 0)
+    return payload.flatMap((text) =>
+      typeof text === 'string' ? [{ key: 'unknown', text: bounded(text) }] : [],
+    );
+  return keyed.map(({ key, text, manyText }) => ({
+    key: bounded(key),
+    text: bounded(text),
+    ...(manyText !== undefined && { manyText: bounded(manyText) }),
+  }));
 }
 
 /** Formats the warning for a state directory that is not writable. */

@@ -17,9 +17,9 @@ import {
   type StatusReport,
   type StatusWarning,
   type WarningCode,
+  warningKey,
   warningsOf,
 } from '@holdfast/protocol';
-import { withoutMeasurements } from '../early-warning/warning-messages.ts';
 import { isService } from '../metrics/downtime-meter.ts';
 import { withPlannedWork } from './planned-work.ts';
 
@@ -327,16 +327,13 @@ function warningConditions(
   const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
   if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
   const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
-  // The nodes of a warning about a resource change when its instances start or stop.
-  const subjects =
-    code === 'EARLY_WARNING' ? [withoutMeasurements(warning.text)] : resources.length > 0 ? resources : nodes;
   const isExplained =
     (resources.length > 0 && status.nodes.some(isUnfenced)) ||
     (wait === 'warning' && (isAboutAbsent || down.some(({ id }) => resources.includes(id))));
   return [
     {
       ...subjectless(code, isExplained ? 'never' : wait, [warningProblem(warning)]),
-      key: [code, ...subjects].join(' '),
+      key: warningKey(warning),
       severity: level === 'critical' ? 'critical' : 'warning',
       nodes,
       resources,

@@ -123,7 +123,8 @@ it('a monitor that keeps getting slower is reported with the time left, as a war
     'n1: a health agent reports #health-smart=yellow.',
   ]);
   expect(told.length).toBe(1);
-  expect(said.at(-1)).toEqual(textsOf(made));
+  expect(said.at(-1)).toEqual(expect.arrayContaining(textsOf(made)));
+  expect(made.warnings().map(({ key }) => key)).toEqual(['n1 agent monitor of db', 'n1 #health-smart']);
   const [ratio, left] = made.families().map(({ samples }) => [...samples]);
   expect(ratio).toEqual([
     { labels: { kind: 'agent', subject: 'monitor of db' }, value: expect.closeTo(0.43, 1) },

@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../../src/early-warning/early-warning-monitor.ts';
+import { earlyWarning, gossipOf } from '../../src/early-warning/warning-messages.ts';
 import { Measurements } from '../../src/early-warning/measurements.ts';
 import { linkMetrics } from '../../src/metrics/link-metrics.ts';
 
@@ -108,7 +109,7 @@ it.each([60, 200, 600])('5 % loss warns within two minutes and clears, at an int
   node.loss = 0.05;
   node.run(2 * MINUTE_MS);
   expect(node.warnings).toEqual([expect.stringMatching(WARNING)]);
-  expect(node.published).toEqual([node.warnings]);
+  expect(node.published).toMatchObject([[...node.warnings, { key: 'loss link 1 to n2' }]]);
   expect(node.monitor.linkQuality().map(({ state }) => state)).toEqual(['up', 'lossy']);
   expect([...(node.monitor.families()[0]?.samples ?? [])]).toMatchObject([
     { labels: { kind: 'loss', subject: 'link 1 to n2' } },
@@ -180,10 +181,8 @@ it('a lossy link of a voter in a large cluster gives one warning for each direct
   const node = new Receiver(peers);
   node.loss = 0.1;
   node.run(MINUTE_MS);
-  for (const peer of peers)
-    node.monitor.onGossip(peer, WARNINGS_TOPIC, [
-      `${peer}: 9 % of the heartbeats on link 1 to n1 are late or lost.`,
-    ]);
+  const finding = { kind: 'loss', subject: 'link 1 to n1', outlook: { ratio: 0.18 } } as const;
+  for (const peer of peers) node.monitor.onGossip(peer, WARNINGS_TOPIC, gossipOf([earlyWarning(peer, finding)]));
   expect(node.monitor.warnings()).toMatchObject([
     { code: 'EARLY_WARNING', nodes: ['n1'], text: expect.stringContaining('on link 1 to many nodes') },
     { nodes: peers, text: 'Many nodes: 9 % of the heartbeats on link 1 to n1 are late or lost.' },
