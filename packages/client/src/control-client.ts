@@ -22,6 +22,7 @@ import {
   type DrillsReport,
   type HistoryQuery,
   type HistoryReport,
+  type Incident,
   type InitRequest,
   type MachinesReport,
   type PageAuthority,
@@ -347,6 +348,11 @@ export class ControlClient {
     const limits = { timeoutMs: ALERT_TEST_TIMEOUT_MS, ...options };
     const body = alert === undefined ? {} : { alert };
     return this.#call('alertTest', body, limits);
+  }
+
+  /** Acknowledges an open incident, and returns it. */
+  acknowledgeIncident(id: string, options?: CallOptions): Promise<Incident> {
+    return this.#call('acknowledge', { id }, options);
   }
 
   /** Tests an object store for witness objects from every voter, before the cluster relies on it (rule 19). */

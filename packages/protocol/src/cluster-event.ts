@@ -173,7 +173,9 @@ export interface EventFields {
   'drill-ended': { readonly [Name in keyof DrillReport]: DrillReport[Name] };
   /** Leader, or a node without quorum: an incident was opened. */
   'incident-opened': { readonly incident: Incident };
-  /** Leader: an incident is over. */
+  /** Local node: an operator has acknowledged an incident. */
+  'incident-acknowledged': { readonly incident: Incident };
+  /** Leader, or the node on which an acknowledgement closed it: an incident is over. */
   'incident-resolved': { readonly incident: Incident };
   /** Leader: resources that were down run again, or are no longer expected to. */
   'outages-ended': { readonly outages: readonly Outage[] };
@@ -229,6 +231,7 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'running-twice': true,
   'drill-ended': true,
   'incident-opened': true,
+  'incident-acknowledged': true,
   'incident-resolved': true,
   'outages-ended': true,
   'fenced-alive': true,

@@ -55,6 +55,7 @@ import type {
   VersionReport,
   VersionRequest,
 } from './history.ts';
+import type { AcknowledgeRequest, Incident } from './incident.ts';
 import type { StoreTrialRequest, StoreTrialsReport } from './object-store-check.ts';
 import type { StatusReport } from './status-report.ts';
 
@@ -150,6 +151,8 @@ export interface ControlApi {
   metrics: { response: string };
   /** Sends a test alert from this node to the recipients of one alert or of all. */
   alertTest: { request: AlertTestRequest; response: readonly AlertTest[] };
+  /** Acknowledges an open incident, also without quorum. One that only records a past event is closed. */
+  acknowledge: { request: AcknowledgeRequest; response: Incident };
   /** Starts or schedules a failover drill. */
   drill: { request: DrillRequest; response: DrillAnswer };
   /** Stops a running drill by its id, or deletes a scheduled one by its name. */

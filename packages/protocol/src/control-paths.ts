@@ -34,6 +34,7 @@ export const CONTROL_PATHS = {
   audit: 'GET /v1/audit',
   metrics: 'GET /v1/metrics',
   alertTest: 'POST /v1/alert-test',
+  acknowledge: 'POST /v1/acknowledge',
   drill: 'POST /v1/drill',
   drillStop: 'POST /v1/drill-stop',
   drills: 'GET /v1/drills',

@@ -33,6 +33,14 @@ export interface Incident {
   readonly sinceMs: number;
   /** When the problem ended, in epoch milliseconds; absent while the incident is open. */
   readonly resolvedMs?: number;
+  /** Who first took note of the incident, as `USER@NODE`, and when, in epoch milliseconds. */
+  readonly acknowledged?: { readonly by: string; readonly atMs: number };
+}
+
+/** A request to acknowledge an incident. */
+export interface AcknowledgeRequest {
+  /** The id of an open incident. */
+  readonly id: string;
 }
 
 /** A period in which a resource did not run as configured. Both times are epoch milliseconds. */

@@ -159,10 +159,13 @@ describe('docs/openapi.json against real daemons', () => {
 
   test('the loss of nodes', async () => {
     await n1.development({ dropPeers: [] });
+    await expect(n1.acknowledgeIncident('inosuch')).rejects.toMatchObject({ code: 'NO_OPEN_INCIDENT' });
     await n1.fence({ node: 'n3', action: 'off' }, { timeoutMs: 30_000 });
     await until('the confirmation', 20_000, () =>
       n1.confirmFenced({ node: 'n3', operator: 'alice', reason: 'test' }).then(() => true),
     );
+    const { id } = await until('an incident', 30_000, async () => (await n1.status()).incidents?.[0]);
+    await n1.acknowledgeIncident(id);
     await until('the removal', 20_000, async () => (await n1.removeMember('n3')).state === 'removed');
     killMembers([cluster.record.members[1]!]);
     await until('the loss of quorum', 20_000, async () => !(await n1.status()).quorate);

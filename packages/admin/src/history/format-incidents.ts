@@ -19,10 +19,12 @@ export function coverageLines({ unheard, copied = [], isCut }: Coverage, whenCut
 export const RANGE_IS_CUT = 'too many events, so the oldest are omitted: choose a shorter time range';
 
 /** Summarizes an incident on one line that ends with its id. */
-export function incidentLine({ id, severity, summary, sinceMs, resolvedMs, state }: PastIncident): string {
+export function incidentLine(incident: PastIncident): string {
+  const { id, severity, summary, sinceMs, resolvedMs, state, acknowledged } = incident;
   const notResolved = state === 'open' ? 'open' : 'end not recorded';
   const outcome = resolvedMs === undefined ? notResolved : `lasted ${durationText(resolvedMs - sinceMs)}`;
-  return `${timeText(sinceMs)}   ${severity}, ${outcome}: ${summary}  [${id}]`;
+  const taken = acknowledged ? `, acknowledged by ${acknowledged.by}` : '';
+  return `${timeText(sinceMs)}   ${severity}, ${outcome}${taken}: ${summary}  [${id}]`;
 }
 
 /** Formats the incidents of a period. */
@@ -38,11 +40,13 @@ export function incidentListLines(fetched: FetchedIncidents): string[] {
 /** Formats the post-mortem of an incident. Sections without content are omitted. */
 export function postMortemLines(postMortem: PostMortem): string[] {
   const { incident, downtime, timeline, outputs } = postMortem;
+  const { acknowledged } = incident;
   const facts: readonly (readonly [string, string | null])[] = [
     ['Severity', `${incident.severity} (${incident.code})`],
     ['Cause', incident.cause],
     ['Began', timeText(incident.sinceMs)],
     ['Duration', durationOf(postMortem)],
+    ['Acknowledged', acknowledged ? `${timeText(acknowledged.atMs)} by ${acknowledged.by}` : null],
     ['Nodes', incident.nodes.join(', ')],
     ['Resources', incident.resources.join(', ')],
     ['Next step', incident.state === 'open' ? incident.help : null],

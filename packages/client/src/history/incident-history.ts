@@ -8,7 +8,12 @@ import {
 import { countServices } from '../headline.ts';
 
 /** The words with which a history query selects only the events that this module reads. */
-export const INCIDENT_EVENTS = ['incident-opened', 'incident-resolved', 'outages-ended'] as const;
+export const INCIDENT_EVENTS = [
+  'incident-opened',
+  'incident-acknowledged',
+  'incident-resolved',
+  'outages-ended',
+] as const;
 
 /** The outages of one resource within a period. */
 export interface Downtime {
@@ -21,13 +26,17 @@ export interface Downtime {
 /** Returns the incidents in the events and those that are open now, each in its latest state, oldest first. */
 export function incidentsIn(events: readonly HistoryEvent[], open: readonly Incident[] = []): Incident[] {
   const recorded = events.flatMap((event) =>
-    isTypedEvent(event) && (event.event === 'incident-opened' || event.event === 'incident-resolved')
-      ? [event.fields.incident]
-      : [],
+    isTypedEvent(event) && (event.event === 'incident-opened' || event.event === 'incident-acknowledged' || event.event === 'incident-resolved') ? [event.fields.incident] : [],
   );
   const byId = new Map<string, Incident>();
-  for (const incident of [...recorded, ...open])
-    if (byId.get(incident.id)?.resolvedMs === undefined) byId.set(incident.id, incident);
+  for (const incident of [...recorded, ...open]) {
+    const known = byId.get(incident.id);
+    // A leader may have resolved the incident without knowing of its acknowledgement.
+    byId.set(
+      incident.id,
+      known?.resolvedMs === undefined ? { ...known, ...incident } : { ...incident, ...known },
+    );
+  }
   return [...byId.values()].sort((one, other) => one.sinceMs - other.sinceMs);
 }
 

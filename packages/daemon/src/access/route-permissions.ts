@@ -60,6 +60,7 @@ const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   token: ['write', 'create join tokens'],
   recover: ['write', 'force a recovery of the cluster'],
   alertTest: ['write', 'send test alerts'],
+  acknowledge: ['write', 'acknowledge incidents'],
   drill: ['write', 'start or schedule drills'],
   drillStop: ['write', 'stop drills'],
   images: ['write', 'pull container images'],

@@ -105,6 +105,14 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       const { alert } = new RequestFields(body).optionalText('alert');
       return { ok: true, value: await membership.running.observers.alerts.test(alert) };
     },
+    [CONTROL_PATHS.acknowledge]: async (body, { peer }) => {
+      const id = new RequestFields(body).text('id');
+      const { user, host } = await authorFor(parts, peer, 'alert acknowledge');
+      return {
+        ok: true,
+        value: await membership.running.observers.incidents.acknowledge(id, `${user}@${host}`),
+      };
+    },
     [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
     [CONTROL_PATHS.images]: async (body) => ({
       ok: true,

@@ -243,6 +243,7 @@ export class Daemon {
   async #request(request: ApiRequest): Promise<ApiResponse> {
     const member = this.#membership.running;
     const answer = await member.request(request);
+    if (request.kind === 'cleanup' && answer.ok) member.observers.onCleanup(request.resource);
     if (request.kind !== 'status' || !answer.ok) return answer;
     const status = member.observers.completeStatus(answer.value as StatusReport);
     const warnings = [...warningsOf(status)];

@@ -132,10 +132,16 @@ export class Observers {
     const explained = own.flatMap(({ code, nodes }) => (code === 'DISK_STALLED' ? nodes : []));
     const isExplained = ({ code, nodes }: StatusWarning) =>
       code === 'DISK_STALLED' && explained.includes(nodes[0] ?? '');
-    const warnings = [...warningsOf(status).filter((each) => !isExplained(each)), ...own];
+    const all = [...warningsOf(status).filter((each) => !isExplained(each)), ...own];
+    const warnings = this.#options.faults.guard('incidents', () => this.incidents.undismissed(all)) ?? all;
     const linkQuality =
       this.#options.faults.guard('early warnings', () => this.#node.early.linkQuality()) ?? [];
     return { ...status, ...warningFields(warnings), linkQuality };
+  }
+
+  /** Takes an operator's cleanup of one resource, or of all. */
+  onCleanup(resource: string | undefined): void {
+    this.#options.faults.guard('incidents', () => this.incidents.onCleanup(resource));
   }
 
   onActivity(): void {

@@ -204,6 +204,12 @@ export const CATALOGUE = {
     action: 'list the available entries with holdfast history or holdfast configure versions',
     exitCode: EXIT.noSuchObject,
   },
+  NO_OPEN_INCIDENT: {
+    what: 'incident {id} is not open on this node',
+    why: '',
+    action: 'list incidents with holdfast history incident',
+    exitCode: EXIT.noSuchObject,
+  },
   NOT_CONNECTED: {
     what: 'cannot connect to the daemon at {socket}',
     why: '{problem}',

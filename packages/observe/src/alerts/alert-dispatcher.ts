@@ -172,21 +172,23 @@ export class AlertDispatcher {
 
   /** Returns a warning for each recipient to which any node fails to deliver. */
   warnings(): StatusWarning[] {
-    const messages = new Map<string, string>();
+    const found = new Map<string, StatusWarning>();
     const online = this.#online();
     for (const error of [...this.#deliveryErrors(), ...this.#peers.troubles((name) => online.has(name))]) {
       const { alert, recipient, givenUp, atMs, reason } = error;
       const label = `Alert ${alert}${recipient === null ? '' : ` to ${recipient}`}`;
-      if (atMs === null) messages.set(label, `${label} cannot be delivered and is being retried: ${reason}.`);
-      else if (Date.now() - atMs < SHOWN_MS) {
+      const key = `${label} dropped`;
+      if (atMs === null) {
+        const text = `${label} cannot be delivered and is being retried: ${reason}.`;
+        found.set(label, statusWarning('ALERT_UNDELIVERED', text));
+      } else if (Date.now() - atMs < SHOWN_MS && atMs > (found.get(key)?.atMs ?? 0)) {
         const events = givenUp === 1 ? '1 event was' : `${givenUp} events were`;
-        messages.set(
-          label,
-          `${label}: ${events} dropped as undeliverable, most recently at ${new Date(atMs).toISOString()}: ${reason}.`,
-        );
+        const when = new Date(atMs).toISOString();
+        const text = `${label}: ${events} dropped as undeliverable, most recently at ${when}: ${reason}.`;
+        found.set(key, statusWarning('ALERT_UNDELIVERED', text, { atMs }));
       }
     }
-    return [...messages.values()].map((text) => statusWarning('ALERT_UNDELIVERED', text));
+    return [...found.values()];
   }
 
   stop(): void {
@@ -299,9 +301,12 @@ export class AlertDispatcher {
     return [...this.#queues.values()].flatMap<DeliveryError>(({ queue, target }) => {
       const { givenUp, error } = queue;
       const about = { alert: target.alert, recipient: shownRecipient(target) };
-      if (givenUp && Date.now() - givenUp.atMs < SHOWN_MS)
-        return [{ ...about, givenUp: givenUp.count, atMs: givenUp.atMs, reason: givenUp.reason }];
-      return error === undefined ? [] : [{ ...about, givenUp: 0, atMs: null, reason: error }];
+      return [
+        ...(givenUp && Date.now() - givenUp.atMs < SHOWN_MS
+          ? [{ ...about, givenUp: givenUp.count, atMs: givenUp.atMs, reason: givenUp.reason }]
+          : []),
+        ...(error === undefined ? [] : [{ ...about, givenUp: 0, atMs: null, reason: error }]),
+      ];
     });
   }
 

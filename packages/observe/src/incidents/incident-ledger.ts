@@ -1,4 +1,4 @@
-import type { Incident } from '@holdfast/protocol';
+import { type Incident, type StatusWarning, warningKey } from '@holdfast/protocol';
 
 /** How far an incident has been reported to one recipient. The value only grows. */
 export const PROGRESS = { due: 0, opened: 1, resolved: 2 } as const;
@@ -10,7 +10,7 @@ export interface LedgerEntry {
   readonly keys: readonly string[];
   /** Those of `keys` that ended while the incident went on. If one returns, it opens another incident. */
   readonly released: readonly string[];
-  /** The `PROGRESS` of each recipient, by the key of its `AlertTarget`. */
+  /** The `PROGRESS` of each recipient, by the key of its `AlertTarget`, and under its `acknowledgementKey`. */
   readonly progress: Readonly<Record<string, number>>;
 }
 
@@ -19,9 +19,16 @@ export interface LedgerData {
   readonly entries: readonly LedgerEntry[];
   /** The id and end time of incidents that are finished, so that a node that was away does not reopen them. */
   readonly finished: readonly (readonly [string, number])[];
+  /** By `warningKey`, the time of the latest past event that an operator has dealt with. 0.10.0 ignores this. */
+  readonly dismissed?: readonly (readonly [string, number])[];
 }
 
 const MAX_FINISHED = 500;
+
+/** Returns the key in `progress` that is `resolved` once a recipient has been told of the acknowledgement. */
+export function acknowledgementKey(recipient: string): string {
+  return `${recipient} acknowledged`;
+}
 
 /**
  * The incidents of the cluster and the state of their alerts. Every part of an entry only grows, so copies can be
@@ -30,6 +37,7 @@ const MAX_FINISHED = 500;
 export class IncidentLedger {
   readonly #entries = new Map<string, LedgerEntry>();
   #finished = new Map<string, number>();
+  #dismissed = new Map<string, number>();
 
   get entries(): readonly LedgerEntry[] {
     return [...this.#entries.values()];
@@ -44,6 +52,10 @@ export class IncidentLedger {
 
   get(id: string): LedgerEntry | undefined {
     return this.#entries.get(id);
+  }
+
+  isDismissed(warning: StatusWarning): boolean {
+    return warning.atMs !== undefined && this.#hasDismissed([warningKey(warning), warning.atMs]);
   }
 
   /** Merges one entry, and returns whether that changed the ledger. */
@@ -62,17 +74,23 @@ export class IncidentLedger {
     return true;
   }
 
-  /** Merges another copy, and returns whether that changed the entries. */
-  merge({ entries, finished }: LedgerData): boolean {
+  /** Merges another copy, and returns whether that changed the entries or the dismissed warnings. */
+  merge({ entries, finished, dismissed = [] }: LedgerData): boolean {
     const endsEntry = finished.some(([id]) => this.#entries.has(id));
     this.#finish(finished);
-    return entries.map((entry) => this.put(entry)).includes(true) || endsEntry;
+    const news = dismissed
+      .filter((each) => !this.#hasDismissed(each))
+      .sort((one, other) => one[1] - other[1]);
+    this.#dismissed = newest(new Map([...this.#dismissed, ...news]));
+    return entries.map((entry) => this.put(entry)).includes(true) || endsEntry || news.length > 0;
   }
 
   /** Returns whether this ledger knows something about an incident that another copy lacks. */
-  isAheadOf({ entries }: LedgerData): boolean {
+  isAheadOf({ entries, dismissed }: LedgerData): boolean {
     const theirs = new Map(entries.map((entry) => [entry.incident.id, entry]));
+    const theirDismissed = new Map(dismissed ?? this.#dismissed);
     return (
+      [...this.#dismissed].some(([key, atMs]) => atMs > (theirDismissed.get(key) ?? 0)) ||
       entries.some(({ incident }) => this.#finished.has(incident.id)) ||
       this.entries.some((entry) => {
         const other = theirs.get(entry.incident.id);
@@ -82,7 +100,11 @@ export class IncidentLedger {
   }
 
   toData(): LedgerData {
-    return { entries: this.entries, finished: [...this.#finished] };
+    return { entries: this.entries, finished: [...this.#finished], dismissed: [...this.#dismissed] };
+  }
+
+  #hasDismissed([key, atMs]: readonly [string, number]): boolean {
+    return atMs <= (this.#dismissed.get(key) ?? 0);
   }
 
   #finish(finished: LedgerData['finished']): void {
@@ -90,11 +112,21 @@ export class IncidentLedger {
       this.#entries.delete(id);
       this.#finished.set(id, resolvedMs);
     }
-    if (this.#finished.size <= MAX_FINISHED) return;
-    this.#finished = new Map(
-      [...this.#finished].sort((one, other) => other[1] - one[1]).slice(0, MAX_FINISHED),
-    );
+    this.#finished = newest(this.#finished);
   }
+}
+
+/** Bounds a map of times. Ties are broken by key, so that all nodes keep the same. */
+function newest(times: Map<string, number>): Map<string, number> {
+  if (times.size <= MAX_FINISHED) return times;
+  const sorted = [...times].sort((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
+  return new Map(sorted.slice(0, MAX_FINISHED));
+}
+
+/** Returns the earlier acknowledgement of two copies of an incident, or else that of the first. */
+function firstAcknowledgement({ acknowledged: one }: Incident, { acknowledged: other }: Incident) {
+  if (!one || !other) return one ?? other;
+  return other.atMs < one.atMs || (other.atMs === one.atMs && other.by < one.by) ? other : one;
 }
 
 /** Returns the keys of the conditions that keep an incident open. */
@@ -108,6 +140,7 @@ function covers(one: LedgerEntry, other: LedgerEntry): boolean {
     all === some || union(all, some).length === new Set(all).size;
   return (
     (one.incident.resolvedMs !== undefined || other.incident.resolvedMs === undefined) &&
+    firstAcknowledgement(one.incident, other.incident) === one.incident.acknowledged &&
     includes(one.keys, other.keys) &&
     includes(one.released, other.released) &&
     includes(one.incident.nodes, other.incident.nodes) &&
@@ -120,10 +153,12 @@ function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
   const progress = { ...one.progress };
   for (const [key, value] of Object.entries(other.progress))
     progress[key] = Math.max(progress[key] ?? 0, value);
+  const acknowledged = firstAcknowledgement(one.incident, other.incident);
   return {
     incident: {
       ...other.incident,
       ...one.incident,
+      ...(acknowledged && { acknowledged }),
       nodes: union(one.incident.nodes, other.incident.nodes),
       resources: union(one.incident.resources, other.incident.resources),
     },
@@ -143,8 +178,11 @@ export function parseLedger(value: unknown): LedgerData | undefined {
   const isLedger =
     Array.isArray(data?.entries) &&
     data.entries.every(isEntry) &&
-    Array.isArray(data.finished) &&
-    data.finished.every((each) => Array.isArray(each) && isText(each[0]) && Number.isFinite(each[1]));
+    [data.finished, data.dismissed ?? []].every(
+      (times) =>
+        Array.isArray(times) &&
+        times.every((each) => Array.isArray(each) && isText(each[0]) && Number.isFinite(each[1])),
+    );
   return isLedger ? (data as LedgerData) : undefined;
 }
 
@@ -152,12 +190,15 @@ function isEntry(entry: Partial<LedgerEntry> | null): boolean {
   const incident = entry?.incident;
   if (!incident || typeof entry.progress !== 'object' || entry.progress === null) return false;
   const { id, code, severity, summary, cause, help, nodes, resources, sinceMs, resolvedMs = 0 } = incident;
+  const { by, atMs } = incident.acknowledged ?? { by: '', atMs: 0 };
   return (
-    [id, code, severity, summary, cause ?? '', help ?? ''].every(isText) &&
+    [id, code, severity, summary, cause ?? '', help ?? '', by].every(isText) &&
     [nodes, resources, entry.keys, entry.released].every(
       (list) => Array.isArray(list) && list.every(isText),
     ) &&
-    [sinceMs, resolvedMs].every((each) => Number.isFinite(each) && !Number.isNaN(new Date(each).getTime())) &&
+    [sinceMs, resolvedMs, atMs].every(
+      (each) => Number.isFinite(each) && !Number.isNaN(new Date(each).getTime()),
+    ) &&
     Object.values(entry.progress).every(Number.isFinite)
   );
 }

@@ -1,19 +1,22 @@
 import { randomInt } from 'node:crypto';
 import { durationText } from '@holdfast/client';
-import { type Configuration, ConfigurationFacts } from '@holdfast/model';
+import { type Configuration, ConfigurationFacts, HoldfastError } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
 import {
   type Incident,
+  reportedId,
   type StatusReport,
   type StatusWarning,
   type TypedEvent,
   warningFields,
+  warningKey,
   warningsOf,
 } from '@holdfast/protocol';
 import { reportsWithoutLeader } from '../alerts/leaderless-reporter.ts';
 import { type IncidentDelays, IncidentDetector, type Moment } from './incident-detector.ts';
 import { logEvent } from './incident-events.ts';
+import { activeKeys } from './incident-ledger.ts';
 import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
 
@@ -84,6 +87,58 @@ export class IncidentManager {
     return this.#replicator.ledger.open.map(({ incident }) => incident);
   }
 
+  /** Omits the warnings about past events that an operator has dealt with. */
+  undismissed(warnings: readonly StatusWarning[]): StatusWarning[] {
+    return warnings.filter((each) => !this.#replicator.ledger.isDismissed(each));
+  }
+
+  /**
+   * Records who has taken note of an open incident, and closes it if it only records past events.
+   * @throws HoldfastError NO_OPEN_INCIDENT
+   */
+  async acknowledge(id: string, by: string): Promise<Incident> {
+    const { seen, logger } = this.#options;
+    const response = await seen.request({ kind: 'status' });
+    const entry = this.#replicator.ledger.open.find(({ incident }) => incident.id === id);
+    if (entry === undefined) throw new HoldfastError('NO_OPEN_INCIDENT', { id });
+    // A status without quorum may lack the leader's warnings.
+    const warnings = [response.ok ? (response.value as StatusReport) : undefined, this.#status].flatMap(
+      (status) => (status ? this.#warningsIn(status) : []),
+    );
+    const keys = activeKeys(entry);
+    const own = warnings.filter((each) => keys.includes(warningKey(each)));
+    const isPast = own.length > 0 && own.every(({ atMs }) => atMs !== undefined);
+    const atMs = this.#moment().wallMs;
+    const incident: Incident = {
+      acknowledged: { by, atMs },
+      ...entry.incident,
+      ...(isPast && { resolvedMs: Math.max(entry.incident.sinceMs, atMs) }),
+    };
+    if (entry.incident.acknowledged === undefined)
+      logEvent(logger, 'info', 'incident-acknowledged', `incident ${id} was acknowledged by ${by}`, {
+        incident,
+      });
+    this.#logChange(incident, false);
+    this.#replicator.dismiss(own);
+    this.#replicator.put([{ ...entry, incident }]);
+    this.#schedule(CHECK_MS);
+    await this.#replicator.saved();
+    return incident;
+  }
+
+  /** Dismisses the warnings about past events of a resource, group or clone that was cleaned up, or of all. */
+  onCleanup(resource: string | undefined): void {
+    const status = this.#status;
+    if (status === undefined) return;
+    const isCleaned = (instance: string) => {
+      const id = reportedId(status.resources, instance);
+      const parents = status.resources.find((each) => each.id === id)?.parents ?? [];
+      return resource === undefined || [instance, id, ...parents].includes(resource);
+    };
+    this.#replicator.dismiss(warningsOf(status).filter(({ resources }) => resources.some(isCleaned)));
+    this.#schedule(CHECK_MS);
+  }
+
   start(): void {
     this.#schedule(CHECK_MS);
   }
@@ -139,11 +194,14 @@ export class IncidentManager {
     const status = this.#status;
     if (status === undefined || status.term < this.#term || !status.quorate || isStopping(status)) return;
     const { open } = this.#replicator.ledger;
-    const own = this.#options.warnings();
-    const whole =
-      own.length === 0 ? status : { ...status, ...warningFields([...warningsOf(status), ...own]) };
+    if (this.#leader === this.#options.seen.self) this.#replicator.dismiss(pastOfDeleted(status));
+    const whole = { ...status, ...warningFields(this.#warningsIn(status)) };
     this.#detector.observe(whole, open, this.#moment());
     if (this.#leader === this.#options.seen.self) this.#act(true);
+  }
+
+  #warningsIn(status: StatusReport): StatusWarning[] {
+    return this.undismissed([...warningsOf(status), ...this.#options.warnings()]);
   }
 
   async #checkLeaderless(): Promise<void> {
@@ -214,6 +272,17 @@ export class IncidentManager {
       });
     }
   }
+}
+
+/** Returns the warnings about past events of resources that have been deleted. */
+function pastOfDeleted(status: StatusReport): StatusWarning[] {
+  const exists = (instance: string) => {
+    const id = reportedId(status.resources, instance);
+    return status.resources.some((each) => each.id === id);
+  };
+  return warningsOf(status).filter(
+    ({ atMs, resources }) => atMs !== undefined && resources.length > 0 && !resources.some(exists),
+  );
 }
 
 function isStopping(status: StatusReport): boolean {

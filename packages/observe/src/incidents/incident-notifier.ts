@@ -1,7 +1,7 @@
 import type { AlertDispatcher } from '../alerts/alert-dispatcher.ts';
-import { incidentAlert } from '../alerts/alert-event.ts';
+import { type IncidentPhase, incidentAlert } from '../alerts/alert-event.ts';
 import type { AlertTarget } from '../alerts/alert-targets.ts';
-import { type LedgerEntry, PROGRESS } from './incident-ledger.ts';
+import { acknowledgementKey, type LedgerEntry, PROGRESS } from './incident-ledger.ts';
 import type { LedgerReplicator } from './ledger-replicator.ts';
 
 /** The part of the alert dispatcher that delivers incidents. */
@@ -10,7 +10,7 @@ export type IncidentDelivery = Pick<
   'incidentTargets' | 'sendIncident' | 'withdrawIncidents'
 >;
 
-/** Alertmanager keeps alerts only in memory, so an open incident is sent to it again at this interval. */
+/** Alertmanager keeps alerts only in memory, so an incident is sent again at this interval until it is acknowledged. */
 const REFRESH_MS = 5 * 60_000;
 
 /**
@@ -38,20 +38,17 @@ export class IncidentNotifier {
     const { ledger } = this.#replicator;
     this.#isActive = true;
     this.#hasLeader = hasLeader;
-    const entries = () => ledger.entries.filter(({ incident }) => hasLeader || incident.code === 'NO_QUORUM');
-    const targets = entries().length === 0 ? undefined : this.#delivery.incidentTargets();
+    const targets = ledger.entries.length === 0 ? undefined : this.#delivery.incidentTargets();
     if (targets === undefined) return;
-    this.#replicator.put(entries().map((entry) => withRecipients(entry, targets)));
+    const isCurrent = ({ incident }: LedgerEntry) =>
+      hasLeader || incident.code === 'NO_QUORUM' || incident.acknowledged !== undefined;
+    this.#replicator.put(ledger.entries.filter(isCurrent).map((entry) => withRecipients(entry, targets)));
     const isRefreshDue = performance.now() - this.#refreshedMs >= REFRESH_MS;
     if (isRefreshDue) this.#refreshedMs = performance.now();
-    for (const entry of entries())
+    for (const entry of ledger.entries.filter(isCurrent))
       for (const target of targets) {
-        const progress = entry.progress[target.key];
-        const isOver = entry.incident.resolvedMs !== undefined;
-        if (progress === PROGRESS.due) this.#send(entry, target, PROGRESS.opened);
-        else if (progress === PROGRESS.opened && isOver) this.#send(entry, target, PROGRESS.resolved);
-        else if (progress === PROGRESS.opened && isRefreshDue && target.path === 'alertmanager')
-          this.#send(entry, target, PROGRESS.opened);
+        const phase = duePhase(entry, target, isRefreshDue);
+        if (phase !== undefined) this.#send(entry, target, phase);
       }
   }
 
@@ -63,22 +60,47 @@ export class IncidentNotifier {
     this.#delivery.withdrawIncidents();
   }
 
-  #send({ incident }: LedgerEntry, target: AlertTarget, progress: number): void {
+  #send({ incident }: LedgerEntry, target: AlertTarget, phase: IncidentPhase): void {
     const key = `${incident.id} ${target.key}`;
     if (this.#queued.has(key)) return;
     this.#queued.add(key);
-    const event = incidentAlert(incident, progress === PROGRESS.opened ? 'opened' : 'resolved', this.#self);
+    const event = incidentAlert(incident, phase, this.#self);
     this.#delivery.sendIncident(target, event, (isLost) => {
       this.#queued.delete(key);
       const entry = this.#replicator.ledger.get(incident.id);
       if (entry === undefined) return;
-      // While an incident is open, its message is queued again however long the recipient is unreachable.
-      if (!isLost || entry.incident.resolvedMs !== undefined)
-        this.#replicator.put([{ ...entry, progress: { [target.key]: progress } }]);
+      this.#replicator.put([{ ...entry, progress: progressAfter(entry, target, phase, isLost) }]);
       // Not at once: the dispatcher may be in the middle of a change of its recipients.
       queueMicrotask(() => this.#isActive && this.notify(this.#hasLeader));
     });
   }
+}
+
+function duePhase(
+  { incident, progress }: LedgerEntry,
+  { key, path }: AlertTarget,
+  isRefreshDue: boolean,
+): IncidentPhase | undefined {
+  if (progress[key] === PROGRESS.due) return 'opened';
+  if (progress[key] !== PROGRESS.opened) return undefined;
+  if (incident.resolvedMs !== undefined) return 'resolved';
+  if (incident.acknowledged === undefined)
+    return isRefreshDue && path === 'alertmanager' ? 'opened' : undefined;
+  return path === 'pagerduty' && progress[acknowledgementKey(key)] === undefined ? 'acknowledged' : undefined;
+}
+
+function progressAfter(
+  { incident, progress }: LedgerEntry,
+  { key }: AlertTarget,
+  phase: IncidentPhase,
+  isLost: boolean,
+): LedgerEntry['progress'] {
+  if (phase === 'acknowledged') return { [acknowledgementKey(key)]: PROGRESS.resolved };
+  if (phase === 'resolved' || !isLost) return { [key]: PROGRESS[phase] };
+  // A lost "opened" is queued again while the incident is open. Afterwards, the recipient has nothing to close.
+  return incident.resolvedMs !== undefined && progress[key] === PROGRESS.due
+    ? { [key]: PROGRESS.resolved }
+    : {};
 }
 
 /** Adds the present recipients to an open incident, and stops waiting for those that have been removed. */

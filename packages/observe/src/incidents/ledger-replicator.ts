@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { replaceFile } from '@holdfast/files';
+import { type StatusWarning, warningKey } from '@holdfast/protocol';
 import { IncidentLedger, type LedgerEntry, parseLedger } from './incident-ledger.ts';
 
 /** Gossip topic on which nodes exchange their incident ledgers. */
@@ -50,6 +51,23 @@ export class LedgerReplicator {
     if (!entries.map((entry) => this.ledger.put(entry)).includes(true)) return;
     this.#save();
     this.publish();
+  }
+
+  /** Hides warnings about past events on all nodes. Other warnings are left alone. */
+  dismiss(warnings: readonly StatusWarning[]): void {
+    const dismissed = warnings.flatMap((each) =>
+      each.atMs === undefined ? [] : [[warningKey(each), each.atMs] as const],
+    );
+    if (!this.ledger.merge({ entries: [], finished: [], dismissed })) return;
+    this.#save();
+    this.publish();
+    // Without entries the ledger is not published again, and gossip can be lost.
+    this.#schedule(REPEAT_MS);
+  }
+
+  /** Resolves when all changes so far have been written, or their write has failed. */
+  saved(): Promise<void> {
+    return this.#saved;
   }
 
   receive(payload: unknown): void {

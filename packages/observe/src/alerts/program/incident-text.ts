@@ -21,13 +21,15 @@ export function titleOf(cluster: string, incident: Incident): string {
 }
 
 /** Returns the parts of an incident as strings of bounded length. Empty ones are omitted. */
-export function fieldsOf({ id, summary, cause, help, nodes, resources }: Incident): Record<string, string> {
+export function fieldsOf(incident: Incident): Record<string, string> {
+  const { id, summary, cause, help, nodes, resources, acknowledged } = incident;
   const fields = {
     summary,
     cause: cause ?? '',
     help: help ?? '',
     nodes: listed(nodes, MAX_NAMES),
     resources: listed(resources, MAX_NAMES),
+    acknowledged: acknowledged ? `by ${acknowledged.by} at ${new Date(acknowledged.atMs).toISOString()}` : '',
     history: `holdfast history incident ${id}`,
   };
   return Object.fromEntries(
@@ -39,7 +41,7 @@ export function fieldsOf({ id, summary, cause, help, nodes, resources }: Inciden
 
 /** Returns the labelled lines that follow the summary. A resolved incident has no next step. */
 export function detailsOf(incident: Incident): string[] {
-  const { cause, help, nodes, resources, history } = fieldsOf(incident);
+  const { cause, help, nodes, resources, acknowledged, history } = fieldsOf(incident);
   const isOpen = incident.resolvedMs === undefined;
   const details = {
     Cause: cause,
@@ -48,6 +50,7 @@ export function detailsOf(incident: Incident): string[] {
     Duration: `${durationText(durationMs(incident))}${isOpen ? ' so far' : ''}`,
     Nodes: nodes,
     Resources: resources,
+    Acknowledged: acknowledged,
     Details: history,
   };
   return Object.entries(details).flatMap(([label, text]) => (text === undefined ? [] : `${label}: ${text}`));
@@ -58,7 +61,9 @@ export function incidentJson(incident: Incident) {
   const { id, code, severity, summary, cause, help, nodes, resources, sinceMs, resolvedMs } = incident;
   const status = resolvedMs === undefined ? 'open' : 'resolved';
   const since = new Date(sinceMs).toISOString();
-  const json = { id, status, code, severity, summary, cause, help, nodes, resources, since };
+  const { acknowledged: taken } = incident;
+  const acknowledged = taken && { acknowledged: { by: taken.by, time: new Date(taken.atMs).toISOString() } };
+  const json = { id, status, code, severity, summary, cause, help, nodes, resources, since, ...acknowledged };
   if (resolvedMs === undefined) return json;
   const durationSeconds = Math.round(durationMs(incident) / 1000);
   return { ...json, resolved: new Date(resolvedMs).toISOString(), durationSeconds };

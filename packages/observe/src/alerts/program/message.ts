@@ -1,4 +1,5 @@
 import type { Incident } from '@holdfast/protocol';
+import type { IncidentPhase } from '../alert-event.ts';
 
 /** Input of the built-in alert program: JSON on standard input. */
 export interface AlertMessage {
@@ -22,6 +23,7 @@ export interface AlertMessage {
     readonly fields: Readonly<Record<string, string>>;
     /** For the kind `incident`. Such an event is the only one in its message. */
     readonly incident?: Incident;
+    readonly phase?: IncidentPhase;
   }[];
 }
 

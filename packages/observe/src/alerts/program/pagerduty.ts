@@ -5,7 +5,7 @@ import { type HttpTarget, postJson } from './post-json.ts';
 
 const MAX_SUMMARY_CHARS = 1024;
 
-/** Triggers or resolves an alert with PagerDuty's Events API v2. The token is the routing key, and goes in the body. */
+/** Sends an event to PagerDuty's Events API v2. The token is the routing key, and goes in the body. */
 export async function postToPagerDuty(
   { token = '', ...target }: HttpTarget,
   message: AlertMessage,
@@ -16,9 +16,11 @@ export async function postToPagerDuty(
   const body = {
     routing_key: key,
     dedup_key: `holdfast-${clusterKeyOf(message)}-${incident.id}`,
-    ...(incident.resolvedMs === undefined
-      ? { event_action: 'trigger', client: 'Holdfast', payload: payloadOf(message, incident) }
-      : { event_action: 'resolve' }),
+    ...(message.events[0]?.phase === 'acknowledged'
+      ? { event_action: 'acknowledge' }
+      : incident.resolvedMs === undefined
+        ? { event_action: 'trigger', client: 'Holdfast', payload: payloadOf(message, incident) }
+        : { event_action: 'resolve' }),
   };
   await postJson({ ...target, secrets: [key] }, body);
 }
