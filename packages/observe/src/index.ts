@@ -20,6 +20,7 @@ export { packText, writeInput } from './history/pack-input.ts';
 export { logOutages } from './incidents/incident-events.ts';
 export { IncidentManager } from './incidents/incident-manager.ts';
 export { INCIDENTS_TOPIC } from './incidents/ledger-replicator.ts';
+export { OutageWatch } from './incidents/outage-watch.ts';
 export { JsonText } from './json-text.ts';
 export { paceRequests, socketOf } from './listening/pace-requests.ts';
 export { type ListenAddress, RetryingListener } from './listening/retrying-listener.ts';

@@ -177,6 +177,8 @@ export interface EventFields {
   'incident-acknowledged': { readonly incident: Incident };
   /** Leader, or the node on which an acknowledgement closed it: an incident is over. */
   'incident-resolved': { readonly incident: Incident };
+  /** Leader: all nodes were down, and the cluster has recovered. `id` is that of the incident. */
+  'cluster-outage': { readonly id: string };
   /** Leader: resources that were down run again, or are no longer expected to. */
   'outages-ended': { readonly outages: readonly Outage[] };
   /** Local node: this node has been fenced but is still running. */
@@ -233,6 +235,7 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'incident-opened': true,
   'incident-acknowledged': true,
   'incident-resolved': true,
+  'cluster-outage': true,
   'outages-ended': true,
   'fenced-alive': true,
 };

@@ -9,6 +9,7 @@ export const INCIDENT_CONDITIONS = [
   'NO_REDUNDANCY',
   'LINK_DOWN',
   'MAINTENANCE_LEFT_ON',
+  'CLUSTER_OUTAGE',
 ] as const;
 
 /** The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, or the code of a lasting status warning. */

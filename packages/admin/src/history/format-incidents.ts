@@ -44,7 +44,7 @@ export function postMortemLines(postMortem: PostMortem): string[] {
   const facts: readonly (readonly [string, string | null])[] = [
     ['Severity', `${incident.severity} (${incident.code})`],
     ['Cause', incident.cause],
-    ['Began', timeText(incident.sinceMs)],
+    ['Began', `${incident.code === 'CLUSTER_OUTAGE' ? 'about ' : ''}${timeText(incident.sinceMs)}`],
     ['Duration', durationOf(postMortem)],
     ['Acknowledged', acknowledged ? `${timeText(acknowledged.atMs)} by ${acknowledged.by}` : null],
     ['Nodes', incident.nodes.join(', ')],

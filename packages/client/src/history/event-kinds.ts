@@ -20,6 +20,7 @@ const FAULTS: ReadonlySet<string> = new Set([
   'tie-unbroken',
   'sole-voter',
   'member-outdated',
+  'cluster-outage',
 ]);
 
 /** The events about quorum, the leader and fencing, which concern the whole cluster. */
@@ -37,6 +38,7 @@ export const CLUSTER_EVENTS: ReadonlySet<string> = new Set([
   'watchdog-expired',
   'fenced-alive',
   'daemon-exited',
+  'cluster-outage',
 ]);
 
 /** The events in which a node enters or leaves the cluster. */

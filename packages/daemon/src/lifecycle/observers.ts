@@ -7,6 +7,7 @@ import {
   IncidentManager,
   LeaderlessWatch,
   type Observer,
+  OutageWatch,
   type OutOfBandRunner,
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
@@ -21,6 +22,7 @@ import {
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
+import { readBootId } from './boot-id.ts';
 import type { MemberOptions } from './member.ts';
 
 /** The parts of the running node that the observers use. */
@@ -94,11 +96,19 @@ export class Observers {
       publish,
       logger,
     });
+    const outages = new OutageWatch({
+      self: first.name,
+      file: join(paths.history, 'running.json'),
+      bootId: readBootId(),
+      wallMs: () => seen.timeMs?.() ?? Date.now(),
+      onOutage: (outage) => this.incidents.reportOutage(outage),
+    });
     this.#all = [
       ['alerts', this.alerts],
       ['alerts', leaderless],
       ['metrics', { onStatus: (status) => metrics.countDowntime(status, seen, logger) }],
       ['incidents', this.incidents],
+      ['incidents', outages],
       ['drills', this.drills],
       ['early warnings', node.early],
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],

@@ -15,10 +15,11 @@ import {
 } from '@holdfast/protocol';
 import { reportsWithoutLeader } from '../alerts/leaderless-reporter.ts';
 import { type IncidentDelays, IncidentDetector, type Moment } from './incident-detector.ts';
-import { logEvent } from './incident-events.ts';
+import { logEvent, logOutages } from './incident-events.ts';
 import { activeKeys } from './incident-ledger.ts';
-import { type IncidentDelivery, IncidentNotifier } from './incident-notifier.ts';
+import { type IncidentDelivery, IncidentNotifier, progressOfPast } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
+import type { ClusterOutage } from './outage-detector.ts';
 
 export interface IncidentManagerOptions {
   readonly seen: Pick<Cluster, 'self' | 'configuration' | 'request' | 'timeMs'>;
@@ -136,6 +137,18 @@ export class IncidentManager {
       return resource === undefined || [instance, id, ...parents].includes(resource);
     };
     this.#replicator.dismiss(warningsOf(status).filter(({ resources }) => resources.some(isCleaned)));
+    this.#schedule(CHECK_MS);
+  }
+
+  /** Records an outage of the whole cluster as an incident that is already resolved. */
+  reportOutage(outage: ClusterOutage): void {
+    const { logger, delivery } = this.#options;
+    const incident = { id: newIncidentId(), ...outage.incident };
+    logEvent(logger, 'error', 'cluster-outage', incident.summary, { id: incident.id });
+    logOutages(logger, outage.outages);
+    this.#logChange(incident, true);
+    const progress = progressOfPast(delivery.incidentTargets() ?? []);
+    this.#replicator.put([{ incident, keys: [], released: [], progress }]);
     this.#schedule(CHECK_MS);
   }
 

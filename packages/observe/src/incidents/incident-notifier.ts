@@ -76,6 +76,14 @@ export class IncidentNotifier {
   }
 }
 
+/** Returns the progress of an incident that is reported after its end. A pager ignores the end of an unknown alert. */
+export function progressOfPast(targets: readonly AlertTarget[]): LedgerEntry['progress'] {
+  const isPager = (path: string) => path === 'pagerduty' || path === 'alertmanager';
+  return Object.fromEntries(
+    targets.map(({ key, path }) => [key, isPager(path) ? PROGRESS.due : PROGRESS.opened]),
+  );
+}
+
 function duePhase(
   { incident, progress }: LedgerEntry,
   { key, path }: AlertTarget,

@@ -112,3 +112,17 @@ test('an error contains neither the password nor the path, even if the server re
     /^the recipient is not a valid http:\/\/ or https:\/\/ URL$/,
   );
 });
+
+test.each([
+  [400, {}, { isInvalid: true }],
+  [503, {}, { isUnavailable: true }],
+  [429, { 'retry-after': '7' }, { retryAfterMs: 7000 }],
+  [
+    503,
+    { date: 'Wed, 21 Oct 2015 07:28:00 GMT', 'retry-after': 'Wed, 21 Oct 2015 07:28:20 GMT' },
+    { retryAfterMs: 20_000 },
+  ],
+])('the status %i with the headers %j tells the queue how to continue', async (status, headers, refusal) => {
+  const { host } = await receiver((_, response) => void response.writeHead(status, headers).end());
+  await expect(post(`http://${host}/`)).rejects.toMatchObject({ refusal });
+});

@@ -55,6 +55,10 @@ export class IncidentWorld {
     return this.#running.get(name)?.manager.open ?? [];
   }
 
+  manager(name: string): IncidentManager {
+    return this.#running.get(name)!.manager;
+  }
+
   configure(configuration: string): void {
     this.#cluster = clusterOf({ status: statusOf({}), configuration });
   }
