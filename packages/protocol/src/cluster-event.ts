@@ -19,6 +19,16 @@ export interface PlannedStep {
   readonly node: string;
 }
 
+/** The kind of event that calls for a transition. `request`: an operator's command that changes no configuration. */
+export type CauseType =
+  | 'configuration'
+  | 'request'
+  | 'attribute'
+  | 'timer'
+  | 'operation'
+  | 'membership'
+  | 'other';
+
 /**
  * The fields of each cluster event, by event name. The history and alerts are built from these events, so code that
  * logs one must supply its fields. Each comment starts with the event's source: all nodes, the leader, or the local
@@ -50,6 +60,8 @@ export interface EventFields {
     readonly actions: number;
     /** The events that triggered the transition, oldest first. */
     readonly causes: readonly string[];
+    /** The type of each of `causes`; absent before version 0.11.0. */
+    readonly causeTypes?: readonly CauseType[];
     /** The first actions of the transition, excluding notifications and bookkeeping. */
     readonly steps: readonly PlannedStep[];
   };

@@ -244,7 +244,7 @@ export class LeaderApi {
       `cleanup of ${request.resource ?? 'all resources'} on ${node ?? 'all nodes'}`,
       request,
     );
-    leadership.schedule.invalidateAndRetry('failures were cleaned up');
+    leadership.schedule.invalidateAndRetry('failures were cleaned up', 'request');
     respond({ ok: true, value: null });
   }
 
@@ -259,7 +259,7 @@ export class LeaderApi {
     const { placementVersion } = siteTickets;
     this.#context.replica.propose([command], (outcomes) => {
       if (siteTickets.placementVersion !== placementVersion)
-        leadership.schedule.invalidateAndRetry(`ticket ${request.id} changed`);
+        leadership.schedule.invalidateAndRetry(`ticket ${request.id} changed`, 'request');
       const response = commitResponse(outcomes);
       respond(response.ok ? { ok: true, value: null } : response);
     });

@@ -116,7 +116,7 @@ export class Leadership {
       foresee: (query) => context.outbox.emit({ kind: 'foresee', ...query }),
     };
     this.losses = new LossForecaster(context, forecast);
-    const replan = (reason: string) => schedule.invalidateAndRetry(reason);
+    const replan = (reason: string) => schedule.invalidateAndRetry(reason, 'request');
     this.drains = new DrainCoordinator(context, { leader: this, forecast, replan });
     this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
@@ -204,14 +204,17 @@ export class Leadership {
       this.schedule.invalidateAndRetry(`${from} reported its state`);
     } else if (report.unsolicited) {
       const declared = report.histories.flatMap((each) => declaredFailureIn(each, from) ?? []);
-      this.schedule.invalidateAndRetry(declared[0] ?? `${from} reported a state change`);
+      this.schedule.invalidateAndRetry(
+        declared[0] ?? `${from} reported a state change`,
+        declared[0] ? 'request' : 'operation',
+      );
     } else if (isLate && report.histories.length + report.removed.length > 0)
       this.schedule.invalidate(`${from} finished an operation outside the current transition`);
     else if (attributesChanged) {
       // Attributes often arrive with a result, e.g. promotion scores or a failure's fail count. Those must not reset
       // the backoff.
       const cause = `attributes of ${from} changed`;
-      if (report.results.length === 0) this.schedule.invalidateAndRetry(cause);
+      if (report.results.length === 0) this.schedule.invalidateAndRetry(cause, 'attribute');
       else this.schedule.invalidate(cause);
     }
   }

@@ -99,7 +99,7 @@ export class Admissions {
     }
     if (record.leaving || this.#busy.has(from)) return;
     this.#commit(from, [{ kind: 'leaving', node: from, incarnation, demote }], () => {
-      this.#schedule.invalidateAndRetry(`${from} is leaving the cluster`);
+      this.#schedule.invalidateAndRetry(`${from} is leaving the cluster`, 'membership');
     });
   }
 
@@ -191,7 +191,7 @@ export class Admissions {
         node: record.name,
         incarnation,
       });
-      this.#schedule.invalidateAndRetry(`${record.name} joined the cluster`);
+      this.#schedule.invalidateAndRetry(`${record.name} joined the cluster`, 'membership');
     });
   }
 
@@ -392,7 +392,7 @@ export class Admissions {
           if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
           outbox.log('info', 'member-left', `${node} left the cluster`, { node, incarnation });
           this.#reports.drop(node);
-          this.#schedule.invalidateAndRetry(`${node} left the cluster`);
+          this.#schedule.invalidateAndRetry(`${node} left the cluster`, 'membership');
           this.#sendReleased(node, incarnation);
         }
         this.#recheckIn(0);

@@ -103,7 +103,7 @@ export class AttributeCoordinator {
       this.#reports.version++;
       if (!mattersForPlacement(replica.state.configuration.configuration, name)) continue;
       this.#reports.planVersion++;
-      this.#schedule.invalidateAndRetry(`node attribute ${name} changed`);
+      this.#schedule.invalidateAndRetry(`node attribute ${name} changed`, 'attribute');
     }
   }
 

@@ -109,7 +109,7 @@ export class ActionDispatcher {
 
   #fail(walker: GraphWalker, action: GraphAction, reason: string): void {
     walker.complete(action.id, false);
-    this.#schedule.invalidate(`${action.operationKey}: ${reason}`);
+    this.#schedule.invalidate(`${action.operationKey}: ${reason}`, 'operation');
   }
 
   #prepare(walker: GraphWalker, action: GraphAction): Dispatched | 'wait' | 'impossible' {

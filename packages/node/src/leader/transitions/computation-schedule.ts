@@ -1,4 +1,5 @@
 import { NEVER } from '@holdfast/ports';
+import type { CauseType } from '@holdfast/protocol';
 import { isProbe } from '@holdfast/transition';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
@@ -8,20 +9,20 @@ const MAX_CAUSES = 8;
 
 /** Records which events caused each transition, so that it can be explained later. */
 class TransitionCauses {
-  #pending: string[] = [];
+  #pending = new Map<string, CauseType>();
   #hasStarted = true;
-  /** Causes of the newest transition, oldest first. */
-  newest: readonly string[] = [];
+  /** The texts and types of the causes of the newest transition, oldest first. */
+  newest: ReadonlyMap<string, CauseType> = new Map();
 
-  note(cause: string): void {
-    if (this.#pending.length < MAX_CAUSES && !this.#pending.includes(cause)) this.#pending.push(cause);
+  note(cause: string, type: CauseType): void {
+    if (this.#pending.size < MAX_CAUSES) this.#pending.set(cause, type);
   }
 
   /** Assigns the pending events to the transition being computed. Keeps the causes of one that never started. */
   planning(): void {
     const before = this.#hasStarted ? [] : this.newest;
-    this.newest = [...new Set([...before, ...this.#pending])].slice(0, MAX_CAUSES);
-    this.#pending = [];
+    this.newest = new Map([...new Map([...before, ...this.#pending])].slice(0, MAX_CAUSES));
+    this.#pending = new Map();
     this.#hasStarted = false;
   }
 
@@ -80,8 +81,8 @@ export class TransitionSchedule {
   }
 
   /** Records a change, aborts the transitions in progress, and requests a new one. */
-  invalidate(reason: string): void {
-    this.#note(reason);
+  invalidate(reason: string, type: CauseType = 'other'): void {
+    this.#note(reason, type);
     this.#onlyProbes = false;
     for (const { walker } of this.#current.walks) walker.abort();
   }
@@ -89,38 +90,38 @@ export class TransitionSchedule {
   /** Handles an unexpected probe result. The remaining probes continue, so that all results are evaluated together. */
   unexpectedProbeResult(reason: string): void {
     if (!this.#outdated) this.#onlyProbes = true;
-    this.#note(reason);
+    this.#note(reason, 'operation');
     for (const { walker } of this.#current.walks) walker.abortExcept(isProbe);
   }
 
-  #note(reason: string): void {
+  #note(reason: string, type: CauseType): void {
     const { walks, id } = this.#current;
     if (!this.#outdated && walks.length > 0)
       this.#context.outbox.log('debug', 'transition-aborted', reason, { transition: id });
     this.#outdated = true;
     this.#urgent = true;
-    this.causes.note(reason);
+    this.causes.note(reason, type);
     if (walks.length > 0) this.scheduleLookahead();
   }
 
   /** Handles a configuration change. Changes in quick succession are batched into one transition. */
   reconfigured(): void {
     const urgent = this.#urgent;
-    this.invalidateAndRetry('the configuration changed');
+    this.invalidateAndRetry('the configuration changed', 'configuration');
     this.#urgent = urgent;
   }
 
   /** Like `invalidate`, but also resets the backoff, so that failed actions may be retried at once. */
-  invalidateAndRetry(reason: string): void {
+  invalidateAndRetry(reason: string, type?: CauseType): void {
     this.#runsWithoutProgress = 0;
     this.#notBeforeMs = 0;
     this.#current.refused.clear();
-    this.invalidate(reason);
+    this.invalidate(reason, type);
   }
 
   /** Handles the loss or fencing of a node. Its recovery does not wait for the operations in flight. */
   nodeFailed(reason: string): void {
-    this.invalidateAndRetry(reason);
+    this.invalidateAndRetry(reason, 'membership');
     if (this.#current.walks.length > 0) this.#lookaheadAtMs = this.#context.nowMs;
   }
 
@@ -129,7 +130,7 @@ export class TransitionSchedule {
     if (this.#context.nowMs < this.#recheckAtMs) return;
     // Fire only once. The next transition sets the timer again.
     this.#recheckAtMs = NEVER;
-    this.invalidate('the recheck timer expired');
+    this.invalidate('the recheck timer expired', 'timer');
   }
 
   get isTransitionDue(): boolean {

@@ -161,7 +161,10 @@ export class TransitionPlanner {
 
   computed(token: number, answer: PolicyAnswer): void {
     if (this.retries.computed(token, answer, this.#isQuiet))
-      this.#parts.schedule.invalidateAndRetry('retrying a resource that failed on all eligible nodes');
+      this.#parts.schedule.invalidateAndRetry(
+        'retrying a resource that failed on all eligible nodes',
+        'timer',
+      );
     const computing = this.#computing;
     if (computing?.token !== token) return;
     const input = answer.error === undefined && this.migrations.revise(computing.input, answer.graph);
@@ -251,7 +254,8 @@ export class TransitionPlanner {
     this.#context.outbox.log('info', 'transition', answer.summary.join('; ') || 'transition started', {
       transition: current.id,
       actions: graph.synapses.length,
-      causes: schedule.causes.newest,
+      causes: [...schedule.causes.newest.keys()],
+      causeTypes: [...schedule.causes.newest.values()],
       steps: plannedSteps(graph),
     });
   }

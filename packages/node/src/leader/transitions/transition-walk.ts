@@ -103,7 +103,7 @@ export class TransitionWalk implements ActiveTransition {
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
     if (isConclusiveProbe) schedule.unexpectedProbeResult(text);
-    else schedule.invalidate(text);
+    else schedule.invalidate(text, 'operation');
   }
 
   openOn(member: string): readonly number[] {
