@@ -4,7 +4,7 @@ import type { Sample } from './metric-family.ts';
 
 /** A leader reports at least every 5 s, so a longer gap than this means that the cluster had no leader. */
 const LEADERLESS_MS = 10_000;
-/** The start of a resource that did not run before is no outage, unless it takes this long. */
+/** A resource that is down in the first report may be in its first start, unless that takes this long. */
 const FIRST_START_MS = 10_000;
 
 interface Service {
@@ -15,6 +15,8 @@ interface Service {
   /** The start of the current outage in the last report, in epoch milliseconds. */
   reportedSinceMs: number | undefined;
   pastMs: number;
+  /** Whether it is new or was stopped on purpose, and has not failed since. Its start is then no outage. */
+  isFirstStart?: boolean;
 }
 
 /** Accumulates each resource's downtime from the leader's status reports. Restarts at 0 with the daemon. */
@@ -37,7 +39,7 @@ export class DowntimeMeter {
       const measuredMs = nowMs - service.downSinceMs;
       // The outage may have begun before this daemon started.
       const sinceMs = Math.round(Math.min(wallMs - measuredMs, service.reportedSinceMs ?? wallMs));
-      if (service.nodes.length > 0 || wallMs - sinceMs >= FIRST_START_MS)
+      if (service.nodes.length > 0 || (!service.isFirstStart && wallMs - sinceMs >= FIRST_START_MS))
         ended.push({ resource, sinceMs, untilMs: wallMs });
       service.pastMs += measuredMs;
       service.downSinceMs = undefined;
@@ -46,14 +48,23 @@ export class DowntimeMeter {
       if (!isService(resource)) continue;
       present.add(resource.id);
       const known = this.#services.get(resource.id);
-      const service = known ?? { nodes: [], downSinceMs: undefined, reportedSinceMs: undefined, pastMs: 0 };
+      const service: Service = known ?? {
+        nodes: [],
+        downSinceMs: undefined,
+        reportedSinceMs: undefined,
+        pastMs: 0,
+      };
       if (!known) this.#services.set(resource.id, service);
+      if (!known) service.isFirstStart = Number.isFinite(gapMs);
       if (resource.sinceMs === undefined) {
         end(resource.id, service);
         service.nodes = resource.nodes;
+        service.isFirstStart = resource.nodes.length === 0;
       } else {
         const nodes = known ? service.nodes : resource.nodes;
         const unreportedMs = known && gapMs > LEADERLESS_MS ? gapMs : silenceOf(nodes, report.nodes);
+        if (resource.failed || report.failures.some((each) => each.resource === resource.id))
+          service.isFirstStart = false;
         service.downSinceMs ??= nowMs - unreportedMs;
       }
       service.reportedSinceMs = resource.sinceMs;

@@ -44,6 +44,19 @@ test('an outage is reported once, when it ends, and a quick first start is none'
   expect(reported).toEqual([[], [], [], [outage], []]);
 });
 
+test.each([
+  ['a new resource', [], false],
+  ['a resource that was stopped on purpose', [resource('web', [], { disabled: true })], false],
+  ['a new resource that fails', [], true],
+])('the slow first start of %s is an outage only after a failure', (_, before, failed) => {
+  const meter = new DowntimeMeter();
+  meter.observe(statusOf({ resources: before }), 0);
+  meter.observe(statusOf({ resources: [resource('web', [], { sinceMs: 1000, failed })] }), 1000);
+  expect(meter.observe(statusOf({ resources: [resource('web', [{}])] }), 60_000)).toHaveLength(
+    failed ? 1 : 0,
+  );
+});
+
 const event = (name: TypedEvent['event'], atMs: number, fields: object) =>
   ({ event: name, atMs, fields, level: 'info', message: '' }) as unknown as TypedEvent;
 
