@@ -4,6 +4,7 @@ import { HoldfastError, quoteForShell } from '@holdfast/model';
 const RESOURCE_ACTIONS = {
   start: { label: 'Start', isHard: false },
   stop: { label: 'Stop', isHard: true },
+  restart: { label: 'Restart', isHard: true },
   move: { label: 'Move', isHard: false },
   clear: { label: 'Clear move', isHard: false },
   cleanup: { label: 'Clean up', isHard: false },
@@ -81,7 +82,7 @@ export function parseAction(value: unknown): OperatorAction {
 /** Returns the `name` of a request from the browser. @throws HoldfastError REQUEST_INVALID */
 export function parseName(value: unknown): string {
   const { name } = (value ?? {}) as { readonly name?: unknown };
-  if (!isName(name)) throw new HoldfastError('REQUEST_INVALID', { problem: 'invalid resource name' });
+  if (!isName(name)) throw new HoldfastError('REQUEST_INVALID', { problem: 'invalid name' });
   return name;
 }
 

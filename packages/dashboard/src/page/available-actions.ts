@@ -35,7 +35,12 @@ export function availableActions(
   const runs = parts.some(({ copies }) => Object.keys(copies).length > 0);
   return [
     { about, name, kind: isStopped ? 'start' : 'stop' },
-    ...(runs && !isStopped ? [{ about, name, kind: 'move' } as const] : []),
+    ...(runs && !isStopped
+      ? ([
+          { about, name, kind: 'restart' },
+          { about, name, kind: 'move' },
+        ] as const)
+      : []),
     { about, name, kind: 'cleanup' },
     { about, name, kind: parts.every(({ maintenance }) => maintenance) ? 'ready' : 'maintenance' },
     { about, name, kind: 'clear' },

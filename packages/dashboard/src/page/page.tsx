@@ -63,7 +63,7 @@ function Dashboard({ cluster, state }: PageProps) {
       </header>
       <main>
         <HealthBanner state={state} cluster={cluster} />
-        {view && <FencingAlarm view={view} onChoose={setSubject} />}
+        {view && <FencingAlarm cluster={cluster} view={view} onChoose={setSubject} />}
         <div hidden={tab !== 'Overview'}>
           <Overview state={state} onChoose={setSubject} />
         </div>
@@ -88,7 +88,7 @@ function Overview({
     <div class={freshness === 'lost' || freshness === 'old' ? 'columns stale' : 'columns'}>
       <Matrix view={view} onChoose={onChoose} />
       <aside>
-        <Problems view={view} onChoose={onChoose} />
+        <Problems cluster={cluster} view={view} onChoose={onChoose} />
         {view.tickets && <Tickets tickets={view.tickets} />}
         <Timeline timeline={timeline} onChoose={onChoose} />
         {stories && <RecentHistory stories={stories} />}

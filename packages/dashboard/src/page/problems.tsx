@@ -1,7 +1,9 @@
 import { actionLabel } from '../actions/operator-action.ts';
 import type { ClusterView, IncidentView, ProblemView } from '../view/cluster-view.ts';
+import { Acknowledgement } from './acknowledgement.tsx';
 import type { Subject } from './available-actions.ts';
 import { Command } from './command.tsx';
+import type { LiveCluster } from './live-cluster.ts';
 import { useShortened } from './shortened.tsx';
 import { plainText, When } from './time.tsx';
 
@@ -9,23 +11,24 @@ const LEVELS = { critical: 'Critical', warning: 'Warning', note: 'Note' } as con
 
 export interface ProblemsProps {
   readonly view: ClusterView;
+  readonly cluster: LiveCluster;
   /** Called when the user selects a suggested action, before it is run. */
   readonly onChoose: (subject: Subject) => void;
 }
 
 /** Shows failed fencing and failed fence devices, which keep the cluster from recovering anything else. */
-export function FencingAlarm({ view: { fencing }, onChoose }: ProblemsProps) {
+export function FencingAlarm({ view: { fencing }, ...handlers }: ProblemsProps) {
   if (fencing.failures.length === 0) return null;
   return (
     <section class={`alarm ${fencing.level}`} aria-label="Fencing failures">
       <h2 aria-live="assertive">{fencing.text}</h2>
-      <ProblemList problems={fencing.failures} limit={2} onChoose={onChoose} />
+      <ProblemList problems={fencing.failures} limit={2} {...handlers} />
     </section>
   );
 }
 
 /** Lists the open incidents, and then the problems that are not part of one. */
-export function Problems({ view, onChoose }: ProblemsProps) {
+export function Problems({ view, ...handlers }: ProblemsProps) {
   const incidents = view.incidents.filter(({ reportedBy }) => !reportedBy);
   const problems = view.problems.filter(({ reportedBy }) => !reportedBy);
   const none = view.quorate ? 'None.' : 'None known to this node.';
@@ -35,24 +38,24 @@ export function Problems({ view, onChoose }: ProblemsProps) {
         <h2>Open incidents</h2>
         {view.incidents.length === 0 && <p class="quiet">{none}</p>}
         {incidents.length < view.incidents.length && <p class="quiet">Failed fencing is shown at the top.</p>}
-        <ProblemList problems={incidents} limit={4} onChoose={onChoose} />
+        <ProblemList problems={incidents} limit={4} {...handlers} />
       </section>
       {problems.length > 0 && (
         <section aria-label="Problems">
           <h2>{view.incidents.length > 0 ? 'Other problems' : 'Problems'}</h2>
-          <ProblemList problems={problems} limit={3} onChoose={onChoose} />
+          <ProblemList problems={problems} limit={3} {...handlers} />
         </section>
       )}
     </div>
   );
 }
 
-interface ListProps extends Pick<ProblemsProps, 'onChoose'> {
+interface ListProps extends Omit<ProblemsProps, 'view'> {
   readonly problems: readonly (ProblemView | IncidentView)[];
   readonly limit: number;
 }
 
-function ProblemList({ problems, limit, onChoose }: ListProps) {
+function ProblemList({ problems, limit, ...handlers }: ListProps) {
   const [shown, more] = useShortened(problems, limit);
   return (
     <>
@@ -61,7 +64,7 @@ function ProblemList({ problems, limit, onChoose }: ListProps) {
           <ProblemLine
             key={'id' in problem ? problem.id : problem.level + problem.text}
             problem={problem}
-            onChoose={onChoose}
+            {...handlers}
           />
         ))}
       </ul>
@@ -73,7 +76,8 @@ function ProblemList({ problems, limit, onChoose }: ListProps) {
 function ProblemLine({
   problem,
   onChoose,
-}: Pick<ProblemsProps, 'onChoose'> & { readonly problem: ProblemView | IncidentView }) {
+  cluster,
+}: Omit<ProblemsProps, 'view'> & { readonly problem: ProblemView | IncidentView }) {
   const { level, text, sinceMs, atMs, cause, help, deed: action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
@@ -98,6 +102,7 @@ function ProblemLine({
           )}
         </Command>
       )}
+      {'id' in problem && <Acknowledgement incident={problem} cluster={cluster} />}
     </li>
   );
 }

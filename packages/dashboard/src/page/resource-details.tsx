@@ -17,7 +17,7 @@ export interface ResourceSectionsProps {
   readonly onChoose: (subject: Subject) => void;
 }
 
-/** Shows why a resource runs where it does, its constraints, its operations and its recent output. */
+/** Shows why a resource runs where it does, its constraints, parameters, operations and its recent output. */
 export function ResourceSections({ name, view, cluster, onChoose }: ResourceSectionsProps) {
   const version = JSON.stringify([
     partsOf(name, view),
@@ -66,6 +66,7 @@ export function ResourceSections({ name, view, cluster, onChoose }: ResourceSect
               </details>
             )}
           </section>
+          <Parameters name={name} parameters={details.parameters} />
           <Operations name={name} operations={details.operations} />
           <Results results={details.results} />
         </>
@@ -90,6 +91,30 @@ function useResponse<T extends object>(request: () => Promise<T>, version: strin
     };
   }, [version]);
   return response ?? 'Loading …';
+}
+
+function Parameters({ name, parameters }: Pick<ResourceDetails, 'parameters'> & { readonly name: string }) {
+  const [shown, more] = useShortened(parameters ?? [], 8);
+  return (
+    <section aria-label="Parameters">
+      <h3>Parameters</h3>
+      {parameters === null && <p class="quiet">Hidden, because it is unknown which of them are private.</p>}
+      {parameters?.length === 0 && <p class="quiet">None are configured.</p>}
+      <dl class="parameters">
+        {shown.map(({ resource, name: parameter, value, isConditional }, at) => [
+          <dt key={at}>
+            {resource !== name && <span class="quiet">{resource} </span>}
+            {parameter}
+          </dt>,
+          <dd key={`${at} value`}>
+            <code>{value}</code>
+            {isConditional && <span class="quiet"> where its rule applies</span>}
+          </dd>,
+        ])}
+      </dl>
+      {more}
+    </section>
+  );
 }
 
 function Operations({ name, operations }: Pick<ResourceDetails, 'operations'> & { readonly name: string }) {

@@ -1,10 +1,12 @@
 import { useState } from 'preact/hooks';
 import type { PeriodView, Span, TimelineView } from '../view/cluster-view.ts';
+import { Acknowledged } from './acknowledgement.tsx';
 import type { Subject } from './available-actions.ts';
 import { useShortened } from './shortened.tsx';
 import { clockText, plainText, spanText } from './time.tsx';
 
 const PERIODS = {
+  hour: { label: '1 hour', axis: ['1 h ago', '30 min', 'now'] },
   day: { label: '24 hours', axis: ['24 h ago', '12 h', 'now'] },
   week: { label: '7 days', axis: ['7 days ago', '', 'now'] },
 } as const;
@@ -14,7 +16,7 @@ export interface TimelineProps {
   readonly onChoose: (subject: Subject) => void;
 }
 
-/** Shows the incidents and the downtime of each resource in the last day or week. */
+/** Shows the incidents and the downtime of each resource in the last hour, day or week. */
 export function Timeline({ timeline, onChoose }: TimelineProps) {
   const [chosen, choose] = useState<keyof typeof PERIODS>('day');
   return (
@@ -22,7 +24,7 @@ export function Timeline({ timeline, onChoose }: TimelineProps) {
       <div class="heading">
         <h2>Timeline</h2>
         <span class="joined">
-          {(['day', 'week'] as const).map((each) => (
+          {(['hour', 'day', 'week'] as const).map((each) => (
             <button
               type="button"
               class="small"
@@ -99,6 +101,7 @@ function Period({ period, axis, onChoose }: PeriodProps) {
                   {periodText(each)} <span>{each.id}</span>
                 </p>
                 {plainText(each.text)}
+                {each.acknowledged && <Acknowledged {...each.acknowledged} />}
               </li>
             ))}
           </ul>

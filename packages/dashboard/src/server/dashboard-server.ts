@@ -112,6 +112,10 @@ export class DashboardServer {
         );
       case 'POST /api/deed':
         return respond((connection, body) => this.#run(connection, actionArguments(parseAction(body))));
+      case 'POST /api/acknowledge':
+        return respond((connection, body) =>
+          this.#run(connection, ['alert', 'acknowledge', parseName(body)]),
+        );
       case 'POST /api/resource/why':
         return respond((connection, body) => this.#run(connection, ['resource', 'why', parseName(body)]));
       case 'POST /api/resource/details':

@@ -8,7 +8,8 @@ import {
 import type { TimelineView } from '../view/cluster-view.ts';
 import { viewPeriod } from '../view/view-history.ts';
 
-const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 /** Minimum intervals between reads of the whole week, after a complete and after an incomplete response. */
 const REREAD_MS = 3_600_000;
@@ -45,6 +46,7 @@ export class HistoryCache {
     const events = [...this.#events.values()].sort((one, other) => one.atMs - other.atMs);
     const last = (spanMs: number) => viewPeriod(events, status, { sinceMs: nowMs - spanMs, untilMs: nowMs });
     return {
+      hour: last(HOUR_MS),
       day: last(DAY_MS),
       week: last(WEEK_MS),
       coverage: this.#day === this.#week ? this.#day : 'partial',

@@ -1,16 +1,23 @@
 import { type ControlClient, eventText, type HistoryEvent } from '@holdfast/client';
-import { printObject, showObjects } from '@holdfast/formats';
+import { printObject, privateParameterNames, showObjects } from '@holdfast/formats';
 import {
+  agentsIn,
   type Configuration,
   primitivesOf,
   resourceIdOf,
   resourceParts,
   revisionedConfigurationFromJson,
   secretsToSearchFor,
+  secretTest,
   textRedactor,
   withoutSecrets,
 } from '@holdfast/model';
-import type { ConfiguredOperation, OperationResult, ResourceDetails } from '../view/resource-details.ts';
+import type {
+  ConfiguredOperation,
+  ConfiguredParameter,
+  OperationResult,
+  ResourceDetails,
+} from '../view/resource-details.ts';
 import { constraintLinks } from './constraint-links.ts';
 
 const DAY_MS = 86_400_000;
@@ -18,7 +25,7 @@ const MAX_RESULTS = 20;
 /** The most resources that a history query names. A larger group is filtered here instead. */
 const MAX_WORDS = 50;
 
-/** Reads the constraints, operations and recent results of a resource. It also works without quorum. */
+/** Reads the constraints, parameters, operations and recent results of a resource. It also works without quorum. */
 export async function resourceDetails(client: ControlClient, id: string): Promise<ResourceDetails> {
   const [json, status] = await Promise.all([client.localConfiguration(), client.status()]);
   const whole = revisionedConfigurationFromJson(json).configuration;
@@ -34,9 +41,38 @@ export async function resourceDetails(client: ControlClient, id: string): Promis
     constraints: showObjects(configuration)
       .filter((each) => each.statement.kind === 'constraint' && sources.has(each.id))
       .map((each) => printObject(each)),
+    parameters: await readParameters(client, whole, new Set([id, ...ids])),
     operations: operationsOf(configuration, ids),
     results: await readResults(client, ids, whole),
   };
+}
+
+async function readParameters(
+  client: ControlClient,
+  configuration: Configuration,
+  ids: ReadonlySet<string>,
+): Promise<ConfiguredParameter[] | null> {
+  const parts = configuration.resources.flatMap(resourceParts).filter(({ id }) => ids.has(id));
+  const report = await client.describeAgents(agentsIn([configuration])).catch(() => undefined);
+  if (report === undefined) return null;
+  const isSecret = secretTest([...privateParameterNames(report.descriptions ?? [])]);
+  return parts.flatMap((part) => {
+    const template = configuration.templates.find(({ id }) => 'template' in part && id === part.template);
+    const [own = [], inherited = []] = [part.params, template?.params ?? []].map((blocks) =>
+      withoutSecrets(blocks, isSecret).flatMap(({ idRef, rules, pairs }) =>
+        (idRef === undefined ? pairs : [{ name: '$id-ref', value: idRef }]).map((pair) => ({
+          resource: part.id,
+          name: pair.name ?? '$id-ref',
+          value: 'idRef' in pair ? `@${pair.idRef}` : (pair.value ?? ''),
+          isConditional: rules.length > 0,
+        })),
+      ),
+    );
+    return [
+      ...own,
+      ...inherited.filter(({ name }) => !own.some((each) => each.name === name && !each.isConditional)),
+    ];
+  });
 }
 
 function operationsOf(

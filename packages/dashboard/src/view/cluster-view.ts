@@ -52,6 +52,7 @@ export interface ProblemView {
 export interface IncidentView extends ProblemView {
   /** The id to pass to `holdfast history incident`. */
   readonly id: string;
+  readonly acknowledged?: { readonly by: string; readonly atMs: number };
 }
 
 export interface MemberView {
@@ -115,8 +116,9 @@ export interface StoryView {
   readonly repeats?: number;
 }
 
-/** The incidents and outages of the last day and week. */
+/** The incidents and outages of the last hour, day and week. */
 export interface TimelineView {
+  readonly hour: PeriodView;
   readonly day: PeriodView;
   readonly week: PeriodView;
   /** `partial`: some events are missing. `unavailable`: the history cannot be read, so nothing is known. */
@@ -132,7 +134,7 @@ export interface Span {
 export interface PeriodView extends Span {
   /** Oldest first. */
   readonly incidents: readonly (Span &
-    Pick<IncidentView, 'id' | 'level' | 'text'> & { readonly open: boolean })[];
+    Pick<IncidentView, 'id' | 'level' | 'text' | 'acknowledged'> & { readonly open: boolean })[];
   /** Longest first. */
   readonly downtime: readonly {
     readonly resource: string;

@@ -3,6 +3,8 @@ export interface ResourceDetails {
   readonly links: readonly ConstraintLink[];
   /** The constraints in crm syntax. */
   readonly constraints: readonly string[];
+  /** With secrets hidden; null if the agents cannot be asked which of their parameters are private. */
+  readonly parameters: readonly ConfiguredParameter[] | null;
   readonly operations: readonly ConfiguredOperation[];
   /** The latest results, newest first; null if the history cannot be read. */
   readonly results: readonly OperationResult[] | null;
@@ -16,6 +18,14 @@ export interface ConstraintLink {
   readonly labels: readonly string[];
   /** The constraints and groups from which the edge results. */
   readonly sources: readonly string[];
+}
+
+export interface ConfiguredParameter {
+  readonly resource: string;
+  readonly name: string;
+  readonly value: string;
+  /** Whether a rule decides where or when the value applies. */
+  readonly isConditional: boolean;
 }
 
 export interface ConfiguredOperation {

@@ -22,13 +22,14 @@ export function viewPeriod(
   period: Span,
 ): PeriodView {
   const incidents = incidentsIn(events, status?.incidents)
-    .map(({ id, severity, summary, sinceMs, resolvedMs }) => ({
+    .map(({ id, severity, summary, sinceMs, resolvedMs, acknowledged }) => ({
       id,
       level: severity,
       text: summary,
       sinceMs,
       untilMs: resolvedMs ?? period.untilMs,
       open: resolvedMs === undefined,
+      ...(acknowledged && { acknowledged }),
     }))
     .filter(({ untilMs }) => untilMs > period.sinceMs);
   const downtime = downtimeOf(events, status, period).map(({ resource, totalMs, outages }) => ({

@@ -43,8 +43,9 @@ export function viewProblems(problems: readonly Problem[], status: StatusReport)
 export function viewIncidents({ incidents = [] }: StatusReport): IncidentView[] {
   return incidents
     .toSorted((one, other) => Number(other.severity === 'critical') - Number(one.severity === 'critical'))
-    .map(({ id, code, severity, summary, cause, help, sinceMs, nodes, resources }) => ({
+    .map(({ id, code, severity, summary, cause, help, sinceMs, nodes, resources, acknowledged }) => ({
       id,
+      ...(acknowledged && { acknowledged }),
       level: severity,
       text: summary,
       sinceMs,
