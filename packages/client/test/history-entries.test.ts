@@ -314,3 +314,53 @@ test('the repair of a database is listed, although it happens during a transitio
   ]);
   expect(stories.flatMap(({ causes }) => causes).join()).toContain('moved the old data');
 });
+
+test.each([
+  [{ action: 'member n2 moved to 10.0.0.2:7000' }, 500],
+  [{ action: 'member n2 moved to 10.0.0.2:7000' }, 8000],
+  [{ action: 'cleanup of all resources on all nodes' }, 500],
+  [{ action: 'configure', version: 3 }, 500],
+])(
+  'the moves of a daemon that shuts down are not attributed to the command %j, %i ms before',
+  (audit, atMs) => {
+    const stories = storiesOf([
+      event(0, 'audit', { index: 1, who: 'ann', host: 'n1', reason: 'command', atMs: 0, ...audit }),
+      event(atMs, 'transition', {
+        transition: '1.1',
+        actions: 2,
+        causes: ['n2 goes'],
+        causeTypes: ['membership'],
+        steps: [],
+      }),
+      done(atMs + 100, 'stop', 'n2'),
+      done(atMs + 200, 'start', 'n1'),
+      ends(atMs + 201, '1.1'),
+    ]);
+    expect(stories).toMatchObject([
+      { effects: [] },
+      { causes: ['n2 goes'], effects: [expect.stringContaining('web')] },
+    ]);
+  },
+);
+
+test('the type of a cause decides, whatever its text', () => {
+  const stories = storiesOf([
+    event(0, 'audit', {
+      index: 1,
+      version: 3,
+      who: 'ann',
+      host: 'n1',
+      action: 'configure',
+      reason: 'x',
+      atMs: 0,
+    }),
+    event(5000, 'transition', {
+      transition: '1.1',
+      actions: 1,
+      causes: ['the recheck timer expired'],
+      causeTypes: ['configuration'],
+      steps: [],
+    }),
+  ]);
+  expect(stories).toHaveLength(1);
+});

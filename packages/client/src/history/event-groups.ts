@@ -1,5 +1,5 @@
 import { resourceIdOf } from '@holdfast/model';
-import type { EventFields, HistoryEvent } from '@holdfast/protocol';
+import type { CauseType, EventFields, HistoryEvent } from '@holdfast/protocol';
 import {
   CLUSTER_EVENTS,
   isFault,
@@ -26,11 +26,8 @@ const MAX_TRANSITION_MS = 20 * 60_000;
 /** Maximum number of entries that wait for a transition. The limit keeps the grouping linear. */
 const MAX_WAITING = 50;
 
-/* The history stores the causes of a transition and the actions of audit records only as text. */
-const CONFIGURATION_CAUSE = /^the configuration changed|^node attribute /;
-const TIMER_CAUSE = /^retrying a resource |^the recheck timer /;
-const OPERATION_CAUSE = /^\S+_\d+( on \S+)?: | reported a state change$/;
-const MEMBERSHIP_ACTION = /^(stop-all$|fence |fenced |confirm-fenced |member )/;
+/** The audit actions that change which nodes are in the cluster. A change of address does not. */
+const MEMBERSHIP_ACTION = /^(stop-all$|fence |fenced |confirm-fenced |member \S+ (joined|removed)$)/;
 
 /** The events of one entry. */
 interface Group {
@@ -129,7 +126,9 @@ class EventGrouper {
     const current = isRestart ? undefined : (ofLoss ?? this.#active(this.#newest.get('membership')));
     const group = current ?? this.#create('membership');
     if (name === 'quorum-lost') this.#withoutQuorum.set(from, group);
-    this.#addTrigger(group, event);
+    // An outage is reported after its recovery, so it causes no transition.
+    if (name === 'cluster-outage') this.#add(group, event);
+    else this.#addTrigger(group, event);
   }
 
   #takeAudit(event: HistoryEvent, fields: EventFields['audit']): void {
@@ -209,7 +208,9 @@ class EventGrouper {
     return this.#owners.get(id) ?? (main && { main, all: new Set([main]) });
   }
 
-  #begin(event: HistoryEvent, { transition, causes, steps }: EventFields['transition']): void {
+  #begin(event: HistoryEvent, fields: EventFields['transition']): void {
+    const { transition, steps } = fields;
+    const causes = fields.causeTypes ?? fields.causes.map(legacyCauseType);
     const triggers = this.#claimTriggers(causes);
     const main = this.#mainOwner(triggers, causes);
     const all = new Set([...triggers.map(([group]) => group), main]);
@@ -232,14 +233,14 @@ class EventGrouper {
   }
 
   /** Returns the waiting entries that match the causes of a new transition. They no longer wait. */
-  #claimTriggers(causes: readonly string[]): [Group, HistoryEvent][] {
+  #claimTriggers(causes: readonly CauseType[]): [Group, HistoryEvent][] {
     const isBusy = this.#running.size > 0 || this.#nowMs - this.#endedMs <= IDLE_GAP_MS;
     const claimed: [Group, HistoryEvent][] = [];
     for (const [group, trigger] of this.#waiting) {
       // An event waits longer if the transition that was running at the time has held it up.
       const isHeldUp = isBusy && trigger.atMs >= this.#beganMs;
       const isExpired = this.#nowMs - trigger.atMs > (isHeldUp ? MAX_TRANSITION_MS : TRIGGER_GAP_MS);
-      const isCause = !isExpired && causes.some((cause) => mayCause(trigger, cause));
+      const isCause = !isExpired && causes.some((cause) => mayCause(group, trigger, cause));
       if (isCause) claimed.push([group, trigger]);
       if (isCause || isExpired) this.#waiting.delete(group);
     }
@@ -247,12 +248,15 @@ class EventGrouper {
   }
 
   /** Chooses the entry for the actions that no other entry accounts for. A command comes last, as it names its own. */
-  #mainOwner(triggers: readonly [Group, HistoryEvent][], causes: readonly string[]): Group {
+  #mainOwner(triggers: readonly [Group, HistoryEvent][], causes: readonly CauseType[]): Group {
     const automatic =
       triggers.findLast(([group]) => group.kind === 'membership') ??
       triggers.findLast(([, trigger]) => isFault(trigger));
     if (automatic) return automatic[0];
-    if (causes.some((cause) => TIMER_CAUSE.test(cause))) return this.#create('timer');
+    if (causes.includes('timer')) return this.#create('timer');
+    // A daemon that shuts down logs nothing before the transition that moves its resources.
+    if (causes.includes('membership'))
+      return this.#active(this.#newest.get('membership')) ?? this.#create('membership');
     return (
       triggers.at(-1)?.[0] ??
       this.#active(this.#previous) ??
@@ -319,10 +323,21 @@ class EventGrouper {
 }
 
 /** Returns whether an event can be what a transition gives as one of its causes. */
-function mayCause(trigger: HistoryEvent, cause: string): boolean {
+function mayCause(group: Group, trigger: HistoryEvent, cause: CauseType): boolean {
   const isChange = trigger.event === 'audit' && trigger.fields.version !== undefined;
-  if (CONFIGURATION_CAUSE.test(cause)) return isChange;
-  if (isChange || TIMER_CAUSE.test(cause)) return false;
-  const isAboutResource = typeof trigger.fields.resource === 'string';
-  return isAboutResource || !OPERATION_CAUSE.test(cause);
+  if (cause === 'attribute')
+    return trigger.fields.action === 'attribute' || (!isChange && group.kind !== 'request');
+  if (cause === 'configuration') return isChange;
+  if (isChange || cause === 'timer') return false;
+  if (typeof trigger.fields.resource === 'string') return true;
+  return cause === 'request' || (cause !== 'operation' && group.kind !== 'request');
+}
+
+/** COMPATIBILITY: the events of 0.10.0 and earlier have only the texts of their causes. */
+function legacyCauseType(text: string): CauseType {
+  if (/^the configuration changed|^node attribute /.test(text)) return 'configuration';
+  if (/^retrying a resource |^the recheck timer /.test(text)) return 'timer';
+  if (/^\S+_\d+( on \S+)?: | reported a state change$/.test(text)) return 'operation';
+  // Any waiting event may have caused it, as is the case for a request.
+  return 'request';
 }
