@@ -126,6 +126,16 @@ describe.skipIf(reason !== undefined)(
       await dialog.waitFor({ state: 'detached' });
     });
 
+    it('previews a restart and then executes it', SLOW, async () => {
+      await page.locator('.matrix').getByRole('button', { name: 'visitors', exact: true }).click();
+      const dialog = page.getByRole('dialog');
+      await dialog.getByRole('button', { name: 'Restart', exact: true }).click();
+      await dialog.getByRole('button', { name: 'Restart visitors', exact: true }).click();
+      await dialog.getByText('visitors is running', { exact: true }).waitFor();
+      await page.keyboard.press('Escape');
+      await dialog.waitFor({ state: 'detached' });
+    });
+
     it('filters the matrix, and opens the panel of a resource from the keyboard', SLOW, async () => {
       const matrix = page.getByRole('region', { name: 'Resources' });
       const names = () => matrix.locator('button.name').allTextContents();
@@ -139,6 +149,9 @@ describe.skipIf(reason !== undefined)(
         .getByText(/visitors is running on n\d/)
         .waitFor();
       await section('Operations').getByText('interval=5s timeout=10s').waitFor();
+      await section('Parameters')
+        .getByText(/visitors\.ts/)
+        .waitFor();
       await section('Recent results').getByText(/start/).first().waitFor();
       await section('Constraints')
         .getByRole('button', { name: /runs with, starts after site/ })
@@ -178,6 +191,9 @@ describe.skipIf(reason !== undefined)(
       await page.getByRole('button', { name: 'Apply this change' }).click();
       await page.getByRole('alert').getByText('was modified concurrently').waitFor();
       await page.getByRole('button', { name: 'Overview' }).click();
+      await page.locator('.matrix').getByRole('button', { name: 'spare', exact: true }).click();
+      await page.getByRole('region', { name: 'Parameters' }).getByText('API_TOKEN=******').waitFor();
+      await page.keyboard.press('Escape');
     });
 
     it(
@@ -203,6 +219,9 @@ describe.skipIf(reason !== undefined)(
       await until('the fencing of n3', STEP_MS, async () =>
         (await statusOfN2()).nodes.some(({ name, state }) => name === 'n3' && state === 'fenced'),
       );
+      const incidents = page.getByRole('region', { name: 'Open incidents' });
+      await incidents.getByRole('button', { name: 'Acknowledge' }).first().click();
+      await incidents.getByText(/^Acknowledged by \S+.*@n2 at /).waitFor();
       cluster.supervisor.start(cluster.record.members[2]!);
     });
 

@@ -9,11 +9,13 @@ export const INCIDENT_CONDITIONS = [
   'NO_REDUNDANCY',
   'LINK_DOWN',
   'MAINTENANCE_LEFT_ON',
-  'CLUSTER_OUTAGE',
 ] as const;
 
-/** The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, or the code of a lasting status warning. */
-export type IncidentCode = (typeof INCIDENT_CONDITIONS)[number] | WarningCode;
+/**
+ * The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, the code of a lasting status warning, or
+ * `CLUSTER_OUTAGE`, which is reported after its end.
+ */
+export type IncidentCode = (typeof INCIDENT_CONDITIONS)[number] | WarningCode | 'CLUSTER_OUTAGE';
 
 /** A problem that needs an operator's attention, from its start until it is over. */
 export interface Incident {

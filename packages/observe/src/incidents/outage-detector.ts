@@ -61,7 +61,7 @@ export class OutageDetector {
   observe(status: StatusReport, self: string, wallMs: number): ClusterOutage | 'none' | 'unknown' {
     const { incarnations, resources } = this.#before;
     const nodes = status.nodes.filter(({ name }) => Object.hasOwn(incarnations, name));
-    const expected = status.resources.filter(({ id }) => resources.includes(id));
+    const expected = status.resources.filter(({ id, disabled }) => !disabled && resources.includes(id));
     // A node that returns to a working cluster has a record from before changes that it has missed.
     const isLate =
       this.#isFirstStatus && status.leader !== self && expected.some((each) => each.nodes.length > 0);

@@ -43,11 +43,11 @@ export class OutageWatch {
     this.#detector = before && new OutageDetector(before, bootId, wallMs());
   }
 
-  /** An outage that has yet to be reported keeps its record. */
+  /** A node that has not reached the cluster since an unclean end keeps its record. */
   stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
-    if (this.#detector === undefined) this.#store(undefined);
+    if (this.#status !== undefined) this.#store(undefined);
     return this.#writes;
   }
 
@@ -60,10 +60,10 @@ export class OutageWatch {
   onStatus(status: StatusReport): void {
     if (!status.quorate || this.#isStopped) return;
     const { self, wallMs, onOutage } = this.#options;
+    this.#status = status;
     const outage = this.#detector?.observe(status, self, wallMs()) ?? 'none';
     if (outage === 'unknown') return;
     this.#detector = undefined;
-    this.#status = status;
     this.#timer ??= setTimeout(() => this.#renew(), WRITE_DELAY_MS);
     if (outage !== 'none') onOutage(outage);
   }
