@@ -19,6 +19,16 @@ export interface PlannedStep {
   readonly node: string;
 }
 
+/** The kind of event that calls for a transition. `request`: an operator's command that changes no configuration. */
+export type CauseType =
+  | 'configuration'
+  | 'request'
+  | 'attribute'
+  | 'timer'
+  | 'operation'
+  | 'membership'
+  | 'other';
+
 /**
  * The fields of each cluster event, by event name. The history and alerts are built from these events, so code that
  * logs one must supply its fields. Each comment starts with the event's source: all nodes, the leader, or the local
@@ -50,6 +60,8 @@ export interface EventFields {
     readonly actions: number;
     /** The events that triggered the transition, oldest first. */
     readonly causes: readonly string[];
+    /** The type of each of `causes`; absent before version 0.11.0. */
+    readonly causeTypes?: readonly CauseType[];
     /** The first actions of the transition, excluding notifications and bookkeeping. */
     readonly steps: readonly PlannedStep[];
   };
@@ -173,8 +185,12 @@ export interface EventFields {
   'drill-ended': { readonly [Name in keyof DrillReport]: DrillReport[Name] };
   /** Leader, or a node without quorum: an incident was opened. */
   'incident-opened': { readonly incident: Incident };
-  /** Leader: an incident is over. */
+  /** Local node: an operator has acknowledged an incident. */
+  'incident-acknowledged': { readonly incident: Incident };
+  /** Leader, or the node on which an acknowledgement closed it: an incident is over. */
   'incident-resolved': { readonly incident: Incident };
+  /** Leader: all nodes were down, and the cluster has recovered. `id` is that of the incident. */
+  'cluster-outage': { readonly id: string };
   /** Leader: resources that were down run again, or are no longer expected to. */
   'outages-ended': { readonly outages: readonly Outage[] };
   /** Local node: this node has been fenced but is still running. */
@@ -229,7 +245,9 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'running-twice': true,
   'drill-ended': true,
   'incident-opened': true,
+  'incident-acknowledged': true,
   'incident-resolved': true,
+  'cluster-outage': true,
   'outages-ended': true,
   'fenced-alive': true,
 };

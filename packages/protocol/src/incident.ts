@@ -12,8 +12,11 @@ export const INCIDENT_CONDITIONS = [
   'MAINTENANCE_LEFT_ON',
 ] as const;
 
-/** The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, or the code of a lasting status warning. */
-export type IncidentCode = (typeof INCIDENT_CONDITIONS)[number] | WarningCode;
+/**
+ * The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, the code of a lasting status warning, or
+ * `CLUSTER_OUTAGE`, which is reported after its end.
+ */
+export type IncidentCode = (typeof INCIDENT_CONDITIONS)[number] | WarningCode | 'CLUSTER_OUTAGE';
 
 /** A problem that needs an operator's attention, from its start until it is over. */
 export interface Incident {
@@ -37,6 +40,14 @@ export interface Incident {
   readonly sinceMs: number;
   /** When the problem ended, in epoch milliseconds; absent while the incident is open. */
   readonly resolvedMs?: number;
+  /** Who first took note of the incident, as `USER@NODE`, and when, in epoch milliseconds. */
+  readonly acknowledged?: { readonly by: string; readonly atMs: number };
+}
+
+/** A request to acknowledge an incident. */
+export interface AcknowledgeRequest {
+  /** The id of an open incident. */
+  readonly id: string;
 }
 
 /** A period in which a resource did not run as configured. Both times are epoch milliseconds. */

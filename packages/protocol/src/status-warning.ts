@@ -78,6 +78,15 @@ export interface StatusWarning {
   readonly advice?: string;
   /** The command with which `text` ends. */
   readonly remedy?: Remedy;
+  /** Tells this warning from others of its code, if its subjects do not. It does not change with the text. */
+  readonly key?: string;
+  /** Set if the warning only records a past event: its time in epoch milliseconds. An acknowledgement removes it. */
+  readonly atMs?: number;
+}
+
+/** Identifies a warning across status reports. The nodes of one about a resource change as its instances move. */
+export function warningKey({ code, key, nodes, resources }: StatusWarning): string {
+  return [code, ...(key !== undefined ? [key] : resources.length > 0 ? resources : nodes)].join(' ');
 }
 
 /** A command that resolves a problem or shows its details. */

@@ -8,6 +8,7 @@ import {
   type StatusReport,
   type StatusWarning,
   type WarningCode,
+  warningKey,
   warningsOf,
 } from '@holdfast/protocol';
 import { assess } from '../assess.ts';
@@ -373,15 +374,13 @@ function warningConditions(
   const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
   if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
   const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
-  // The nodes of a warning about a resource change when its instances start or stop.
-  const subjects = code === 'EARLY_WARNING' ? [warning.text] : resources.length > 0 ? resources : nodes;
   const isExplained =
     (resources.length > 0 && status.nodes.some(isUnfenced)) ||
     (wait === 'warning' && (isAboutAbsent || resources.some((id) => affected.has(id))));
   return [
     {
       ...subjectless(code, isExplained ? 'never' : wait, [warningProblem(warning)]),
-      key: [code, ...subjects].join(' '),
+      key: warningKey(warning),
       severity: level === 'critical' ? 'critical' : 'warning',
       nodes,
       resources,

@@ -140,7 +140,7 @@ export class Leadership {
       losses: this.#losses,
       degradedSince: new DegradedTracker(earlier),
     };
-    const replan = (reason: string) => schedule.invalidateAndRetry(reason);
+    const replan = (reason: string) => schedule.invalidateAndRetry(reason, 'request');
     this.drains = new DrainCoordinator(context, { leader: this.view, forecast, replan });
     this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
@@ -233,14 +233,17 @@ export class Leadership {
       this.schedule.invalidateAndRetry(`${from} reported its state`);
     } else if (report.unsolicited) {
       const declared = report.histories.flatMap((each) => declaredFailureIn(each, from) ?? []);
-      this.schedule.invalidateAndRetry(declared[0] ?? `${from} reported a state change`);
+      this.schedule.invalidateAndRetry(
+        declared[0] ?? `${from} reported a state change`,
+        declared[0] ? 'request' : 'operation',
+      );
     } else if (isLate && report.histories.length + report.removed.length > 0)
       this.schedule.invalidate(`${from} finished an operation outside the current transition`);
     else if (attributesChanged) {
       // Attributes often arrive with a result, e.g. promotion scores or a failure's fail count. Those must not reset
       // the backoff.
       const cause = `attributes of ${from} changed`;
-      if (report.results.length === 0) this.schedule.invalidateAndRetry(cause);
+      if (report.results.length === 0) this.schedule.invalidateAndRetry(cause, 'attribute');
       else this.schedule.invalidate(cause);
     }
   }

@@ -2,7 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
-import type { AlertTest, Incident, TypedEvent } from '@holdfast/protocol';
+import {
+  type AlertTest,
+  type Incident,
+  type StatusWarning,
+  statusWarning,
+  type TypedEvent,
+} from '@holdfast/protocol';
 import {
   type AlertEvent,
   type AlertFacts,
@@ -157,8 +163,8 @@ export class AlertDispatcher {
         const send = (each: AlertEvent) => sender.deliver({ ...target, timeoutMs }, [each]);
         // The test incident is resolved at once, so that nothing stays open at the receiver.
         const problem = target.getsIncidents
-          ? ((await send(incidentAlert(incident, seen.self))) ??
-            (await send(incidentAlert({ ...incident, resolvedMs: Date.now() }, seen.self))))
+          ? ((await send(incidentAlert(incident, 'opened', seen.self))) ??
+            (await send(incidentAlert({ ...incident, resolvedMs: Date.now() }, 'resolved', seen.self))))
           : await send(event);
         const tookMs = Math.round(performance.now() - startMs);
         return { alert: target.alert, recipient: shownRecipient(target), problem: problem ?? null, tookMs };
@@ -167,22 +173,24 @@ export class AlertDispatcher {
   }
 
   /** Returns a warning for each recipient to which any node fails to deliver. */
-  warnings(): string[] {
-    const messages = new Map<string, string>();
+  warnings(): StatusWarning[] {
+    const found = new Map<string, StatusWarning>();
     const online = this.#online();
     for (const error of [...this.#deliveryErrors(), ...this.#peers.troubles((name) => online.has(name))]) {
       const { alert, recipient, givenUp, atMs, reason } = error;
       const label = `Alert ${alert}${recipient === null ? '' : ` to ${recipient}`}`;
-      if (atMs === null) messages.set(label, `${label} cannot be delivered and is being retried: ${reason}.`);
-      else if (Date.now() - atMs < SHOWN_MS) {
+      const key = `${label} dropped`;
+      if (atMs === null) {
+        const text = `${label} cannot be delivered and is being retried: ${reason}.`;
+        found.set(label, statusWarning('ALERT_UNDELIVERED', text));
+      } else if (Date.now() - atMs < SHOWN_MS && atMs > (found.get(key)?.atMs ?? 0)) {
         const events = givenUp === 1 ? '1 event was' : `${givenUp} events were`;
-        messages.set(
-          label,
-          `${label}: ${events} dropped as undeliverable, most recently at ${new Date(atMs).toISOString()}: ${reason}.`,
-        );
+        const when = new Date(atMs).toISOString();
+        const text = `${label}: ${events} dropped as undeliverable, most recently at ${when}: ${reason}.`;
+        found.set(key, statusWarning('ALERT_UNDELIVERED', text, { atMs }));
       }
     }
-    return [...messages.values()];
+    return [...found.values()];
   }
 
   stop(): void {
@@ -297,9 +305,12 @@ export class AlertDispatcher {
     return [...this.#queues.values()].flatMap<DeliveryError>(({ queue, target }) => {
       const { givenUp, error } = queue;
       const about = { alert: target.alert, recipient: shownRecipient(target) };
-      if (givenUp && Date.now() - givenUp.atMs < SHOWN_MS)
-        return [{ ...about, givenUp: givenUp.count, atMs: givenUp.atMs, reason: givenUp.reason }];
-      return error === undefined ? [] : [{ ...about, givenUp: 0, atMs: null, reason: error }];
+      return [
+        ...(givenUp && Date.now() - givenUp.atMs < SHOWN_MS
+          ? [{ ...about, givenUp: givenUp.count, atMs: givenUp.atMs, reason: givenUp.reason }]
+          : []),
+        ...(error === undefined ? [] : [{ ...about, givenUp: 0, atMs: null, reason: error }]),
+      ];
     });
   }
 

@@ -36,6 +36,7 @@ function lastEvent({ alert, getsIncidents }: AlertTarget, node: string): AlertEv
   const about = { nodes: [], resources: [], cause: null, help: 'holdfast history' };
   return incidentAlert(
     { id, code: 'ALERT_UNDELIVERED', severity: 'warning', summary: text, sinceMs, ...about },
+    'opened',
     node,
   );
 }

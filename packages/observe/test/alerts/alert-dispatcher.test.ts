@@ -113,7 +113,6 @@ test('a takeover does not redeliver to a notified recipient because another reci
   await vi.advanceTimersByTimeAsync(1_000);
   expect(members.deliveries.filter((each) => each.startsWith('n2')).sort()).toEqual([
     'n2 tells fast: n1 lost',
-    'n2 tells slow: n1 lost',
     'n2 tells slow: n3 lost',
   ]);
 });
@@ -158,11 +157,16 @@ test('a failed delivery is retried immediately when the alert configuration chan
   members.respond = async ({ environment }) => (environment.server === 'old' ? 'no route' : undefined);
   members.event('n2', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(80_000);
-  const warnings = () => members.dispatchers.get('n2')?.warnings();
+  const warnings = () =>
+    members.dispatchers
+      .get('n2')
+      ?.warnings()
+      .map(({ text }) => text);
   expect(warnings()).toEqual([expect.stringContaining('no route')]);
   members.seen = clusterWith('alert a /x attributes server=new to one');
-  expect(warnings()).toEqual([]);
+  expect(warnings()).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(1_000);
+  expect(warnings()).toEqual([]);
   expect(members.counted).toEqual(['a told']);
 });
 
@@ -213,10 +217,10 @@ test('a failed delivery is retried and then abandoned, and every node warns abou
   members.respond = async () => 'connection refused';
   members.event('n1', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(HOURS_MS);
-  expect(members.deliveries).toHaveLength(7);
+  expect(members.deliveries).toHaveLength(93);
   expect(members.counted).toEqual(['a given_up']);
   for (const dispatcher of members.dispatchers.values())
-    expect(dispatcher.warnings()).toEqual([
+    expect(dispatcher.warnings().map(({ text }) => text)).toEqual([
       expect.stringMatching(
         new RegExp(
           '^Alert a to chat\\.example\\.com/\\.\\.\\.: 1 event was dropped as undeliverable, ' +
@@ -235,7 +239,9 @@ test('every node warns about a failing recipient before the event is abandoned',
   members.event('n1', 'member-lost', lost('n3'));
   await vi.advanceTimersByTimeAsync(20_000);
   for (const dispatcher of members.dispatchers.values())
-    expect(dispatcher.warnings()).toEqual([expect.stringContaining('connection refused')]);
+    expect(dispatcher.warnings().map(({ text }) => text)).toEqual([
+      expect.stringContaining('connection refused'),
+    ]);
 });
 
 test('the queue of undelivered events is bounded', async () => {
@@ -307,9 +313,12 @@ test.each([[[]], [['busy@x.example']]])(
     await vi.advanceTimersByTimeAsync(60_000);
     expect(attempts).toEqual(['all: n3', ...deferred.map((address) => `${address}: n3`)]);
     expect(members.counted).toEqual(['a given_up']);
-    expect(members.dispatchers.get('n1')?.warnings()).toEqual([
-      expect.stringMatching(/1 event was dropped as undeliverable.*: refused\.$/),
-    ]);
+    expect(
+      members.dispatchers
+        .get('n1')
+        ?.warnings()
+        .map(({ text }) => text),
+    ).toEqual([expect.stringMatching(/1 event was dropped as undeliverable.*: refused\.$/)]);
   },
 );
 

@@ -1,4 +1,5 @@
 import type { Incident } from '@holdfast/protocol';
+import type { IncidentPhase } from '../alert-event.ts';
 
 /** Input of the built-in alert program: JSON on standard input. */
 export interface AlertMessage {
@@ -22,10 +23,20 @@ export interface AlertMessage {
     readonly fields: Readonly<Record<string, string>>;
     /** For the kind `incident`. Such an event is the only one in its message. */
     readonly incident?: Incident;
+    readonly phase?: IncidentPhase;
   }[];
 }
 
-/** Output of the built-in alert program if a mail server refuses addresses: JSON on standard output. */
+/** Output of the built-in alert program if the receiver has given details of a failure: JSON on standard output. */
+export interface Refusal extends Partial<RefusedAddresses> {
+  /** Whether the receiver refuses this message, and would accept others. */
+  readonly isInvalid?: boolean;
+  /** Whether the receiver would not accept any other message either. */
+  readonly isUnavailable?: boolean;
+  readonly retryAfterMs?: number;
+}
+
+/** The addresses that a mail server has refused. */
 export interface RefusedAddresses {
   /** Addresses refused temporarily (4xx). */
   readonly deferred: readonly string[];
