@@ -12,7 +12,6 @@ import {
   type AuditRecord,
   type ChangeOptions,
   type ClaimReport,
-  type ClusterEvent,
   CONTROL_PATHS,
   type ControlApi,
   type DaemonReport,
@@ -47,7 +46,7 @@ import {
   type VersionReport,
 } from '@holdfast/protocol';
 import type { CallOptions, ControlClientOptions } from './client-options.ts';
-import { readEvents } from './event-stream.ts';
+import { type WatchItem, watchItems } from './event-stream.ts';
 import { split, withQuery } from './route-text.ts';
 import { readBody, socketRequest } from './socket-request.ts';
 import { partsOf } from './staged-change.ts';
@@ -76,10 +75,7 @@ const STORE_TIMEOUT_MS = 10_000;
 const STAGE_ATTEMPTS = 5;
 const STAGE_PAUSE_MS = 500;
 
-/** One item of a watch stream: the full status after a change, or an event. */
-export type WatchItem =
-  | { readonly kind: 'status'; readonly status: StatusReport }
-  | { readonly kind: 'event'; readonly event: ClusterEvent };
+export type { WatchItem };
 
 type Body<K extends ApiRequest['kind']> = Omit<
   Extract<ApiRequest, { kind: K }>,
@@ -431,23 +427,7 @@ export class ControlClient {
     if (incoming.statusCode !== 200) {
       unwrap(await readBody(incoming, MAX_RESPONSE_BYTES, { timeoutMs: this.#timeoutMs, signal }));
     }
-    const onAbort = (): void => void incoming.destroy();
-    signal?.addEventListener('abort', onAbort, { once: true });
-    incoming.socket.setTimeout(15_000, () => incoming.destroy(new Error('the daemon sent nothing for 15 s')));
-    try {
-      for await (const { event, data } of readEvents(incoming)) {
-        if (event === 'status') yield { kind: 'status', status: JSON.parse(data) as StatusReport };
-        else if (event === 'event') yield { kind: 'event', event: JSON.parse(data) as ClusterEvent };
-      }
-    } catch (error) {
-      if (signal?.aborted) return;
-      if (error instanceof HoldfastError) throw error;
-      throw this.#streamEnded(error instanceof Error ? error.message : String(error));
-    } finally {
-      signal?.removeEventListener('abort', onAbort);
-      incoming.destroy();
-    }
-    if (!signal?.aborted) throw this.#streamEnded('the daemon closed the connection');
+    yield* watchItems(incoming, this.socketPath, signal);
   }
 
   /** Uploads one part of a change, with retries. Resending is safe because staging is idempotent. */
@@ -461,10 +441,6 @@ export class ControlClient {
         if (!isTransient || attempt >= STAGE_ATTEMPTS) throw error;
         await setTimeout(STAGE_PAUSE_MS, undefined, options?.signal ? { signal: options.signal } : {});
       }
-  }
-
-  #streamEnded(problem: string): HoldfastError {
-    return new HoldfastError('NOT_CONNECTED', { socket: this.socketPath, problem });
   }
 
   /** Returns the default timeout for the timing of the daemon. Only a request that is overdue pays for the query. */

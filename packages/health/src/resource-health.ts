@@ -37,6 +37,7 @@ const SERVICE_IN = {
   removed: 'off',
 } as const satisfies Record<string, Service>;
 
+/** What a resource is doing. README.md lists the states. */
 export type ResourceState = keyof typeof SERVICE_IN;
 
 /** The assessment of one resource. */

@@ -184,7 +184,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
   return reports;
 }
 
-/** Returns the instances of each primitive that have no node, and that a failure bars from one. Only they have a remedy. */
+/** Returns each primitive's unplaced instances that a failure bars from a node. Only they have a remedy. */
 function barredInstances({ unplaced = {} }: ResourceFacts): ReadonlyMap<string, readonly string[]> {
   const barred = Object.keys(unplaced).filter((id) => unplaced[id]?.remedy);
   return Map.groupBy(barred, (id) => holdingSubject(id).resource);

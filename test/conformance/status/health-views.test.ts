@@ -118,9 +118,9 @@ function balancerSendsClients(status: StatusReport, isPromotable: boolean): bool
   });
 }
 
-test.each(CASES)(
+test.for(CASES)(
   'every view agrees that a resource with the instances "%s" is %s',
-  async (text, state, level, more) => {
+  async ([text, state, level, more]) => {
     const status = statusWith(text, more);
     const isWhole = state === 'running';
     const serves = isWhole || state === 'changing' || state === 'degraded';
@@ -157,9 +157,9 @@ test.each(CASES)(
   },
 );
 
-test.each(CASES)(
+test.for(CASES)(
   'a wait for "%s" to run or be promoted succeeds only if that is finished',
-  (text, _, __, more) => {
+  ([text, , , more]) => {
     const status = statusWith(text, more);
     const instances = text.split(' ').filter((each) => each !== 'Stopped' && each !== 'Stopped>monitor');
     const isSteady = (each: string) => !/!|>(start|stop|promote|demote|migrate)/.test(each);

@@ -1,6 +1,6 @@
+import { IncidentLedger, parseLedger } from '@holdfast/health';
 import { statusWarning, warningFields } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { IncidentLedger, parseLedger } from '../../src/incidents/incident-ledger.ts';
 import { resource } from '../metrics/cluster-fixtures.ts';
 import { IncidentWorld, NAMES } from './incident-world.ts';
 
