@@ -3,6 +3,7 @@
 export { utcOffsetOf } from './local-time.ts';
 export type { ReadOnlyLeader } from './read-only-leader.ts';
 export type { Log, NodeClock, OwnRecords, ReadOnlyNode } from './read-only-node.ts';
+export { orInternalError, refusal } from './refusal.ts';
 export { ApplyQueue, AT_ONCE_CHARS, type PreparedChange } from './replicated/apply-queue.ts';
 export { AUDITED_LEVEL, RUNNING_TWICE } from './replicated/audit-trail.ts';
 export { type Claim, claimReport, isOwner, MAX_CLAIMS } from './replicated/claims.ts';

@@ -1,13 +1,7 @@
-import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot } from '@holdfast/cluster-state';
+import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot, refusal } from '@holdfast/cluster-state';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
-import {
-  type AuditRecord,
-  type PageAuthority,
-  type PageToken,
-  refusal,
-  type StatusReport,
-} from '@holdfast/protocol';
+import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
 import { BOOT_KEY, type BootRecord, bootRecord } from './incarnations/boot-record.ts';
 import {

@@ -1,6 +1,7 @@
+import { refusal } from '@holdfast/cluster-state';
 import type { Message } from '@holdfast/consensus';
 import type { Message as MembershipMessage } from '@holdfast/membership';
-import { type ApiResponse, type Envelope, type PeerMessage, refusal } from '@holdfast/protocol';
+import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
 import type { LeaderApi } from './api/leader-api.ts';
 import type { RequestForwarder } from './api/request-forwarder.ts';

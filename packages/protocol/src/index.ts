@@ -25,7 +25,6 @@ export * from './join-token.ts';
 export type * from './member-timing.ts';
 export * from './object-store-check.ts';
 export * from './peer/index.ts';
-export * from './refusal.ts';
 export type * from './site-ticket.ts';
 export * from './status-report.ts';
 export * from './status-warning.ts';

@@ -1,3 +1,4 @@
+import { refusal } from '@holdfast/cluster-state';
 import {
   applyChange,
   type ClusterInformation,
@@ -7,7 +8,7 @@ import {
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import type { PlannerView } from '@holdfast/planning';
-import { type ApiRequest, type ApiResponse, type PreviewAnswer, refusal } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
 
 /** Handles a dry run: returns the revision that the change would create. */
 export function dryRunChange(present: RevisionedConfiguration, change: unknown): ApiResponse {

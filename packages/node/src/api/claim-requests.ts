@@ -1,5 +1,11 @@
-import { isOwner, MAX_CLAIMS, type ReplicatedCommand, type ReplicatedState } from '@holdfast/cluster-state';
-import { type ApiResponse, type ClaimRequest, refusal } from '@holdfast/protocol';
+import {
+  isOwner,
+  MAX_CLAIMS,
+  type ReplicatedCommand,
+  type ReplicatedState,
+  refusal,
+} from '@holdfast/cluster-state';
+import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
 
 /** Lowest feature level that supports claims. */
 const CLAIMS_LEVEL = 4;

@@ -1,5 +1,5 @@
-import type { CommandOutcome } from '@holdfast/cluster-state';
-import { type ApiResponse, refusal } from '@holdfast/protocol';
+import { type CommandOutcome, refusal } from '@holdfast/cluster-state';
+import type { ApiResponse } from '@holdfast/protocol';
 
 /** Callback that receives the response to a request. Called once. */
 export type Respond = (response: ApiResponse) => void;

@@ -1,5 +1,5 @@
-import { MAX_TOKENS, type ReplicatedCommand } from '@holdfast/cluster-state';
-import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
+import { MAX_TOKENS, type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { Authorship } from './request-author.ts';
 

@@ -1,5 +1,5 @@
-import type { ReplicatedCommand, ReplicatedState } from '@holdfast/cluster-state';
-import { type ApiResponse, type DlmRequest, type DlmView, refusal } from '@holdfast/protocol';
+import { type ReplicatedCommand, type ReplicatedState, refusal } from '@holdfast/cluster-state';
+import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 
 /** Lowest feature level that supports the DLM. */

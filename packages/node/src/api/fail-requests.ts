@@ -1,6 +1,6 @@
-import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
+import { provesStopped, type ReportRegistry, refusal } from '@holdfast/cluster-state';
 import { holdingSubject } from '@holdfast/model';
-import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { declarer } from '../member/declared-failure.ts';
 import type { NodeContext } from '../node-context.ts';
 

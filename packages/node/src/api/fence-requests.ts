@@ -1,5 +1,5 @@
-import type { ReplicatedCommand } from '@holdfast/cluster-state';
-import { type ApiRequest, refusal } from '@holdfast/protocol';
+import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import type { ApiRequest } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import { commitResponse, type Respond } from './commit-response.ts';

@@ -1,7 +1,7 @@
-import { mayBeReplaced, type ReplicatedCommand } from '@holdfast/cluster-state';
+import { mayBeReplaced, type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
-import { type ApiRequest, type JoinGrant, refusal, type TokenGrant } from '@holdfast/protocol';
+import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import { commitResponse, type Respond } from './commit-response.ts';

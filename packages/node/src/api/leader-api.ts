@@ -1,13 +1,11 @@
-import { claimReport, type ReplicatedCommand } from '@holdfast/cluster-state';
+import { claimReport, orInternalError, type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
-import {
-  type ApiRequest,
-  type ApiResponse,
-  orInternalError,
-  type ReadIndexAnswer,
-  type ReadIndexRequest,
-  refusal,
-  type SiteTicketChange,
+import type {
+  ApiRequest,
+  ApiResponse,
+  ReadIndexAnswer,
+  ReadIndexRequest,
+  SiteTicketChange,
 } from '@holdfast/protocol';
 import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
 import type { Leadership } from '../leader/leadership.ts';

@@ -1,6 +1,6 @@
-import { isDiskStalled } from '@holdfast/cluster-state';
+import { isDiskStalled, refusal } from '@holdfast/cluster-state';
 import { StreamableConfiguration } from '@holdfast/model';
-import { type ApiResponse, refusal } from '@holdfast/protocol';
+import type { ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 
 interface WaitingRead {

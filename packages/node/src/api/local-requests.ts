@@ -1,4 +1,5 @@
-import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
+import { refusal } from '@holdfast/cluster-state';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
 import type { TieBreak } from '../authority/tie-break.ts';
 import { timedMaintenanceProblem } from '../leader/maintenance-expiry.ts';

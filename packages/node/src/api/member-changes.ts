@@ -1,6 +1,6 @@
-import type { ReplicatedCommand } from '@holdfast/cluster-state';
+import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
 import { matchNodeName } from '@holdfast/model';
-import { type ApiRequest, type RemoveMemberAnswer, refusal } from '@holdfast/protocol';
+import type { ApiRequest, RemoveMemberAnswer } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { Respond } from './commit-response.ts';

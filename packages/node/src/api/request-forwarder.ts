@@ -1,4 +1,5 @@
-import { type ApiRequest, type ApiResponse, type ReadIndexRequest, refusal } from '@holdfast/protocol';
+import { refusal } from '@holdfast/cluster-state';
+import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { LocalReads } from './local-reads.ts';
 

@@ -1,4 +1,4 @@
-import type { ReplicatedCommand } from '@holdfast/cluster-state';
+import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
 import {
   changeTicket,
   isTrue,
@@ -8,7 +8,7 @@ import {
   type TicketState,
   ticketExpiryMs,
 } from '@holdfast/model';
-import { type ApiResponse, refusal, type SiteTicketChange } from '@holdfast/protocol';
+import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { Authorship } from './request-author.ts';
 

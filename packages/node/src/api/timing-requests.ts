@@ -1,6 +1,6 @@
-import { isDiskStalled, isVotePresent, nodesWithOtherTiming } from '@holdfast/cluster-state';
+import { isDiskStalled, isVotePresent, nodesWithOtherTiming, refusal } from '@holdfast/cluster-state';
 import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
-import { type ApiRequest, refusal, type TimingAnswer } from '@holdfast/protocol';
+import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { commitResponse, type Respond } from './commit-response.ts';

@@ -1,7 +1,7 @@
-import type { MemberRecord } from '@holdfast/cluster-state';
+import { type MemberRecord, refusal } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
-import { type ApiRequest, type MemberVoteAnswer, refusal } from '@holdfast/protocol';
+import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
 import { demotionProblem } from '../leader/members/voter-reconciler.ts';
 import { SPARSE_MESH_LEVEL } from '../mesh.ts';
 import type { NodeContext } from '../node-context.ts';

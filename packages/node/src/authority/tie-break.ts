@@ -1,8 +1,8 @@
-import type { ReplicatedCommand } from '@holdfast/cluster-state';
+import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
-import { type ApiResponse, refusal } from '@holdfast/protocol';
+import type { ApiResponse } from '@holdfast/protocol';
 import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';

@@ -1,4 +1,5 @@
-import { type ApiRequest, type ApiResponse, refusal } from '@holdfast/protocol';
+import { refusal } from '@holdfast/cluster-state';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { recordRequest } from '../api/request-author.ts';
 import type { NodeContext } from '../node-context.ts';
 

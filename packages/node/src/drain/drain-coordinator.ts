@@ -1,12 +1,6 @@
-import { type Drain, type DrainEvent, dueEvent, nextDrain } from '@holdfast/cluster-state';
+import { type Drain, type DrainEvent, dueEvent, nextDrain, refusal } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import {
-  type ApiRequest,
-  type DrainAnswer,
-  type DrainRequest,
-  refusal,
-  type StatusReport,
-} from '@holdfast/protocol';
+import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
 import {
   type DrainView,
   drainView,

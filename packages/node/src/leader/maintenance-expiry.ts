@@ -1,3 +1,4 @@
+import { refusal } from '@holdfast/cluster-state';
 import {
   changeToJson,
   diffConfigurations,
@@ -7,7 +8,7 @@ import {
   withMaintenanceEnded,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import { type ApiResponse, refusal } from '@holdfast/protocol';
+import type { ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 
 /** Lowest feature level at which every leader ends a timed maintenance. */

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import type { ApiResponse } from './control.ts';
+import type { ApiResponse } from '@holdfast/protocol';
 
 /** Builds an error response from a code in the error catalogue. */
 export function refusal(code: HoldfastError['code'], details: HoldfastError['details'] = {}): ApiResponse {
