@@ -336,3 +336,15 @@ describe('a refresh of a resource without a monitor', () => {
     expect(cluster.status().warnings.join()).not.toContain('active on more than one node');
   });
 });
+
+test('each time that a second instance is found on a node gives a warning with its own key', () => {
+  const cluster = new CrmCluster(`${FENCING}\n${FORMS.primitive}`);
+  for (let count = 0; count < 2; count++) {
+    cluster.host('n2').active.add('db');
+    cluster.submit({ kind: 'cleanup', resource: 'db', node: 'n2', refresh: true, origin: 'test' });
+    cluster.run(5000);
+  }
+  const warnings = cluster.status().warningDetails?.filter(({ code }) => code === 'RAN_TWICE') ?? [];
+  expect(warnings).toHaveLength(2);
+  expect(warnings[0]?.key).not.toBe(warnings[1]?.key);
+});
