@@ -56,7 +56,7 @@ export function postMortemLines(postMortem: PostMortem): string[] {
     lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
   return [
     `Incident ${incident.id}: ${incident.summary}`,
-    ...formatTable(known, { gap: 1, widths: ['Resources:'.length] }),
+    ...formatTable(known, { gap: 1, widths: [(acknowledged ? 'Acknowledged:' : 'Resources:').length] }),
     ...coverageLines(postMortem, 'too many events, so part of the timeline is omitted'),
     ...section('Timeline', timeline.map(timelineText)),
     ...section('Downtime', downtime.map(downtimeText)),

@@ -26,7 +26,12 @@ export interface Downtime {
 /** Returns the incidents in the events and those that are open now, each in its latest state, oldest first. */
 export function incidentsIn(events: readonly HistoryEvent[], open: readonly Incident[] = []): Incident[] {
   const recorded = events.flatMap((event) =>
-    isTypedEvent(event) && (event.event === 'incident-opened' || event.event === 'incident-acknowledged' || event.event === 'incident-resolved') ? [event.fields.incident] : [],
+    isTypedEvent(event) &&
+    (event.event === 'incident-opened' ||
+      event.event === 'incident-acknowledged' ||
+      event.event === 'incident-resolved')
+      ? [event.fields.incident]
+      : [],
   );
   const byId = new Map<string, Incident>();
   for (const incident of [...recorded, ...open]) {

@@ -2,8 +2,8 @@ import { tmpdir } from 'node:os';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../../src/early-warning/early-warning-monitor.ts';
-import { earlyWarning, gossipOf } from '../../src/early-warning/warning-messages.ts';
 import { Measurements } from '../../src/early-warning/measurements.ts';
+import { earlyWarning, gossipOf } from '../../src/early-warning/warning-messages.ts';
 import { linkMetrics } from '../../src/metrics/link-metrics.ts';
 
 const MINUTE_MS = 60_000;
@@ -182,7 +182,8 @@ it('a lossy link of a voter in a large cluster gives one warning for each direct
   node.loss = 0.1;
   node.run(MINUTE_MS);
   const finding = { kind: 'loss', subject: 'link 1 to n1', outlook: { ratio: 0.18 } } as const;
-  for (const peer of peers) node.monitor.onGossip(peer, WARNINGS_TOPIC, gossipOf([earlyWarning(peer, finding)]));
+  for (const peer of peers)
+    node.monitor.onGossip(peer, WARNINGS_TOPIC, gossipOf([earlyWarning(peer, finding)]));
   expect(node.monitor.warnings()).toMatchObject([
     { code: 'EARLY_WARNING', nodes: ['n1'], text: expect.stringContaining('on link 1 to many nodes') },
     { nodes: peers, text: 'Many nodes: 9 % of the heartbeats on link 1 to n1 are late or lost.' },

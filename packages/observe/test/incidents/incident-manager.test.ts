@@ -332,7 +332,11 @@ describe('lesser problems', () => {
       [disk('85 % full')],
       [disk('90 % full and will be full in about 3 hours'), memory],
     ]) {
-      world.show(warningFields(texts.map((text, at) => statusWarning('EARLY_WARNING', text, { nodes: ['n1'], key: `n1 ${at}` }))));
+      world.show(
+        warningFields(
+          texts.map((text, at) => statusWarning('EARLY_WARNING', text, { nodes: ['n1'], key: `n1 ${at}` })),
+        ),
+      );
       await world.pass(30);
     }
     expect(world.received.map(({ incident }) => incident.summary)).toEqual([disk('85 % full'), memory]);
