@@ -64,9 +64,7 @@ describe('a service that keeps failing soon after its start', () => {
       role: 'Stopped',
       reasonParts: { retry: 'next retry in 16 s on n3' },
     });
-    expect(reason).toContain(
-      `8 times in quick succession and waits until ${new Date(backoff?.[0]?.untilMs ?? 0).toISOString()}`,
-    );
+    expect([reason, backoff]).toMatchObject(['it failed 8 times in quick succession', [{ node: 'n3' }]]);
   });
 
   test('is restarted at once again after it has run stably', () => {
@@ -147,6 +145,7 @@ describe('a service that keeps failing soon after its start', () => {
     ).reachLongWait();
     expect(cluster.holdings()).toEqual(expect.arrayContaining(['db#promoted@n2', 'vip@n2']));
     expect(cluster.where('db')).toEqual(['n1', 'n2']);
+    expect(cluster.resource('db')?.lacking).toBe(1);
     expect(cluster.where('vip')).toEqual(['n2']);
     cluster.takeOperations();
     cluster.load('property cluster-recheck-interval=2s', 5000);

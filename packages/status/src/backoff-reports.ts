@@ -13,6 +13,7 @@ export function withBackoff(
   if (report.blocked) return { ...report, backoff };
   const { node, failures, untilMs } = backoff[0];
   const retry = `next retry in ${Math.max(0, Math.ceil((untilMs - wallMs) / 1000))} s on ${node}`;
-  const cause = `it failed ${failures} times in quick succession and waits until ${new Date(untilMs).toISOString()}`;
-  return { ...report, backoff, reason: `${cause} (${retry})`, reasonParts: { retry } };
+  const lacking = (report.lacking ?? 0) + backoff.filter((each) => !report.nodes.includes(each.node)).length;
+  const reason = `it failed ${failures} times in quick succession`;
+  return { ...report, backoff, ...(lacking > 0 && { lacking }), reason, reasonParts: { retry } };
 }

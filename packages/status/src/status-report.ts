@@ -369,7 +369,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     const instance = action.slice(RUNNING_TWICE.length + 1);
     const what = `${instance} was active on more than one node at ${new Date(atMs).toISOString()}: ${reason}`;
     const about = { resources: [instance], key: `${instance} ${atMs}`, atMs };
-    warn('RAN_TWICE', `${what}. Make sure that only the cluster starts it.`, about);
+    const advice = 'Make sure that only the cluster starts it, and then clean up the resource.';
+    warn('RAN_TWICE', `${what}.`, { ...about, advice });
   }
   for (const { problem } of findSharedAddresses(state.configuration.configuration))
     warn('SHARED_ADDRESS', `${problem}.`);
