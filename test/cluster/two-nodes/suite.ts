@@ -212,9 +212,10 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
       });
 
     if (setup === 'fence devices')
-      test.each([100, 20_000])(
-        'only one of the two nodes is fenced, with a fence device that takes %i ms',
-        async (delayMs) => {
+      for (const delayMs of [100, 20_000])
+        test(`only one of the two nodes is fenced, with a fence device that takes ${delayMs} ms`, {
+          tags: delayMs > 100 ? ['soak'] : [],
+        }, async () => {
           const { runner, idle } = await eventContext();
           room.power.delayMs = delayMs;
           const orders = () => room.power.executed.filter(({ atMs }) => atMs > beganMs);
@@ -232,8 +233,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
           await room.settled();
           expect(orders().map(({ machine }) => machine)).toEqual([idle.name]);
           expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
-        },
-      );
+        });
 
     if (setup === OBJECT)
       test('cluster witness shows the object store and its role, and no warning demands fencing', async () => {
