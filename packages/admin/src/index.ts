@@ -117,6 +117,7 @@ export { CHECK_EXIT, checkExit } from './status/one-line-status.ts';
 export {
   explainState,
   instancesOf,
+  isFullyRunning,
   isPromoted,
   isRunning,
   isStopped,

@@ -1,10 +1,12 @@
 import {
+  type Incident,
   type NodeReport,
   type Remedy,
   type StatusReport,
   type StatusWarning,
   warningsOf,
 } from '@holdfast/protocol';
+import { isCoveredBy } from './incidents/incident-coverage.ts';
 import { listed } from './listed.ts';
 import { nodeProblems } from './node-problems.ts';
 import { mergeProblems, type Problem, type ProblemLevel, remedied, warningProblem } from './problem.ts';
@@ -71,7 +73,7 @@ function healthOf(status: StatusReport): Health {
   const found = [
     ...quorumProblems(status),
     ...ofNodes.flatMap(({ problems }) => problems),
-    ...(quorate ? resourceProblems(status) : []),
+    ...(quorate ? resourceProblems(status).map((each) => escalated(each, status)) : []),
     ...warningsOf(status).flatMap((each) => (isRepeated(each, status) ? [] : warningProblem(each))),
   ];
   const problems = mergeProblems(quorate ? found : found.map(withoutQuorum)).sort(
@@ -86,6 +88,14 @@ function healthOf(status: StatusReport): Health {
   const [level, isKnown] = [levelOf(problems), quorate && !isUnheard(status)];
   const isWell = isKnown && level !== 'critical' && wanted.every(isAsConfigured);
   return { isKnown, isWell, level, nodes, resources, wanted, problems };
+}
+
+/** An action that is under way is only a warning, until it has taken so long that a critical incident is open. */
+function escalated(problem: Problem, { incidents = [] }: StatusReport): Problem {
+  const isCritical = (each: Incident) => each.code === 'RESOURCE_DOWN' && isCoveredBy(problem, each);
+  return problem.code === 'RESOURCE_DOWN' && incidents.some(isCritical)
+    ? { ...problem, level: 'critical' }
+    : problem;
 }
 
 /** Returns whether a remedy only reads, or restores quorum. A node without quorum refuses all others. */

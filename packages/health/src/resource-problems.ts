@@ -49,7 +49,7 @@ function currentProblems(
   const { id, sinceMs, missing = [] } = report;
   const since = sinceMs === undefined ? {} : { sinceMs };
   const instances =
-    service === 'off' ? [] : missing.map((each) => ({ ...missingInstance(id, each), ...since }));
+    service === 'off' ? [] : missing.map((each) => ({ ...missingInstance(id, each, failures), ...since }));
   const predicate = predicateOf(health, failures);
   if (predicate === undefined) return instances;
   const warnings = warningsOf(status);
@@ -61,7 +61,9 @@ function currentProblems(
   );
   const reason = replicasOf(report).find((each) => service === 'up' && each.nodes.length === 0) ?? report;
   const causes = [describeFailures(failures), obstacleOf(reason, failures) ?? awaitedFencing(health, status)];
-  const cause = [...causes, unpromoted?.cause].filter((each) => each !== undefined).join('; ');
+  const noPrimary =
+    state === 'promoting' || state === 'demoting' ? 'no promoted instance serves meanwhile' : undefined;
+  const cause = [...causes, unpromoted?.cause ?? noPrimary].filter((each) => each !== undefined).join('; ');
   const retry = reason.reasonParts?.retry ?? (last && retryAfter(last));
   const waits = isInProgress(health, status);
   return [
@@ -168,16 +170,17 @@ function obstacleOf(
 }
 
 /** Reports a stopped instance of a globally-unique clone that is partly running. */
-function missingInstance(id: string, instance: LostService): Problem {
-  const cause = obstacleOf(instance);
+function missingInstance(id: string, instance: LostService, all: readonly FailureReport[]): Problem {
+  const failures = all.filter(({ resource }) => resource === instance.resource);
+  const cause = [describeFailures(failures), obstacleOf(instance, failures)].filter(Boolean).join('; ');
   return {
     code: 'RESOURCE_DOWN',
     // An instance without a reason has been placed and is only waiting to start.
-    level: cause === undefined ? 'warning' : 'critical',
+    level: instance.reason === undefined ? 'warning' : 'critical',
     subjects: [instance.resource],
     ...being('not running'),
     ...(cause && { cause }),
-    ...command('resource', 'why', id),
+    ...command('resource', failures.length > 0 ? 'cleanup' : 'why', id),
   };
 }
 
@@ -281,7 +284,7 @@ function pastFailures({ failures, resources }: StatusReport, reported: ReadonlyS
   const byId = new Map(resources.map((each) => [each.id, each]));
   return failures.flatMap((failure): Problem[] => {
     const id = reportedId(resources, failure.resource);
-    if (reported.has(id)) return [];
+    if (reported.has(id) || reported.has(failure.resource)) return [];
     const [cause, retry] = [describeFailures([failure]), retryAfter(failure)];
     return [
       {

@@ -1,7 +1,7 @@
 import { type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { node, resource, status } from '../../admin/test/status-fixtures.ts';
-import { IncidentDetector, IncidentLedger, parseLedger } from '../src/index.ts';
+import { assess, IncidentDetector, IncidentLedger, parseLedger } from '../src/index.ts';
 
 const DELAYS = { outageMs: 10_000, warningMs: 60_000, maintenanceMs: 3_600_000 };
 const STOPPED = { role: 'Stopped', nodes: [], sinceMs: 0 } as const;
@@ -121,4 +121,19 @@ test('the incident of a clone stays open while the restart of its instance is sl
     'RESOURCE_DOWN',
   );
   expect(leader.show(clone([copy('n1', 'Started'), copy('n2', 'Started')]), 15).open).toEqual([]);
+});
+
+test('an action that has outlasted the warning delay is as critical in the status as its incident', () => {
+  const resources = [resource('web', { role: 'Starting', sinceMs: 0 })];
+  const incidents = new Leader().show({ resources }, 65).open;
+  expect([status({ resources }), status({ resources, incidents })].map((each) => assess(each).level)).toEqual(
+    ['warning', 'critical'],
+  );
+});
+
+test('an incident about redundancy does not end because the resource at risk has gone down', () => {
+  const loss = { member: 'n1', quorum: true, proof: true, stops: [] };
+  const leader = new Leader().show({ forecast: [{ ...loss, stops: [{ resource: 'web' }] }] }, 65);
+  leader.show({ forecast: [loss], resources: [resource('web', STOPPED)] }, 30);
+  expect(leader.open.map(({ code }) => code).sort()).toEqual(['NO_REDUNDANCY', 'RESOURCE_DOWN']);
 });

@@ -173,6 +173,21 @@ order first Mandatory: webs apps\ncolocation together inf: apps webs`,
     expect(cluster.awaitStart(17_000)).toBe(true);
   });
 
+  test('also waits if its promotion keeps failing, and another instance is promoted meanwhile', () => {
+    const cluster = new Looping(WEB, 'none');
+    cluster.onRun = (host, { operation }) => {
+      if (operation === 'promote')
+        cluster.faults.set(host === 'n3' ? 'n3 promote db' : `${host} monitor db`, host === 'n3' ? 1 : 8);
+    };
+    cluster.load(
+      `${monitored('db', 'op monitor interval=900ms role=Promoted')}\nclone top db meta promotable=true
+location first top rule role=Promoted 100: #uname eq n3\nlocation second top rule role=Promoted 50: #uname eq n2`,
+      25_000,
+    );
+    expect(cluster.takeOperations().filter((each) => each === 'n3 promote db').length).toBeLessThan(10);
+    expect(cluster.holdings()).toContain('db#promoted@n2');
+  });
+
   test('stays monitored, and is not stopped, if its failures are handled by a demotion', () => {
     const db = monitored('db', 'op monitor interval=900ms role=Promoted on-fail=demote');
     const cluster = new Looping(

@@ -144,6 +144,22 @@ describe('a drain gives the node back', () => {
     expect(send(world, host, 'acquire')?.state).toBe('refused');
   });
 
+  test('if the moved instance of a clone starts nowhere else', () => {
+    const { world } = running();
+    const draft = new ConfigurationDraft(EMPTY_CONFIGURATION);
+    draft.update(readStatements(`primitive cache ${DUMMY}\nclone caches cache meta clone-max=2`));
+    const change = changeToJson(diffConfigurations(EMPTY_CONFIGURATION, draft.configuration()));
+    world.request('n1', { kind: 'change', change, origin: 'test' });
+    world.run(3000);
+    const hosts = world.where('cache');
+    const [host = ''] = hosts;
+    for (const name of world.hosts.keys())
+      if (!hosts.includes(name)) world.faults.set(`${name} start cache`, 1);
+    expect(repeat(world, host, 'acquire', 'refused')?.reason).toContain('cache cannot run on another node');
+    world.run(3000);
+    expect([world.where('cache'), lock(world)]).toEqual([hosts, []]);
+  });
+
   test('if no other instance can be promoted', () => {
     const { world } = running();
     const draft = new ConfigurationDraft(EMPTY_CONFIGURATION);

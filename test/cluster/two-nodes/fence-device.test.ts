@@ -3,4 +3,4 @@
 
 import { testTwoMachines } from './suite.ts';
 
-testTwoMachines('fence devices');
+testTwoMachines('fence devices', (event) => (event === 'a fence device that takes 20000 ms' ? ['soak'] : []));

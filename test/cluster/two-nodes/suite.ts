@@ -214,7 +214,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
     if (setup === 'fence devices')
       for (const delayMs of [100, 20_000])
         test(`only one of the two nodes is fenced, with a fence device that takes ${delayMs} ms`, {
-          tags: delayMs > 100 ? ['soak'] : [],
+          tags: tagsOf(`a fence device that takes ${delayMs} ms`),
         }, async () => {
           const { runner, idle } = await eventContext();
           room.power.delayMs = delayMs;

@@ -150,7 +150,7 @@ test.for(CASES)(
       incidents: isFaultless ? [] : [serves ? 'RESOURCE_DEGRADED' : 'RESOURCE_DOWN'],
       dashboard: isWhole ? 'well' : level === 'OK' ? 'note' : level.toLowerCase(),
       drill: isWhole,
-      drain: serves && !text.includes('!'),
+      drain: isFaultless,
       // A migrating guest is about to be on another node, so this one takes no new clients.
       balancer: serves && !text.includes('migrate'),
     });

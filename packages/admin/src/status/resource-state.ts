@@ -29,6 +29,12 @@ export function isRunning(status: StatusReport, id: string): boolean {
   return reports.length > 0 && reports.every((each) => isActive(each, status));
 }
 
+/** Returns true if the resource is running, and failures keep none of its instances from running. */
+export function isFullyRunning(status: StatusReport, id: string): boolean {
+  const isDegraded = (each: ResourceReport) => assessResource(each, status).state === 'degraded';
+  return isRunning(status, id) && !reportsOf(status, id).some(isDegraded);
+}
+
 /** Returns true if no part of the resource is running, starting, or possibly still active. */
 export function isStopped(status: StatusReport, id: string): boolean {
   return reportsOf(status, id).every(
@@ -51,11 +57,12 @@ export function isPromoted(status: StatusReport, id: string): boolean {
   );
 }
 
-/** Returns true if the instances that a resource has are started. It need not be promoted, complete or enabled. */
+/** Returns true if the instances that a resource has are started. It need not be promoted or enabled. */
 function isActive(report: ResourceReport, status: StatusReport): boolean {
   const instances = instancesOf(report);
-  const isKnown = assessResource(report, status).service !== 'unknown';
-  return isKnown && instances.length > 0 && instances.every((each) => isServing(each, report));
+  const { state } = assessResource(report, status);
+  const isComplete = state !== 'unknown' && state !== 'incomplete';
+  return isComplete && instances.length > 0 && instances.every((each) => isServing(each, report));
 }
 
 /** Describes a resource's state and, if it is not running properly, the reason. */
@@ -76,6 +83,8 @@ function explainReported(status: StatusReport | undefined, id: string): string {
   if (problem && !report) return [sentenceOf(problem), problem.cause].filter(Boolean).join(': ');
   if (!report)
     return status ? `${id} is running on ${nodesOf(status, id).join(' ')}` : 'no status was received';
+  const [missing] = report.missing ?? [];
+  if (missing) return `${missing.resource} is not running${missing.reason ? `: ${missing.reason}` : ''}`;
   const why = report.reason ? `: ${report.reason}` : '';
   const state = report.failed ? `FAILED (${report.role})` : report.role;
   return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;

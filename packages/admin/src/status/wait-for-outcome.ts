@@ -96,7 +96,8 @@ function openResources(status: StatusReport, request: Accepted): ResourceReport[
     const isNamed = [id, ...parents].some((name) => names.has(name));
     if (isNamed && isReached?.(each) === false) return true;
     // The configuration asks for nothing while the cluster does not manage a resource.
-    if (!each.managed && !each.blocked) return false;
+    const isRetargeted = isNamed && (earlier.get(id)?.disabled ?? each.disabled) !== each.disabled;
+    if (!each.managed && !each.blocked && !isRetargeted) return false;
     if (each.removed) return true;
     const losesPrimary = lacksPromoted === true && earlier.get(id)?.role === 'Promoted';
     if (!(isNamed || resources === 'all' || failed.has(id) || !earlier.has(id) || losesPrimary)) return false;

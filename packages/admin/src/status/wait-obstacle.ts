@@ -100,6 +100,7 @@ function resourceObstacle(status: StatusReport, resources: readonly ResourceRepo
     const failures = failed.get(each.id) ?? [];
     const isTried = (name: string) =>
       failures.some(({ node, operation }) => node === name && operation === 'promote');
+    if (each.backoff && !each.lacksPromoted) return true;
     return each.lacksPromoted
       ? each.nodes.every(isTried)
       : failures.length > 0 && (hasNoPlace(each) || each.lacking !== undefined);
@@ -119,6 +120,7 @@ function isBusy({ transition }: StatusReport): boolean {
   return transition?.state === 'running';
 }
 
-function hasNoPlace({ reasonParts, disabled }: ResourceReport): boolean {
-  return !disabled && reasonParts?.byNode !== undefined;
+function hasNoPlace({ reasonParts, disabled, missing = [] }: ResourceReport): boolean {
+  const reasons = [reasonParts, ...missing.map((each) => each.reasonParts)];
+  return !disabled && reasons.some((each) => each?.byNode !== undefined);
 }

@@ -43,7 +43,7 @@ export function withWaitValue(argv: readonly string[], bareMs = BARE_WAIT_MS): s
   return argv.map((word, at) => {
     if (at >= end) return word;
     if (word === '--no-wait') return '--wait=0';
-    const isBare = word === '--wait' && (argv[at + 1]?.startsWith('--') ?? true);
+    const isBare = word === '--wait' && !/^[-+.]?\d/.test(argv[at + 1] ?? '');
     return isBare ? `--wait=${bareMs}ms` : word;
   });
 }

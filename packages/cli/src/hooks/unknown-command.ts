@@ -1,4 +1,4 @@
-import { HoldfastError } from '@holdfast/model';
+import { editDistance, HoldfastError } from '@holdfast/model';
 import type { Hook } from '@oclif/core';
 import { closest } from '../command/closest-word.ts';
 import { explainError } from '../command/explain-error.ts';
@@ -9,12 +9,15 @@ const MAX_LISTED = 12;
 /** What other tools' commands are called here. `ID` stands for the words that follow. */
 const MEANINGS: readonly (readonly [typed: RegExp, command: string])[] = [
   [/^resource (show|config)$/, 'holdfast configure show ID'],
-  [/^resource (status|list)$/, 'holdfast resource why ID'],
+  [/^resource (status|stat|state|list)$/, 'holdfast resource why ID'],
   [/^resource (delete|remove|rm|del)$/, 'holdfast configure delete ID'],
   [/^resource (create|add)$/, 'holdfast configure primitive ID'],
   [/^resource enable$/, 'holdfast resource start ID'],
   [/^resource disable$/, 'holdfast resource stop ID'],
   [/^node (delete|remove|rm)$/, 'holdfast cluster remove ID'],
+  [/^resource unmaintenance$/, 'holdfast resource maintenance ID off'],
+  [/^node unmaintenance$/, 'holdfast node ready ID'],
+  [/^node offline$/, 'holdfast node standby ID'],
   [/^node unstandby$/, 'holdfast node online ID'],
   [/^(node|cluster) add$/, 'holdfast cluster token'],
   [/^(cluster|node) start$/, 'systemctl start holdfastd'],
@@ -51,8 +54,20 @@ export function unknownCommandProblem(all: readonly string[], known: readonly st
     ? inTopic.map((each) => each.slice(prefix.length))
     : known.map((each) => each.replace(/ .*/, ''));
   const close = closest(typed.slice(prefix.length), choices);
-  if (close !== undefined && `${prefix}${close}` !== typed && !HARMFUL.test(`${prefix}${close}`))
+  const verbs = prefix === '' ? known.filter((each) => each.endsWith(` ${topic}`)) : [];
+  if (verbs.length > 0)
+    return `${problem}; did you mean ${verbs.map((each) => `"holdfast ${each}"`).join(' or ')}?`;
+  if (close !== undefined && isSlip(typed.slice(prefix.length), close) && !HARMFUL.test(`${prefix}${close}`))
     return `${problem}; did you mean "holdfast ${prefix}${close}"?`;
   const isListed = prefix !== '' && choices.length <= MAX_LISTED;
   return `${problem}; ${isListed ? `available commands: ${choices.join(', ')}` : `see holdfast ${prefix}--help`}`;
+}
+
+/** Tells a typing error from another word, such as `unmanage` or `offline`, which may mean the opposite. */
+function isSlip(typed: string, word: string): boolean {
+  const letters = (text: string) => [...text].sort().join('');
+  const isLongStart = typed.length > 4 && typed.slice(0, 2) === word.slice(0, 2);
+  return (
+    typed !== word && (editDistance(typed, word) === 1 || letters(typed) === letters(word) || isLongStart)
+  );
 }

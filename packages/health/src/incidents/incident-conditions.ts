@@ -3,6 +3,7 @@ import {
   type Incident,
   type IncidentCode,
   isHarmful,
+  lacksMajority,
   type NodeReport,
   reportedId,
   type StatusReport,
@@ -157,7 +158,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
         : nodeConditions(node, status, context),
     ),
     ...resources,
-    ...redundancyConditions(status),
+    ...redundancyConditions(status, down.length > 0),
     ...maintenanceConditions(status, problemsOf),
     ...warningsOf(status).flatMap((warning) => warningConditions(warning, status, affected)),
   ];
@@ -170,13 +171,17 @@ export function quorumCondition(status: StatusReport, wait: Wait): Condition {
   const warnings = warningsOf(status).filter(({ code }) => codes.includes(code));
   const details = warnings.map(warningProblem);
   const cause = details.map(({ text }) => text).join(' ');
+  // The summary lasts, so it must not promise an election that may never succeed.
+  const text = lacksMajority(status)
+    ? headlineOf(status)
+    : `NO QUORUM: ${status.answeredBy} has no leader and cannot start resources.`;
   const advised = details.findLast(({ remedy }) => remedy !== undefined) ?? details.at(-1);
   const problem: Problem = {
     ...advised,
     code: 'NO_QUORUM',
     level: 'critical',
     subjects: [],
-    text: headlineOf(status),
+    text,
   };
   return {
     ...subjectless('NO_QUORUM', wait, [cause === '' ? problem : { ...problem, cause }]),
@@ -321,8 +326,10 @@ function linkConditions(node: NodeReport, status: StatusReport): Condition[] {
   return [{ ...condition, family: `link ${down.link}`, ...(isLeader ? { wait: 'never' } : {}) }];
 }
 
-function redundancyConditions({ forecast, nodes }: StatusReport): Condition[] {
-  if (forecast === undefined || nodes.length < 2 || !forecast.some(isHarmful)) return [];
+function redundancyConditions({ forecast, nodes }: StatusReport, isAnyDown: boolean): Condition[] {
+  if (forecast === undefined || nodes.length < 2) return [];
+  // The forecast omits the resources that are already down.
+  if (!forecast.some(isHarmful)) return isAnyDown ? [subjectless('NO_REDUNDANCY', 'never', [])] : [];
   const harmful = forecast.filter(isHarmful);
   const text = lossSentence(forecast);
   const wait = nodes.every(({ state }) => state === 'online') ? 'warning' : 'never';

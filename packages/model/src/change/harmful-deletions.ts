@@ -12,6 +12,12 @@ export interface Whereabouts {
   readonly role: string;
   readonly nodes: readonly string[];
   readonly mayRunOn?: readonly string[];
+  /** Why a stopped resource is not being started; null if it is. */
+  readonly reason?: string | null;
+  readonly disabled?: boolean;
+  /** Present while the resource only pauses in a crash loop. */
+  readonly backoff?: unknown;
+  readonly reasonParts?: { readonly waiting?: true };
 }
 
 /** What a change deletes, before it is known which of the resources run. */
@@ -55,8 +61,11 @@ export function describeHarm(
   { services, safeguards }: Deletions,
   resources: readonly Whereabouts[],
 ): string | undefined {
-  const isStopped = ({ role, nodes, mayRunOn = [] }: Whereabouts) =>
-    role === 'Stopped' && nodes.length + mayRunOn.length === 0;
+  // A resource that is between a stop and its next start counts as running.
+  const isDue = ({ disabled, reason, reasonParts, backoff }: Whereabouts) =>
+    !disabled && (reason === null || reasonParts?.waiting === true || backoff !== undefined);
+  const isStopped = (each: Whereabouts) =>
+    each.role === 'Stopped' && each.nodes.length === 0 && !each.mayRunOn?.length && !isDue(each);
   const stopped = new Set(resources.filter(isStopped).map(({ id }) => id));
   const running = services.filter((id) => !stopped.has(id));
   return [...named('the running resource', running), ...safeguards].join(' and ') || undefined;

@@ -27,8 +27,8 @@ const MAX_PAUSE_MS = 60_000;
 const STABLE_MS = 30_000;
 
 /**
- * Delays the restart of an instance that keeps failing its monitor soon after it has started, with exponential backoff.
- * A cleanup or a change of the resource ends the streak, and a new leader starts counting again.
+ * Delays the restart of an instance that keeps failing its monitor or promotion soon after it has started, with
+ * exponential backoff. A cleanup or a change of the resource ends the streak, and a new leader counts anew.
  */
 export class CrashLoops {
   readonly #context: ReadOnlyNode;
@@ -106,7 +106,7 @@ export class CrashLoops {
 
   #count(node: string, incarnation: number, history: ResourceHistory): void {
     const failure = history.operations.length > 1 ? recordOf(history, '_last_failure_0') : undefined;
-    if (failure === undefined || failure.intervalMs === 0) return;
+    if (failure === undefined || (failure.intervalMs === 0 && failure.operation !== 'promote')) return;
     const run = recordOf(history, '_last_0');
     const { id: instance } = history;
     const known = this.#streaks.get(keyOf(node, instance));

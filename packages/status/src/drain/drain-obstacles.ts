@@ -4,6 +4,7 @@ import {
   isStoppedOnPurpose,
   type LostService,
   type ResourceReport,
+  reportedId,
   type StatusReport,
   type StatusWarning,
   warningsOf,
@@ -11,7 +12,10 @@ import {
 
 /** What the leader knows about the cluster when it decides whether a drain may go on. */
 export interface DrainView {
-  readonly status: Pick<StatusReport, 'nodes' | 'resources' | 'transition' | 'warnings' | 'warningDetails'>;
+  readonly status: Pick<
+    StatusReport,
+    'nodes' | 'resources' | 'failures' | 'transition' | 'warnings' | 'warningDetails'
+  >;
   /** The nodes that are shutting down. */
   readonly leaving: readonly string[];
   /** Whether the others keep quorum if the node shuts down cleanly. */
@@ -44,7 +48,7 @@ export function obstacleToBegin(
     absenceObstacle(node, view) ??
     pinnedResource(node, view) ??
     heldGuest(node, view) ??
-    serviceObstacle(view) ??
+    serviceObstacle(node, view) ??
     replicationObstacle(node, view) ??
     transitionObstacle(view);
   if (obstacle !== undefined) return obstacle;
@@ -62,7 +66,7 @@ export function obstacleToStart(node: string, view: DrainView): string | undefin
   return (
     absenceObstacle(node, view) ??
     (remaining && `${remaining.id} is still active on ${node}`) ??
-    serviceObstacle(view) ??
+    serviceObstacle(node, view) ??
     transitionObstacle(view)
   );
 }
@@ -81,7 +85,7 @@ export function obstacleToComplete(drain: Drain, view: DrainView): string | unde
   );
   return (
     (missing && `${missing.id} is not running on ${node}`) ??
-    serviceObstacle(view) ??
+    serviceObstacle(node, view) ??
     replicationObstacle(node, view) ??
     transitionObstacle(view)
   );
@@ -124,10 +128,20 @@ function pinnedResource(node: string, { status }: DrainView): string | undefined
   return pinned && `${pinned.id} cannot move: it is unmanaged or in maintenance mode`;
 }
 
-function serviceObstacle({ status }: DrainView): string | undefined {
-  const isSpared = (each: ResourceReport) => ['up', 'off'].includes(assessResource(each, status).service);
-  const down = status.resources.find((each) => isService(each) && (each.failed || !isSpared(each)));
-  return down && `${down.id} is not running as configured`;
+function serviceObstacle(node: string, { status }: DrainView): string | undefined {
+  const [impaired] = impairedServices(node, status);
+  return impaired && `${impaired.id} is not running as configured`;
+}
+
+/** Returns the services that are down, unknown or degraded, unless they only lack their instance on the node. */
+export function impairedServices(node: string, status: DrainView['status']): ResourceReport[] {
+  const elsewhere = status.failures.filter((each) => each.node !== node);
+  const failed = new Set(elsewhere.map(({ resource }) => reportedId(status.resources, resource)));
+  return status.resources.filter((each) => {
+    const { state, service } = assessResource(each, status);
+    const isImpaired = state === 'degraded' ? each.failed || failed.has(each.id) : service !== 'up';
+    return isService(each) && service !== 'off' && isImpaired;
+  });
 }
 
 /** Considers the replicas of all databases, and the warnings about replicated resources that run on the node. */

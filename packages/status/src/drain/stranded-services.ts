@@ -1,7 +1,8 @@
 import type { Drain } from '@holdfast/cluster-state';
-import { assess } from '@holdfast/health';
+import { assessResource } from '@holdfast/health';
 import { INFINITY_SCORE, resourceIdOf } from '@holdfast/model';
 import type { FailureReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import { impairedServices } from './drain-obstacles.ts';
 
 /** How long a service may be down with nothing planned for it, although no operation has failed. Milliseconds. */
 const PATIENCE_MS = 3000;
@@ -22,7 +23,9 @@ export class StrandedServices {
   find(drain: Drain, status: StatusReport, nowMs: number): string | undefined {
     const { state = 'computing' } = status.transition ?? {};
     if (state === 'computing') return undefined;
-    const down = assess(status).wanted.flatMap(({ report, service }) => (service === 'down' ? report : []));
+    const down = impairedServices(drain.node, status).filter(
+      (each) => assessResource(each, status).service !== 'unknown',
+    );
     const keyOf = ({ id }: ResourceReport) => `${drain.id} ${id}`;
     const unplanned = down.filter((each) => state !== 'running' || hasNoPlace(each));
     this.#sinceMs = new Map(unplanned.map(keyOf).map((key) => [key, this.#sinceMs.get(key) ?? nowMs]));
@@ -37,8 +40,11 @@ export class StrandedServices {
   }
 }
 
-function hasNoPlace({ reasonParts, missing = [] }: ResourceReport): boolean {
-  return [reasonParts, ...missing.map((each) => each.reasonParts)].some((each) => each?.byNode !== undefined);
+function hasNoPlace({ reasonParts, missing = [], lacking }: ResourceReport): boolean {
+  return (
+    lacking !== undefined ||
+    [reasonParts, ...missing.map((each) => each.reasonParts)].some((each) => each?.byNode !== undefined)
+  );
 }
 
 function isPromotable({ role, lacksPromoted }: ResourceReport): boolean {

@@ -1,8 +1,8 @@
 import {
   editConfiguration,
   fetchConfiguration,
+  isFullyRunning,
   isPromoted,
-  isRunning,
   isStopped,
   TemporaryStop,
 } from '@holdfast/admin';
@@ -61,7 +61,7 @@ export class ResourceRestart extends ResourceCommand {
       waitMs,
       args.id,
       `waiting for ${args.id} to start`,
-      (status) => isRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),
+      (status) => isFullyRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),
     );
     this.printLines(`${args.id} is running`);
     return { restarted: args.id };

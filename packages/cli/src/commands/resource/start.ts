@@ -1,4 +1,4 @@
-import { type EditResult, isRunning, reportsOf } from '@holdfast/admin';
+import { type EditResult, isFullyRunning, reportsOf } from '@holdfast/admin';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
@@ -39,7 +39,7 @@ export class ResourceStart extends ResourceCommand {
           this.waitOf(flags),
           id,
           `waiting for ${id} to start`,
-          (status) => isRunning(status, id),
+          (status) => isFullyRunning(status, id),
         );
         const isUnpromoted = reportsOf(reached, id).some(({ lacksPromoted }) => lacksPromoted);
         this.printLines(
