@@ -160,7 +160,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
     ],
     finding: /^L6-stop-cause: the ticket has lapsed/,
-    seed: 14,
+    seed: 17,
   },
   'remote-node': {
     patches: [
@@ -213,7 +213,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'refused-advice': {
     patches: [expression('status/src/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
-    seed: 30,
+    seed: 150,
   },
   'implied-unique': {
     patches: [
