@@ -111,7 +111,8 @@ export class TransitionPlanner implements PlannerView {
       sendReprobe(this.#context, node, resource);
     }
     if (this.#planning.stalled.update()) schedule.invalidateAndRetry('a disk has stalled or recovered');
-    for (const id of this.crashLoops.takeDue()) schedule.invalidateAndRetry(`the backoff of ${id} has ended`);
+    for (const id of this.crashLoops.takeDue())
+      schedule.invalidateAndRetry(`the backoff of ${id} has ended`, 'timer');
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();

@@ -120,7 +120,7 @@ export class TransitionWalk implements ActiveTransition {
         tookMs: this.#context.nowMs - this.#startedAtMs,
       });
     if (this.#promotesAgain && phase === 'complete')
-      this.#parts.schedule.invalidate('an instance was promoted again');
+      this.#parts.schedule.invalidate('an instance was promoted again', 'operation');
     return { complete: phase === 'complete', hadActions: size > 0, progress: this.#progress };
   }
 
