@@ -15,6 +15,10 @@ import {
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
 import { checkHttp, checkTcp, parseEndpoint } from './readiness.ts';
+import { watchForErrorLine } from './startup-output.ts';
+
+/** Set during a start, which ends with a monitor. A process of the agent runs one operation. */
+let startupError: (() => string | undefined) | undefined;
 
 const STOP_SIGNALS = ['TERM', 'INT', 'QUIT', 'HUP', 'USR1', 'USR2', 'KILL'] as const;
 
@@ -121,6 +125,8 @@ export const service = defineAgent({
       // A clean stop removes the pid file, so a leftover file means that the command exited by itself.
       if (strays.length === 0 && context.operation === 'monitor' && existsSync(context.pidFile))
         throw new AgentError(`the command has exited; see ${logFileOf(context)}`, EXIT_CODE.notRunning);
+      const errorLine = strays.length === 0 ? startupError?.() : undefined;
+      if (errorLine !== undefined) throw new AgentError(exitedMessage(context, errorLine));
       if (strays.length === 0) return 'stopped';
       throw new AgentError(
         `the main process has exited, but child processes are still running: ${strays.join(' ')}`,
@@ -134,6 +140,7 @@ export const service = defineAgent({
   async start(context) {
     warnOfImportedCheck(context);
     const supervised = new SupervisedProcess(context);
+    startupError = watchForErrorLine(logFileOf(context));
     await supervised.start({
       command: '/bin/sh',
       args: ['-c', context.parameters.command],
@@ -145,7 +152,8 @@ export const service = defineAgent({
     const pid = supervised.find()?.pid;
     let problem: string | undefined;
     const serves = await context.waitUntil(async () => {
-      if (pid === undefined || findProcess(pid) === undefined) throw new AgentError(exitedMessage(context));
+      if (pid === undefined || findProcess(pid) === undefined)
+        throw new AgentError(exitedMessage(context, startupError?.()));
       problem = await readinessProblem(context);
       return problem === undefined;
     });
@@ -178,7 +186,8 @@ function stopSignalOf(context: Context): NodeJS.Signals {
   return `SIG${found ?? 'TERM'}`;
 }
 
-function exitedMessage(context: Context): string {
+function exitedMessage(context: Context, errorLine: string | undefined): string {
+  if (errorLine !== undefined) return `${errorLine}; the command exited during startup`;
   return `the command exited during startup; see ${logFileOf(context)}`;
 }
 

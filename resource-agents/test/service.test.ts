@@ -104,6 +104,11 @@ describe('a service', () => {
       1,
     );
     expect(result.exitReason).toContain('exited during startup');
+    for (const line of ['fatal: port in use', 'error: unknown directive']) {
+      const failing = { command: `echo starting; echo "${line}" >&2; exit 1`, ready_tcp: '127.0.0.1:1' };
+      const { exitReason } = await agents.expectCode('service', 'start', failing, 1);
+      expect(exitReason).toBe(`${line}; the command exited during startup`);
+    }
     await agents.expectCode('service', 'start', { command: 'true', directory: '/no/such/folder' }, 2);
   });
 

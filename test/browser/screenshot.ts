@@ -1,5 +1,6 @@
-// Writes docs/dashboard.png: the dashboard of the development cluster after a failover. Run it after `npm run build`.
-import { spawn } from 'node:child_process';
+// Writes docs/dashboard.png: the dashboard of the development cluster after a failover and a bad change.
+// Run it after `npm run build`.
+import { execFileSync, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { killMember } from '../../packages/lab/src/dev-faults.ts';
@@ -10,6 +11,7 @@ import { openBrowser } from './open-browser.ts';
 
 const TIMEOUT_MS = 90_000;
 const IDLE_MS = 12_000;
+const HOLDFAST = `${ROOT}/packages/cli/dist/bundle/holdfast`;
 
 const browser = await openBrowser();
 const cluster = await startLoopbackCluster({ example: `${ROOT}/examples/first-cluster` });
@@ -23,28 +25,37 @@ try {
   await pause(IDLE_MS);
   killMember(cluster.record, victim);
   await until('the failover', TIMEOUT_MS, async () => ((await webNode(socket)) ?? victim) !== victim);
+  await until('the end of the incident', TIMEOUT_MS, async () => {
+    const { nodes, incidents } = await new ControlClient({ socketPath: socket }).status();
+    return nodes.every(({ state }) => state === 'online') && incidents === undefined;
+  });
+  const change = ['resource', 'param', 'visitors', 'set', 'command', 'exec /opt/visitors/run'];
+  execFileSync(HOLDFAST, [...change, '--yes', '--socket', socket]);
   await takeScreenshot(socket);
 } finally {
   await cluster.close();
   await browser.close();
 }
 
-/** Opens the dashboard of a node and saves it as soon as the killed node has rejoined. */
+/** Opens the dashboard of a node and saves it as soon as an incident is open. */
 async function takeScreenshot(socket: string): Promise<void> {
-  const server = spawn(`${ROOT}/packages/cli/dist/bundle/holdfast`, ['dashboard', '--socket', socket]);
+  const server = spawn(HOLDFAST, ['dashboard', '--socket', socket]);
   try {
     let url: string | undefined;
     createInterface({ input: server.stdout }).on('line', (line) => {
       url ??= /http:\S+/.exec(line)?.[0];
     });
-    await until('all nodes', TIMEOUT_MS, async () => {
-      const { nodes, transition } = await new ControlClient({ socketPath: socket }).status();
-      return nodes.every(({ state }) => state === 'online') && transition?.state === 'idle';
-    });
-    const page = await browser.newPage({ viewport: { width: 1100, height: 580 } });
+    await until(
+      'an incident',
+      TIMEOUT_MS,
+      async () => (await new ControlClient({ socketPath: socket }).status()).incidents,
+    );
+    const page = await browser.newPage({ viewport: { width: 1100, height: 740 } });
     await page.goto(await until('the URL of the dashboard', TIMEOUT_MS, () => url));
     await page.getByText('was lost').first().waitFor({ timeout: TIMEOUT_MS });
-    await page.screenshot({ fullPage: true, path: `${ROOT}/docs/dashboard.png` });
+    await page.getByRole('button', { name: '1 hour' }).click();
+    await pause(2000);
+    await page.screenshot({ path: `${ROOT}/docs/dashboard.png` });
   } finally {
     server.kill();
   }

@@ -8,12 +8,18 @@ export function describeFailed(failure: FailureReport): string {
   return `${describeFailures([failure])}${retry === undefined ? '' : `; ${retry}`}`;
 }
 
-/** Describes the newest of a resource's failures, and names every node on which it has failed in the same way. */
+/** Describes the newest of a resource's failures, and names every node on which that operation has failed. */
 export function describeFailures(failures: readonly FailureReport[]): string | undefined {
-  const [last, ...others] = sameAsNewest(failures);
+  const alike = sameAsNewest(failures);
+  const [last] = alike;
   if (last === undefined) return undefined;
   const { operation, rcCode, exitReason, failCount } = last;
-  const where = `${operation} failed on ${listed([...new Set([last, ...others].map(({ node }) => node))].sort())}`;
+  const nodesOf = (found: readonly FailureReport[]) => [...new Set(found.map(({ node }) => node))].sort();
+  const same = nodesOf(alike.filter((each) => each.rcCode === rcCode && each.exitReason === exitReason));
+  // Error lines often differ only in a time or a path. `resource why` shows them all.
+  const others = nodesOf(alike).filter((node) => !same.includes(node));
+  const also = others.length === 0 ? '' : `, and also on ${listed(others)}`;
+  const where = `${operation} failed on ${listed(same)}${also}`;
   const count = failCount > 1 && failCount < INFINITY_SCORE ? `fail count ${failCount}` : undefined;
   if (exitReason) return `${exitReason.replace(/\.$/, '')} (${count ? `${where}, ${count}` : where})`;
   // Compare with `promoted`, because "running" counts as a failure only if a promoted instance was expected.
@@ -22,16 +28,14 @@ export function describeFailures(failures: readonly FailureReport[]): string | u
   return `${where}${code}${count ? ` (${count})` : ''}`;
 }
 
-/** Returns the newest failure, followed by those with the same operation and result. */
+/** Returns the newest failure, followed by those of the same operation. */
 export function sameAsNewest(failures: readonly FailureReport[]): FailureReport[] {
   // A fail count that has outlived its record says the least.
   const [last, ...others] = failures.toSorted(
     (a, b) => b.atMs - a.atMs || Number(a.rcCode === OCF.unknown) - Number(b.rcCode === OCF.unknown),
   );
   if (last === undefined) return [];
-  const isSame = ({ operation, rcCode, exitReason }: FailureReport) =>
-    operation === last.operation && rcCode === last.rcCode && exitReason === last.exitReason;
-  return [last, ...others.filter(isSame)];
+  return [last, ...others.filter(({ operation }) => operation === last.operation)];
 }
 
 /** States when the resource is tried again on the node of a failure. Undefined if nothing keeps it from running. */

@@ -123,6 +123,7 @@ export * from './values/boolean.ts';
 export * from './values/control-characters.ts';
 export * from './values/duration.ts';
 export * from './values/edit-distance.ts';
+export { errorLineIn } from './values/error-line.ts';
 export * from './values/event-stream.ts';
 export * from './values/expand-variables.ts';
 export * from './values/instance-id.ts';

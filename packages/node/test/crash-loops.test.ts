@@ -173,6 +173,49 @@ order first Mandatory: webs apps\ncolocation together inf: apps webs`,
     expect(cluster.awaitStart(17_000)).toBe(true);
   });
 
+  describe('that is the preferred primary', () => {
+    const looping = () =>
+      new Looping(
+        `${monitored('db', 'op monitor interval=900ms role=Promoted')}\nclone top db meta promotable=true
+location first top rule role=Promoted 100: #uname eq n3\nlocation second top rule role=Promoted 50: #uname eq n2`,
+        'db',
+      ).reachLongWait();
+
+    test('gets the role back only after it has run stably', () => {
+      const cluster = looping();
+      cluster.takeOperations();
+      expect(cluster.awaitStart(17_000)).toBe(true);
+      cluster.isBroken = false;
+      cluster.run(25_000);
+      expect(cluster.takeOperations()).toEqual(['n3 start db']);
+      cluster.run(7000);
+      expect(cluster.takeOperations()).toEqual(['n2 demote db', 'n3 promote db']);
+    });
+
+    test('is promoted at once if the other nodes give up the role', () => {
+      const cluster = looping();
+      cluster.awaitStart(17_000);
+      cluster.isBroken = false;
+      cluster.load('location away top rule role=Promoted -inf: #uname ne n3', 2000);
+      expect(cluster.holdings()).toContain('db#promoted@n3');
+    });
+  });
+
+  test('does not wait if migration-threshold will move it', () => {
+    const cluster = new Looping(
+      `${monitored('web', 'meta migration-threshold=9')}\nlocation near web 100: n3`,
+    );
+    cluster.run(15_000);
+    expect([cluster.starts.length, cluster.where('web')]).toEqual([9, [expect.stringMatching(/n1|n2/)]]);
+  });
+
+  test('also waits if its start keeps failing without being fatal', () => {
+    const cluster = new Looping('property start-failure-is-fatal=false');
+    cluster.faults.set('n3 start web', 1);
+    cluster.load(WEB, 20_000);
+    expect(cluster.starts.length).toBe(8);
+  });
+
   test('also waits if its promotion keeps failing, and another instance is promoted meanwhile', () => {
     const cluster = new Looping(WEB, 'none');
     cluster.onRun = (host, { operation }) => {

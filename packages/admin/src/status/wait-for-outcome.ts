@@ -75,7 +75,9 @@ function obstacleOf(status: StatusReport, request: Accepted): Obstacle | undefin
   const lost = unfencedNode(status, (name) =>
     status.nodes.some((each) => each.name === name && !each.witness),
   );
-  if (lost !== undefined) return { problem: lost, patienceMs: CERTAIN_MS };
+  // The node may be back by the time that the other actions have finished.
+  if (lost !== undefined && status.transition?.state !== 'running')
+    return { problem: lost, patienceMs: CERTAIN_MS };
   return obstacleTo(status, openResources(status, request), request.online);
 }
 
@@ -95,8 +97,8 @@ function openResources(status: StatusReport, request: Accepted): ResourceReport[
     if ([...nodes, ...mayRunOn].some((node) => emptied.includes(node))) return true;
     const isNamed = [id, ...parents].some((name) => names.has(name));
     if (isNamed && isReached?.(each) === false) return true;
-    // The configuration asks for nothing while the cluster does not manage a resource.
-    const isRetargeted = isNamed && (earlier.get(id)?.disabled ?? each.disabled) !== each.disabled;
+    // Only a new resource or a new target role asks for anything while the cluster does not manage it.
+    const isRetargeted = isNamed && earlier.get(id)?.disabled !== each.disabled;
     if (!each.managed && !each.blocked && !isRetargeted) return false;
     if (each.removed) return true;
     const losesPrimary = lacksPromoted === true && earlier.get(id)?.role === 'Promoted';

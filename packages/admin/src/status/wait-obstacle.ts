@@ -47,11 +47,14 @@ export function failureOnTarget(
   target: string | undefined,
 ): Obstacle | undefined {
   if (status.transition?.state !== 'idle') return undefined;
+  // What must run with a resource can also send it away. A promotion may still be waiting for a score.
+  const isPromotable = resources.some(({ role }) => role === 'Promoted' || role === 'Unpromoted');
+  const isConcerned = (resource: string) =>
+    !isPromotable || resources.some(({ id }) => id === resourceIdOf(resource));
   const failure = status.failures.find(
-    ({ node, operation, resource }) =>
-      node === target && operation === 'start' && resources.some(({ id }) => id === resourceIdOf(resource)),
+    ({ node, operation, resource }) => node === target && operation === 'start' && isConcerned(resource),
   );
-  return failure && { problem: describeFailed(failure), patienceMs: CERTAIN_MS };
+  return failure && { problem: `${failure.resource}: ${describeFailed(failure)}`, patienceMs: CERTAIN_MS };
 }
 
 /** Describes a lost node that stays unconfirmed, because there is no fencing or its fencing has failed. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { OCF, OP_STATUS } from '@holdfast/model';
+import { errorLineIn, OCF, OP_STATUS } from '@holdfast/model';
 import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger } from '@holdfast/ports';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
 import { type ResolvedParameters, referencesOf } from '../secrets/resolve-secrets.ts';
@@ -11,7 +11,6 @@ import {
 } from '../secrets/resource-secrets.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
-import { errorLineIn } from './error-line.ts';
 import { failureQuery } from './failure-query.ts';
 import { type Invocation, type InvocationHost, invocationFor } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';

@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
+import { errorLineIn } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import { errorLineIn } from './error-line.ts';
 import type { Query } from './invocation.ts';
 
 /** The arguments with which systemctl prints the state of a unit and the result of its last run. */

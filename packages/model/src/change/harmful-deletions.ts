@@ -41,7 +41,7 @@ export function deletionsBy(before: Configuration, operations: readonly ChangeOp
   const [old, next] = [new ConfigurationFacts(before), new ConfigurationFacts(after)];
   const isSame = before.resources === after.resources && before.templates === after.templates;
   const [had, has] = isSame ? [[], []] : [[...old.definitions()], [...next.definitions()]];
-  const remaining = new Set(has.map(({ id }) => id));
+  const remaining = new Set(has.filter((each) => !isDevice(each)).map(({ id }) => id));
   const devices = has.some(isDevice) ? [] : had.filter(isDevice).map(({ id }) => id);
   const alerts = after.alerts.length > 0 ? [] : before.alerts.map(({ attributes }) => attributes.id ?? '');
   // Only an explicit `false` turns the protection off. An omission is what a wrong file looks like.

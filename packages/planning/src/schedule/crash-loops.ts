@@ -3,6 +3,7 @@ import { type ClusterInformation, holdingSubject, type ResourceHistory } from '@
 import { NEVER } from '@holdfast/ports';
 import type { RestartBackoff } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
+import { ban, withConstraints } from '../engine-input/with-constraints.ts';
 
 /** The failures of one instance on one incarnation of a node, each soon after the previous restart. */
 interface Streak {
@@ -18,8 +19,14 @@ interface Streak {
   untilMs: number;
   /** Whether the newest transition omits the start because of this wait. */
   isHolding: boolean;
+  /** Whether a start has had to wait. */
+  hasHeld: boolean;
+  /** Whether the newest transition leaves the promoted role to another node, until the instance has run stably. */
+  isOnProbation: boolean;
 }
 
+/** The operations whose failure leads to a restart, besides recurring monitors. */
+const RETRIED = ['start', 'promote'];
 const IMMEDIATE_RESTARTS = 3;
 const FIRST_PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 60_000;
@@ -27,7 +34,7 @@ const MAX_PAUSE_MS = 60_000;
 const STABLE_MS = 30_000;
 
 /**
- * Delays the restart of an instance that keeps failing its monitor or promotion soon after it has started, with
+ * Delays the restart of an instance that keeps failing during or soon after its start or promotion, with
  * exponential backoff. A cleanup or a change of the resource ends the streak, and a new leader counts anew.
  */
 export class CrashLoops {
@@ -52,38 +59,56 @@ export class CrashLoops {
       const entry = status === 'admitted' ? this.#reports.current(name, incarnation) : undefined;
       for (const history of entry?.histories.values() ?? []) this.#count(name, incarnation, history);
     }
+    for (const streak of this.#streaks.values()) streak.isOnProbation = this.#needsProbation(streak);
   }
 
-  /** Returns the input with the starts marked that must wait. */
+  /** Returns the input with the starts marked that must wait, and with the promotions banned that must. */
   restrict(input: ClusterInformation): ClusterInformation {
-    const waiting = [...this.#streaks.values()].filter(({ untilMs }) => untilMs > this.#context.nowMs);
-    if (waiting.length === 0) return input;
+    const { nowMs, replica } = this.#context;
+    const streaks = [...this.#streaks.values()];
+    const bans = streaks
+      .filter((each) => this.#needsProbation(each))
+      .map(({ node, instance }) => {
+        const [clone = instance] =
+          replica.facts.primitives.get(holdingSubject(instance).resource)?.parents ?? [];
+        return { ...ban(`holdfast-${instance}-keeps-failing-on-${node}`, clone, node), role: 'Promoted' };
+      });
+    const waiting = streaks.filter(({ untilMs }) => untilMs > nowMs);
+    if (waiting.length === 0) return withConstraints(input, bans);
     const byNode = Map.groupBy(waiting, ({ node }) => node);
     const nodes = input.status.nodes.map((node) => {
       const delayedStarts = byNode.get(node.name)?.map(({ instance }) => instance);
       return delayedStarts ? { ...node, delayedStarts } : node;
     });
-    return { ...input, status: { ...input.status, nodes } };
+    return withConstraints({ ...input, status: { ...input.status, nodes } }, bans);
   }
 
   /** Records which waits have had an effect on the newest transition. */
   update({ delayedStarts = [] }: PolicyAnswer): void {
     const held = new Set(delayedStarts.map(({ node, instance }) => keyOf(node, instance)));
-    for (const [key, streak] of this.#streaks) streak.isHolding = held.has(key);
+    for (const [key, streak] of this.#streaks) {
+      streak.isHolding = held.has(key);
+      streak.hasHeld ||= streak.isHolding;
+    }
   }
 
-  /** Returns the instances whose wait is over, so that a new transition must start them. */
+  /** Returns the instances whose wait is over, so that a new transition must start or may promote them. */
   takeDue(): string[] {
-    if (this.nextDeadlineMs() > this.#context.nowMs) return [];
-    const due = this.#holding().filter(({ untilMs }) => untilMs <= this.#context.nowMs);
-    for (const streak of due) streak.isHolding = false;
-    return due.map(({ instance }) => instance);
+    const due: string[] = [];
+    for (const streak of this.#streaks.values()) {
+      const mayStart = streak.isHolding && streak.untilMs <= this.#context.nowMs;
+      const mayBePromoted = streak.isOnProbation && !this.#needsProbation(streak);
+      if (mayStart) streak.isHolding = false;
+      if (mayBePromoted) streak.isOnProbation = false;
+      if (mayStart || mayBePromoted) due.push(streak.instance);
+    }
+    return due;
   }
 
   nextDeadlineMs(): number {
     let soonestMs = NEVER;
-    for (const { isHolding, untilMs } of this.#streaks.values())
-      if (isHolding) soonestMs = Math.min(soonestMs, untilMs);
+    for (const { isHolding, isOnProbation, untilMs } of this.#streaks.values())
+      if (isHolding || isOnProbation) soonestMs = Math.min(soonestMs, untilMs + (isHolding ? 0 : STABLE_MS));
     return soonestMs;
   }
 
@@ -106,7 +131,7 @@ export class CrashLoops {
 
   #count(node: string, incarnation: number, history: ResourceHistory): void {
     const failure = history.operations.length > 1 ? recordOf(history, '_last_failure_0') : undefined;
-    if (failure === undefined || (failure.intervalMs === 0 && failure.operation !== 'promote')) return;
+    if (failure === undefined || (failure.intervalMs === 0 && !RETRIED.includes(failure.operation))) return;
     const run = recordOf(history, '_last_0');
     const { id: instance } = history;
     const known = this.#streaks.get(keyOf(node, instance));
@@ -124,13 +149,27 @@ export class CrashLoops {
       failures,
       untilMs: this.#context.nowMs + pauseMs,
       isHolding: false,
+      hasHeld: known?.hasHeld ?? false,
+      isOnProbation: false,
     });
   }
 
   #hasEnded({ node, incarnation, instance, revisions, untilMs }: Streak): boolean {
     const history = this.#reports.current(node, incarnation)?.histories.get(instance);
     if (history === undefined || recordOf(history, '_last_failure_0') === undefined) return true;
-    return this.#context.nowMs > untilMs + STABLE_MS || revisions !== this.#revisionsOf(instance);
+    // A promotable instance must also be stable after its probation, when it may have been promoted.
+    const stableMs = this.#context.replica.facts.promotedRole(instance) ? 2 * STABLE_MS : STABLE_MS;
+    return this.#context.nowMs > untilMs + stableMs || revisions !== this.#revisionsOf(instance);
+  }
+
+  /** A working primary is not demoted for an instance that has only just been restarted. */
+  #needsProbation({ node, instance, hasHeld, untilMs }: Streak): boolean {
+    const { replica, nowMs } = this.#context;
+    const role = replica.facts.promotedRole(instance);
+    if (role === undefined || !hasHeld || nowMs >= untilMs + STABLE_MS) return false;
+    const holders = replica.state.holders.get(role) ?? [];
+    const isAdmitted = (name: string) => replica.state.members.get(name)?.status === 'admitted';
+    return holders.length > 0 && holders.every((each) => each.node !== node && isAdmitted(each.node));
   }
 
   #isOwnedElsewhere({ node, instance }: Streak): boolean {

@@ -1,3 +1,4 @@
+import { INFINITY_SCORE } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
@@ -36,8 +37,12 @@ export function delayedInstances({ nodes, allResources }: ClusterState): Delayed
   );
 }
 
-/** Returns whether no restart is needed, as after a failure with `on-fail=ignore` or `demote`. */
+/**
+ * Returns whether no restart is needed, as after a failure with `on-fail=ignore` or `demote`, or whether a delay would
+ * postpone the failover that `migration-threshold` brings about.
+ */
 function isLeftAlone(resource: ResourceInstance, node: NodeInstance): boolean {
-  if (!resource.managed || resource.startPending) return true;
+  const hasThreshold = resource.migrationThreshold > 0 && resource.migrationThreshold < INFINITY_SCORE;
+  if (!resource.managed || resource.startPending || hasThreshold) return true;
   return resource.runningOn.includes(node) && !(resource.failed && resource.stopByFailure);
 }
