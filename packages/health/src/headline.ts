@@ -57,7 +57,7 @@ function outOfReach(status: StatusReport): string {
 }
 
 /** Returns the services that a node without quorum last saw only on nodes that it no longer reaches. */
-export function servicesOutOfReach({ resources, nodes }: StatusReport): string[] {
+function servicesOutOfReach({ resources, nodes }: StatusReport): string[] {
   const reached = new Set(nodes.filter(({ state }) => state === 'online').map(({ name }) => name));
   const isOutOfReach = ({ nodes: active, lastSeen = [] }: ResourceReport) => {
     const promoted = lastSeen.filter(({ role }) => role === 'Promoted');

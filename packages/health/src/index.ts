@@ -1,7 +1,7 @@
 /** @holdfast/health: the one assessment of a cluster status. See README.md. */
 
 export { commandOf, proseOf } from '@holdfast/protocol';
-export { assess, type Health, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
+export { assess, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
 export { describeFailed } from './describe-failure.ts';
 export { countServices, headlineOf, type ServiceCount } from './headline.ts';
 export { isCoveredBy } from './incidents/incident-coverage.ts';
