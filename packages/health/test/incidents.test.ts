@@ -137,3 +137,15 @@ test('an incident about redundancy does not end because the resource at risk has
   leader.show({ forecast: [loss], resources: [resource('web', STOPPED)] }, 30);
   expect(leader.open.map(({ code }) => code).sort()).toEqual(['NO_REDUNDANCY', 'RESOURCE_DOWN']);
 });
+
+test('the summary stops naming a resource that is back, and a cleanup does not erase the cause', () => {
+  const failures = [{ ...FAILURE, exitReason: 'bad' }];
+  const web = resource('web', { ...STOPPED, reason: 'no node' });
+  const leader = new Leader().show({ failures, resources: [web, { ...web, id: 'ip' }] }, 15);
+  expect(leader.open).toMatchObject([{ summary: 'web, ip are not running' }]);
+  leader.show({ failures, resources: [web, resource('ip')] }, 3);
+  leader.show({ resources: [resource('web', { role: 'Starting', sinceMs: 0 }), resource('ip')] }, 3);
+  expect(leader.open).toMatchObject([
+    { summary: 'web is not running', cause: 'bad (start failed on n1); no node' },
+  ]);
+});

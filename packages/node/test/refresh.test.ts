@@ -1,6 +1,7 @@
 import type { AttributeBlock, Clone, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { FENCING as CRM_FENCING, CrmCluster } from './crm-cluster.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 const FENCING = [block('o', { 'fencing-enabled': 'true' })];
@@ -159,4 +160,50 @@ test('a cleanup does not hide the promoted instance of a unique clone from a lat
   expect([holders(), world.leader()?.name]).not.toContain('n1');
   world.request('n2', { kind: 'cleanup', resource: 'all', origin: 'test' });
   expect(world.run(3000, () => holders() !== 1)).toBe(false);
+});
+
+describe('a refresh of a promotable clone in maintenance mode', () => {
+  function inMaintenance(primary: string): CrmCluster {
+    const world = new CrmCluster(CRM_FENCING);
+    // The simulated agent has no roles, so an injected exit code 8 stands in for "running promoted".
+    world.onRun = (host, { operation }) =>
+      operation === 'promote' && world.faults.set(`${host} monitor db`, 8);
+    const statements = [
+      'primitive db ocf:test:Dummy op monitor interval=1s op monitor interval=900ms role=Promoted',
+      'primitive vip ocf:test:Dummy op monitor interval=1s',
+      'clone top db meta promotable=true',
+      `location first top rule role=Promoted 100: #uname eq ${primary}`,
+      'colocation with-primary inf: vip top:Promoted',
+      'order after-primary Mandatory: top:promote vip:start',
+    ];
+    world.load(statements.join('\n'), 5000);
+    world.load('clone top db meta promotable=true maintenance=true', 3000);
+    world.takeOperations();
+    return world;
+  }
+
+  test.each([
+    ['n1', 'n1'],
+    ['n1', 'n2'],
+    ['n3', 'n3'],
+    ['n3', 'n1'],
+  ])('does not disturb the primary on %s or its address while the probe on %s is slow', (primary, slow) => {
+    const world = inMaintenance(primary);
+    world.slow.set(`${slow} monitor db`, 2000);
+    requestCleanup(world, 'top', true);
+    world.run(6000);
+    expect(world.takeOperations()).toEqual([]);
+    expect(world.holdings()).toContain(`db#promoted@${primary}`);
+  });
+
+  test('finds that the primary has died, and that another instance was promoted by hand', () => {
+    const world = inMaintenance('n3');
+    world.faults.delete('n3 monitor db');
+    world.host('n3').active.delete('db');
+    world.faults.set('n2 monitor db', 8);
+    requestCleanup(world, 'top', true);
+    world.run(5000);
+    const instances = world.resource('db')?.copies?.map(({ node, role }) => `${role} ${node}`);
+    expect([instances?.sort(), world.where('vip')]).toEqual([['Promoted n2', 'Unpromoted n1'], ['n2']]);
+  });
 });

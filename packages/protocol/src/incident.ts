@@ -25,7 +25,7 @@ export interface Incident {
   readonly code: IncidentCode;
   /** Does not change while the incident is open. */
   readonly severity: 'critical' | 'warning';
-  /** The sentence that `holdfast status` printed when the incident was opened. */
+  /** The sentence that `holdfast status` printed when the incident was opened, or when part of it ended. */
   readonly summary: string;
   /** One sentence. Like `help`, it follows the condition while the incident is open. */
   readonly cause: string | null;

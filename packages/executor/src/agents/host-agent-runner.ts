@@ -60,7 +60,6 @@ const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'p
 const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
-const CHANGES: ReadonlySet<string> = new Set(['start', 'stop', 'promote', 'demote']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
 const STATELESS = new Set(['meta-data', 'validate-all']);
 
@@ -221,8 +220,7 @@ export class HostAgentRunner implements AgentRunner {
     );
     const errorOutput = redact.message(raw.stderr.trimEnd()).slice(-LOGGED_ERROR_LENGTH);
     this.#logOutput(run, raw.code, errorOutput);
-    const errorLine =
-      own.rcCode !== OCF.ok && CHANGES.has(run.operation) && errorLineIn(errorOutput.split('\n'));
+    const errorLine = errorLineOf(run, own.rcCode, errorOutput);
     const outcome = {
       // Many agents only log why they fail.
       ...(errorLine && { exitReason: errorLine }),
@@ -348,6 +346,14 @@ function outcomeOf(run: AgentRun, invocation: Invocation, report: SpawnReport): 
     ...(report.exitReason === undefined ? {} : { exitReason: report.exitReason }),
     ...(run.isWatched || STATELESS.has(run.operation) ? { output: report.stdout } : {}),
   };
+}
+
+/** Returns the line of an agent's error output that explains its failure. A monitor may log on success too. */
+function errorLineOf({ operation }: AgentRun, rcCode: number, errorOutput: string): string | undefined {
+  const lines = errorOutput.split('\n');
+  if (operation === 'monitor') return rcCode === OCF.error ? errorLineIn(lines) : undefined;
+  const hasFailed = rcCode !== OCF.ok && ['start', 'stop', 'promote', 'demote'].includes(operation);
+  return hasFailed ? errorLineIn(lines, { orLast: true }) : undefined;
 }
 
 function timeoutReason(run: AgentRun, report: SpawnReport): string {

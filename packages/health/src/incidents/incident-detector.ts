@@ -244,6 +244,21 @@ function subjectsOf(conditions: readonly Condition[]): Pick<Incident, 'nodes' | 
 function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): Incident {
   const conditions = held.map(({ condition }) => condition);
   const { code, severity } = conditions[0] as Condition;
+  return {
+    id,
+    code,
+    severity,
+    summary: summaryOf(conditions),
+    ...explanationOf(conditions),
+    ...subjectsOf(conditions),
+    sinceMs: held.reduce(
+      (earliest, { condition, since }) => Math.min(earliest, condition.sinceMs ?? since.wallMs),
+      now.wallMs,
+    ),
+  };
+}
+
+function summaryOf(conditions: readonly Condition[]): string {
   const problems = conditions.flatMap((each) => each.problems);
   // Problems with the same predicate make one sentence, whatever their causes.
   const merged = mergeProblems(
@@ -254,20 +269,7 @@ function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): In
     ...merged.slice(0, MAX_SENTENCES).map(sentenceOf),
     ...(more > 0 ? [`and ${more} more`] : []),
   ];
-  return {
-    id,
-    code,
-    severity,
-    summary: sentences
-      .map((each, at) => (at < sentences.length - 1 ? each.replace(/\.$/, '') : each))
-      .join('; '),
-    ...explanationOf(conditions),
-    ...subjectsOf(conditions),
-    sinceMs: held.reduce(
-      (earliest, { condition, since }) => Math.min(earliest, condition.sinceMs ?? since.wallMs),
-      now.wallMs,
-    ),
-  };
+  return sentences.map((each, at) => (at < sentences.length - 1 ? each.replace(/\.$/, '') : each)).join('; ');
 }
 
 /** Returns the cause and the next step of an incident, which are those of its first problem. */
@@ -287,11 +289,23 @@ function explanationOf(conditions: readonly Condition[]): Pick<Incident, 'cause'
   };
 }
 
-/** Returns the entry with a new revision if its cause or next step has changed, and otherwise the entry itself. */
+/** Returns the entry with a new revision if its description has changed, and otherwise the entry itself. */
 function withCurrentCause(entry: LedgerEntry, conditions: readonly Condition[]): LedgerEntry {
-  if (conditions.every(({ problems }) => problems.length === 0)) return entry;
-  const { remedy: _, ...incident } = entry.incident;
-  const current = explanationOf(conditions);
-  if (current.cause === incident.cause && current.help === incident.help) return entry;
+  const problems = conditions.flatMap((each) => each.problems);
+  if (problems.length === 0) return entry;
+  const { remedy, ...incident } = entry.incident;
+  // The summary changes only if some resources are back while others stay down, so that a recovery does not alter it.
+  const isPartlyOver =
+    incident.code === 'RESOURCE_DOWN' &&
+    subjectsOf(conditions).resources.length < incident.resources.length &&
+    problems.every(({ level }) => level === 'critical');
+  const current = {
+    ...explanationOf(conditions),
+    summary: isPartlyOver ? summaryOf(conditions) : incident.summary,
+  };
+  // A cleanup removes the record of a failure, which remains the cause until there is another.
+  if (current.cause === null && remedy?.arguments[1] === 'cleanup') return entry;
+  if ((['summary', 'cause', 'help'] as const).every((field) => current[field] === incident[field]))
+    return entry;
   return { ...entry, revision: (entry.revision ?? 0) + 1, incident: { ...incident, ...current } };
 }

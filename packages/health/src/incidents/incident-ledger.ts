@@ -164,6 +164,7 @@ function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
     incident: {
       ...common,
       ...(acknowledged && { acknowledged }),
+      summary: newest.summary,
       cause: newest.cause,
       help: newest.help,
       ...(newest.remedy && { remedy: newest.remedy }),

@@ -7,8 +7,19 @@ const MARKS = [
 /** A longer line is skipped. Cutting it could split a secret, which would then not be redacted. */
 const MAX_CHARS = 300;
 
-/** Returns the line of a program's output that most likely gives the cause of its failure, if any line looks like it. */
-export function errorLineIn(lines: readonly string[]): string | undefined {
-  const short = lines.filter((line) => line.length <= MAX_CHARS);
-  return MARKS.flatMap((mark) => short.find((line) => mark.test(line)) ?? [])[0]?.trim();
+/** A shell's trace, and the routine messages of `ocf_log`. */
+const ROUTINE = /^\+|\b(INFO|DEBUG):/;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with the escape character
+const COLOUR = /\u001b\[[\d;]*m/g;
+
+/**
+ * Returns the line of a program's output that most likely gives the cause of its failure.
+ * @param orLast whether to return the last line if none is marked as an error
+ */
+export function errorLineIn(lines: readonly string[], { orLast = false } = {}): string | undefined {
+  const usable = lines
+    .map((line) => line.replace(COLOUR, '').trim())
+    .filter((line) => line !== '' && line.length <= MAX_CHARS && !ROUTINE.test(line));
+  const [marked] = MARKS.flatMap((mark) => usable.find((line) => mark.test(line)) ?? []);
+  return marked ?? (orLast ? usable.at(-1) : undefined);
 }

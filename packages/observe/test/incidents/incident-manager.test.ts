@@ -416,7 +416,9 @@ describe('delivery', () => {
     world.show({});
     await world.pass(20);
     const phases = world.received.map(({ id, recipient }) => `${id.split('-')[1]} ${recipient.slice(17)}`);
-    expect(phases).toEqual(['opened ', 'opened am', 'opened am', 'opened am', 'resolved am']);
+    // The second message tells the former recipient that its alert was deleted.
+    expect(world.received[1]?.incident.code).toBe('ALERT_UNDELIVERED');
+    expect(phases).toEqual(['opened ', 'opened ', 'opened am', 'opened am', 'opened am', 'resolved am']);
   });
 
   test('an alert for events gets no incidents, and a healthy cluster does not gossip', async () => {

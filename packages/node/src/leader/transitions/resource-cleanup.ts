@@ -46,10 +46,10 @@ export function clearFailures(context: NodeContext, { resource, operation, node 
 /**
  * Orders nodes to reprobe the resources that they consider stopped, which an operator or another manager may have
  * started. Nothing starts until all nodes have done so. An active instance is reprobed only if it has no recurring
- * monitor and has an ownership record. That record keeps its dependents running until the probe result is known.
+ * monitor, and is exclusive or in maintenance mode. Its ownership record keeps its dependents running meanwhile.
  */
 export function orderReprobe(context: NodeContext, reports: ReportRegistry, choice: CleanupScope): void {
-  const { replica } = context;
+  const { replica, maintenanceScope } = context;
   for (const { name, status } of replica.state.members.values()) {
     if (status !== 'admitted' || (choice.node !== undefined && choice.node !== name)) continue;
     const histories = reports.get(name)?.histories ?? new Map<string, ResourceHistory>();
@@ -57,8 +57,9 @@ export function orderReprobe(context: NodeContext, reports: ReportRegistry, choi
     for (const history of selected) {
       if (history === undefined) continue;
       const { id: resource } = history;
+      const mayProbe = replica.facts.isExclusive(resource) || maintenanceScope.coversInstance(resource, name);
       if (provesStopped(history)) reports.forget(name, resource);
-      else if (!replica.facts.isExclusive(resource) || !isUnmonitored(history)) continue;
+      else if (!mayProbe || !isUnmonitored(history)) continue;
       sendReprobe(context, name, resource);
     }
   }
