@@ -56,6 +56,17 @@ groups:
           summary: "{{ $labels.node }} in {{ $labels.job }} is down"
           help: "holdfast status"
 
+      - alert: HoldfastResourceDegraded
+        expr: |
+          max by (job) (
+            holdfast_incidents_open{code="RESOURCE_DEGRADED"} and on (job, instance) ha_cluster_corosync_quorate == 1
+          )
+        labels: { severity: warning }
+        annotations:
+          incident: RESOURCE_DEGRADED
+          summary: "a clone in {{ $labels.job }} has lost an instance"
+          help: "holdfast status"
+
       - alert: HoldfastMaintenanceLeftOn
         expr: |
           max by (job) (
@@ -84,7 +95,7 @@ groups:
           max by (job, code, severity) (
             holdfast_incidents_open{
               code!~"NO_QUORUM|NO_LEADER|RESOURCE_DOWN|FENCING_FAILED|NODE_DOWN|MAINTENANCE_LEFT_ON",
-              code!~"NO_REDUNDANCY|NO_FENCING|LINK_DOWN|ALERT_UNDELIVERED|DRAIN_FAILED"
+              code!~"NO_REDUNDANCY|NO_FENCING|LINK_DOWN|ALERT_UNDELIVERED|DRAIN_FAILED|RESOURCE_DEGRADED"
             } and on (job, instance) ha_cluster_corosync_quorate == 1
           )
         annotations:

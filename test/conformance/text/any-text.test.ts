@@ -32,7 +32,8 @@ import { TextCluster } from './text-cluster.ts';
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-text-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const BASE = `${FENCING}\nprimitive app ocf:test:Dummy op monitor interval=1s`;
+/** With a threshold, the repeated crashes of `app` do not delay its restart. */
+const BASE = `${FENCING}\nprimitive app ocf:test:Dummy op monitor interval=1s meta migration-threshold=1000`;
 
 /** Objects in which `TEXT` marks a field that takes any text. A refusal of one leaves the others to be tested. */
 const OBJECTS = [

@@ -1,6 +1,7 @@
-import type { StatusReport } from '@holdfast/protocol';
+import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { healthProblem, permanentStops } from '../../src/drills/prepare-drill.ts';
+import { resource, statusOf } from '../metrics/cluster-fixtures.ts';
 
 test('instances on the node that a drill resets return with it, so they do not block the drill', () => {
   const steps = [
@@ -16,10 +17,8 @@ test('instances on the node that a drill resets return with it, so they do not b
 });
 
 test('a cluster is unhealthy if a clone lacks an instance or no leader has reported the resource state yet', () => {
-  const status = (changes: object): StatusReport => {
-    const web = { id: 'web', managed: true, nodes: ['n1'], ...changes };
-    return { quorate: true, ageMs: 0, nodes: [], fencing: { pending: [] }, resources: [web] } as never;
-  };
+  const status = (changes: Partial<ResourceReport>) =>
+    statusOf({ resources: [resource('web', [{}], changes)] });
   expect(healthProblem(status({}))).toBeUndefined();
   expect(healthProblem(status({ missing: [{ resource: 'web:1' }] }))).toBe('web is not healthy');
   expect(healthProblem({ ...status({}), ageMs: null, resources: [] })).toBe(
