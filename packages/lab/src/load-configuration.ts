@@ -27,6 +27,6 @@ function configurationOf(text: string, source: string): Configuration {
 }
 
 async function change(client: ControlClient, before: Configuration, after: Configuration): Promise<void> {
-  const body = { change: changeToJson(diffConfigurations(before, after)) };
+  const body = { change: changeToJson(diffConfigurations(before, after)), allowDeletion: true };
   await client.change(body, { timeoutMs: 30_000 });
 }
