@@ -103,6 +103,9 @@ export function independentPart(
     if (action.kind !== 'resource' || family === undefined || busy.has(family)) return true;
     // Hold an action on a guest node, because it depends on the resource that runs the guest.
     if (executingNode(action) !== action.onNode) return true;
+    // A migration would wait for its target, which only a transition that runs alone can record as probed.
+    const target = action.operation === 'migrate_to' ? action.attributes.CRM_meta_migrate_target : undefined;
+    if (target !== undefined && !isProbed(target)) return true;
     return STARTING.has(action.operation) && !isProbed(executingNode(action));
   };
   const held = new Set(graph.synapses.filter(({ action }) => isHeld(action)).map(({ action }) => action.id));
