@@ -90,7 +90,7 @@ function healthOf(status: StatusReport): Health {
   return { isKnown, isWell, level, nodes, resources, wanted, problems };
 }
 
-/** An action that is under way is only a warning, until it has taken so long that a critical incident is open. */
+/** An action in progress is only a warning, until it has taken so long that a critical incident is open. */
 function escalated(problem: Problem, { incidents = [] }: StatusReport): Problem {
   const isCritical = (each: Incident) => each.code === 'RESOURCE_DOWN' && isCoveredBy(problem, each);
   return problem.code === 'RESOURCE_DOWN' && incidents.some(isCritical)

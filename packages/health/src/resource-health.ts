@@ -51,7 +51,7 @@ type Instance = Pick<CopyReport, 'role' | 'failed'>;
 
 const STEADY: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
 
-/** Assesses a resource. This is the only function that interprets the roles and flags of a resource report. */
+/** Assesses a resource. Every view takes from this whether the resource serves clients. */
 export function assessResource(
   report: ResourceReport,
   { nodes }: Pick<StatusReport, 'nodes'>,
