@@ -13,7 +13,6 @@ import { dirname, join } from 'node:path';
 import { AgentError, type Identity, identityOfUser, NotInstalledError } from '@holdfast/agent-sdk';
 import type { Context } from './flavor.ts';
 
-const INSTALL_MS = 60_000;
 const DIRECTORIES = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
 /** Sibling directories of `bindir` in a tarball installation. */
 const PARTS = ['bin', 'scripts'];
@@ -68,11 +67,10 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   for (const mark of [emptyMark(context), unfinishedMark(context)]) writeFileSync(mark, '');
   const { program, args, script } = await context.flavor.prepareInstallation(context);
   const options = [`--datadir=${datadir}`, `--tmpdir=${temporary}`, ...userOption(context), ...args];
-  const timeoutMs = Math.min(INSTALL_MS, context.remainingMs);
   const { code, stdout, stderr } = await context.run(
     findProgram(context, program),
     ['--no-defaults', ...options],
-    { timeoutMs },
+    { timeoutMs: context.remainingMs },
   );
   if (script) rmSync(script, { force: true });
   appendFileSync(logFile(context), stdout + stderr);

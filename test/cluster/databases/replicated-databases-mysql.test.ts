@@ -1,5 +1,6 @@
 // @module-tag system
-// @module-tag slow
+// @module-tag exclusive
+// The initialization of three MySQL servers and their clones occupy all CPUs.
 
 import { MYSQL_SERVER } from '../../../resource-agents/test/installed-mysql.ts';
 import { pause } from '../../harness/timing.ts';
