@@ -94,6 +94,11 @@ export class HoldfastCluster extends ResourceCluster {
     await this.firstRunning.client.change({ change: { operations } }, { timeoutMs: 60_000 });
   }
 
+  override runTools(node: Machine, script: string): Promise<string> {
+    const commands = join(node.options.directory, 'state/commands');
+    return node.script(`export PATH=${commands}:$PATH HOLDFAST_SOCKET=${node.socket}\n${script}`);
+  }
+
   override statusCommand(node: Machine): string {
     return `HOLDFAST_SOCKET=${node.socket} ${HOLDFAST} status`;
   }
@@ -137,14 +142,14 @@ export class HoldfastCluster extends ResourceCluster {
     );
   }
 
-  protected override async idleLeader(): Promise<Machine | undefined> {
+  protected override async idleLeader(mayLackNodes = false): Promise<Machine | undefined> {
     const { nodes, leader, transition } = await this.status();
     const online = nodes.filter(({ state }) => state === 'online');
     const voters = this.setup.holdfast?.voters ?? this.setup.nodes;
     const isWhole =
       online.length === this.setup.nodes && online.filter(({ voter }) => voter).length === voters;
     const isBusy = transition?.state === 'computing' || transition?.state === 'running';
-    return leader && isWhole && !isBusy ? this.machine(leader) : undefined;
+    return leader && (isWhole || mayLackNodes) && !isBusy ? this.machine(leader) : undefined;
   }
 
   protected override async prefer(node: Machine): Promise<void> {

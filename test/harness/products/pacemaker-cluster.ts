@@ -61,6 +61,10 @@ export class PacemakerCluster extends ResourceCluster {
     return this.#replace('resources', this.#resources());
   }
 
+  override runTools(node: Machine, script: string): Promise<string> {
+    return node.script(script);
+  }
+
   override statusCommand(): string {
     return 'crm_mon -1';
   }
@@ -101,7 +105,7 @@ export class PacemakerCluster extends ResourceCluster {
   }
 
   /** Corosync alone has no leader. The node with the lowest ID is the representative of its ring. */
-  protected override async idleLeader(): Promise<Machine | undefined> {
+  protected override async idleLeader(mayLackNodes = false): Promise<Machine | undefined> {
     const node = this.firstRunning;
     // Each check starts up to three programs, which must not take the CPU from the cluster.
     await pause(150);
@@ -111,7 +115,8 @@ export class PacemakerCluster extends ResourceCluster {
     }
     const status = await node.exec('crm_mon', '-1', '--output-as=xml');
     const online = status.match(/<node name="\S+" id="\d+" online="true"/g) ?? [];
-    if (online.length < this.setup.nodes || status.includes('pending="true"')) return undefined;
+    const lacksNodes = online.length < this.setup.nodes || status.includes('pending="true"');
+    if (lacksNodes && !mayLackNodes) return undefined;
     const leader = this.machine(/\bm\d+\b/.exec(await node.exec('crmadmin', '-D'))?.[0] ?? '');
     return (await node.script('crmadmin -S "$0" 2>&1', leader.name)).includes('S_IDLE') ? leader : undefined;
   }

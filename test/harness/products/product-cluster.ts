@@ -18,6 +18,8 @@ export interface Setup {
   readonly dummies: number;
   /** `true` is `fence_rack`. `ipmi` gives each node a BMC, and a device with Debian's `fence_ipmilan`. */
   readonly fencing: boolean | 'ipmi';
+  /** A directory with further providers of OCF agents. */
+  readonly agents?: string;
   /** Lifts the limits on parallel actions, which Pacemaker derives from the load of the shared host. */
   readonly unthrottled?: boolean;
   readonly holdfast?: {
@@ -38,6 +40,8 @@ export interface Setup {
   /** `priorityStep` is the difference between the priorities of two consecutive nodes. */
   readonly keepalived?: { readonly priorityStep: number };
 }
+
+const ADD_AGENTS = 'cd /usr/lib/ocf && mount -t overlay overlay -o "lowerdir=$0:resource.d" resource.d';
 
 /** A cluster of Holdfast, Pacemaker or keepalived on namespace hosts. */
 export abstract class ProductCluster extends Rack<Machine> {
@@ -84,6 +88,11 @@ export abstract class ProductCluster extends Rack<Machine> {
     return until('an idle cluster', timeoutMs, () => this.idleLeader());
   }
 
+  /** Returns true if the nodes that are online have nothing to do. May throw otherwise. */
+  async isIdle(): Promise<boolean> {
+    return (await this.idleLeader(true)) !== undefined;
+  }
+
   /** Moves the virtual IP to a node, waits until the cluster is idle, and returns the leader. */
   async placeAddress(node: Machine): Promise<Machine> {
     await this.prefer(node);
@@ -119,8 +128,8 @@ export abstract class ProductCluster extends Rack<Machine> {
   /** Joins the daemons into a cluster after their first start. */
   protected async form(): Promise<void> {}
 
-  /** Returns the leader if all nodes are online and the cluster is idle. May throw otherwise. */
-  protected abstract idleLeader(): Promise<Machine | undefined>;
+  /** Returns the leader if the cluster is idle and, unless `mayLackNodes`, whole. May throw otherwise. */
+  protected abstract idleLeader(mayLackNodes?: boolean): Promise<Machine | undefined>;
 
   /** Makes the virtual IP prefer a node. */
   protected abstract prefer(node: Machine): Promise<void>;
@@ -143,6 +152,7 @@ export abstract class ProductCluster extends Rack<Machine> {
     await node.powerOn();
     this.watcher.watch(node);
     await connect();
+    if (this.setup.agents) await node.script(ADD_AGENTS, this.setup.agents);
     await this.prepare(node);
     this.running.add(node);
     if (!this.#defersLaunch) await this.launch(node);
@@ -177,6 +187,8 @@ export abstract class ResourceCluster extends ProductCluster {
   abstract killDaemon(node: Machine): Promise<void>;
   /** Stops the daemons of a node cleanly. */
   abstract stop(node: Machine): Promise<void>;
+  /** Runs a shell script that finds the product's versions of Pacemaker's tools. */
+  abstract runTools(node: Machine, script: string): Promise<string>;
   /** The shell command that prints the status on a node. */
   abstract statusCommand(node: Machine): string;
 }
