@@ -24,6 +24,7 @@ import {
   withoutLiveMigration,
 } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
+import { withLostInstances } from './engine-input/lost-instances.ts';
 import {
   type ActiveRetired,
   activeRetired,
@@ -56,6 +57,8 @@ export interface InputSources extends ClusterViewOptions {
   readonly stalled?: Pick<StalledMembers, 'bans'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
   readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
+  /** Whether the input is for a transition, as opposed to a status or forecast. */
+  readonly isExecuted?: boolean;
 }
 
 /** The changes to an input that has already been built, for a further run of the policy engine. */
@@ -123,6 +126,7 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   },
   // After the configuration steps, because a deleted resource may be unsupported too.
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
+  (input, sources) => (sources.isExecuted ? withLostInstances(input, sources) : input),
   (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
   // The bans come last, so that they name exactly the resources and nodes that the policy engine sees.
   (input, { beingProbed = [] }) => withConstraints(input, beingProbed.map(banWhileProbed)),

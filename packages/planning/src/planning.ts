@@ -58,7 +58,7 @@ export class Planning {
     this.crashLoops.scan();
     this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
     this.migrations.begin();
-    return engineInput({ ...this.#placementSources(), migrations: this.migrations });
+    return engineInput({ ...this.#placementSources(), migrations: this.migrations, isExecuted: true });
   }
 
   /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
@@ -89,13 +89,18 @@ export class Planning {
   /**
    * Returns the policy engine input as it would be after a node has failed.
    * @param proof true to assume that the node was fenced, false to assume that fencing failed
+   * @param isExecuted true for the input of the transition that would follow
    */
-  viewWithout(member: string, proof: boolean): ClusterInformation {
+  viewWithout(member: string, proof: boolean, isExecuted = false): ClusterInformation {
     const members = new Map(this.#context.replica.state.members);
     const record = members.get(member);
     if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
     const reports = this.#leader.reports.without(member);
-    return engineInput({ ...this.#sources(undefined, { members, reports }), stalled: this.stalled });
+    return engineInput({
+      ...this.#sources(undefined, { members, reports }),
+      stalled: this.stalled,
+      isExecuted,
+    });
   }
 
   /** Returns the current policy engine input or, given a configuration, the input if that were committed. */

@@ -113,7 +113,8 @@ export class ResourceStateCache {
       : { ...planned, instances: new Map([...planned.instances, ...updated]) };
   }
 
-  #changesSince({ id, answer, reportsVersion }: KeptTransition): ChangesSinceTransition {
+  #changesSince(transition: KeptTransition): ChangesSinceTransition {
+    const { id, reportsVersion } = transition;
     const { nowMs, replica } = this.#context;
     const { configIndex, members } = replica.state;
     const nodeStates = [...members.values()].map(({ name, status, incarnation }) => [
@@ -125,10 +126,17 @@ export class ResourceStateCache {
     const known = this.#changes;
     const isFresh = known !== undefined && nowMs - known.atMs < FRESH_LARGE_MS;
     if (isFresh && known.transitionId === id && known.basis === basis) return known;
-    const planned = known?.transitionId === id ? known.planned : foundBy(answer);
+    const planned = known?.transitionId === id ? known.planned : reportedIn(transition);
     this.#changes = { transitionId: id, basis, atMs: nowMs, planned, updated: new Map(), reportsVersion };
     return this.#changes;
   }
+}
+
+/** A transition's input also has instances on lost nodes, for the sake of notifications. Nothing is known of them. */
+function reportedIn({ input, answer }: KeptTransition): ObservedState {
+  const absent = input.status.nodes.filter(({ crmd, unattended }) => crmd === 'offline' && !unattended);
+  const instances = answer.instances.filter(({ node }) => !absent.some(({ name }) => name === node));
+  return foundBy({ instances, nodes: answer.nodes });
 }
 
 function foundBy({ instances, nodes }: ClusterReading): ObservedState {

@@ -44,6 +44,6 @@ export class FailoverPreparation implements TimedPart {
     this.#preparedFor = suspect;
     if (suspect === undefined || !isNew) return;
     this.#notBeforeMs = nowMs + INTERVAL_FACTOR * timing.detectionMs;
-    this.#prepare(this.#planner.viewWithout(suspect, false));
+    this.#prepare(this.#planner.viewWithout(suspect, false, true));
   }
 }

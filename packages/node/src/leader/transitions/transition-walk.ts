@@ -86,8 +86,10 @@ export class TransitionWalk implements ActiveTransition {
     const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
     const isConclusiveProbe =
       isProbe(action) && result.outcome !== 'refused' && CONCLUSIVE_CODES.has(result.rcCode);
-    // Cancelling a monitor is not progress: its failure record stays, so every transition cancels it again.
-    if ((done && action.operation !== 'cancel') || isConclusiveProbe) this.#progress++;
+    // These are not progress, because the next transition repeats them: a cancelled monitor keeps its failure record,
+    // and a notification precedes every attempt at the action that it announces.
+    const recurs = action.operation === 'cancel' || action.operation === 'notify';
+    if ((done && !recurs) || isConclusiveProbe) this.#progress++;
     walker.complete(result.action, done);
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
