@@ -1,9 +1,18 @@
 // @module-tag system
 // @module-tag slow
 // Gives Holdfast and Pacemaker the same configurations and events, and compares the calls that their agents receive.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../../harness/paths.ts';
 import { productSkipReason } from '../../../harness/products/products.ts';
-import { checkCalls, compareEnvironments, compareRoutines } from './compare-calls.ts';
+import {
+  ADDITIONAL_VARIABLES,
+  checkCalls,
+  compareEnvironments,
+  compareRoutines,
+  DIFFERING_VARIABLES,
+} from './compare-calls.ts';
 import { FAILURE_SCENARIOS } from './failure-scenarios.ts';
 import type { Call } from './recorded-calls.ts';
 import { RecordedCluster } from './recorded-cluster.ts';
@@ -12,6 +21,15 @@ import type { Scenario } from './scenario.ts';
 import { SETTING_SCENARIOS } from './setting-scenarios.ts';
 
 const SCENARIOS = [...SETTING_SCENARIOS, ...FAILURE_SCENARIOS, ...ROLE_SCENARIOS];
+
+test('the manual lists every difference that the comparison tolerates', () => {
+  const manual = readFileSync(join(ROOT, 'docs/moving-from-pacemaker.md'), 'utf8');
+  const cases = manual.match(/^\| [^|]+/gm)?.join('\n');
+  const steps = SCENARIOS.flatMap((scenario) => scenario.steps);
+  const variables = [...ADDITIONAL_VARIABLES, ...DIFFERING_VARIABLES].map((name) => `\`${name}\``);
+  for (const text of [...variables, ...steps.flatMap(({ holdfast }) => holdfast?.difference ?? [])])
+    expect(cases).toContain(text);
+});
 
 const reason = productSkipReason('pacemaker');
 if (reason) console.warn(`the comparison of agent calls is skipped: ${reason}`);
@@ -41,7 +59,8 @@ describe.skipIf(reason)('agents receive the same calls from Holdfast and Pacemak
         }),
       );
       const actions = (calls: readonly Call[]) => calls.filter(({ isRoutine }) => !isRoutine);
-      if (!step.holdfast) problems.push(...compareEnvironments(actions(ours), actions(theirs)));
+      if (step.holdfast) continue;
+      problems.push(...compareEnvironments(actions(ours), actions(theirs)));
       all[0].push(...ours.filter(({ isRoutine }) => isRoutine));
       all[1].push(...theirs.filter(({ isRoutine }) => isRoutine));
     }

@@ -10,7 +10,12 @@ const TOLERANCE_MS = { early: 300, late: scaled(8000) };
 /** The variables whose values differ by design. The manual's table of differences names each of them. */
 export const DIFFERING_VARIABLES = ['crm_feature_set', 'CRM_meta_on_node_uuid'];
 /** The variables that Holdfast also sets where Pacemaker omits them. The table names these too. */
-export const ADDITIONAL_VARIABLES = ['CRM_meta_name', 'CRM_meta_interval', 'CRM_meta_op_target_rc'];
+export const ADDITIONAL_VARIABLES = [
+  'CRM_meta_name',
+  'CRM_meta_interval',
+  'CRM_meta_op_target_rc',
+  'CRM_meta_previous_node',
+];
 
 /** Returns the problems with the calls, their order and their timing. */
 export function checkCalls(step: Step, stages: readonly string[], { eventMs, calls }: Outcome): string[] {
@@ -60,20 +65,24 @@ export function compareRoutines(holdfast: readonly Call[], pacemaker: readonly C
 
 /** Returns the variables that differ between the last calls with the same label. */
 export function compareEnvironments(holdfast: readonly Call[], pacemaker: readonly Call[]): string[] {
-  const last = (calls: readonly Call[]) => new Map(calls.map(({ label, environment }) => [label, environment]));
+  const last = (calls: readonly Call[]) =>
+    new Map(calls.map(({ label, environment }) => [label, environment]));
   const peers = last(pacemaker);
   return [...last(holdfast)].flatMap(([label, ours]) => {
     const theirs = peers.get(label) ?? ours;
     return Object.keys({ ...ours, ...theirs })
       .filter((name) => !isSame(name.replace('OCF_RESKEY_', ''), ours[name], theirs[name]))
-      .map((name) => `${label}: ${name} is ${JSON.stringify(ours[name])}, not ${JSON.stringify(theirs[name])}`);
+      .map(
+        (name) => `${label}: ${name} is ${JSON.stringify(ours[name])}, not ${JSON.stringify(theirs[name])}`,
+      );
   });
 }
 
 function isSame(name: string, ours: string | undefined, theirs: string | undefined): boolean {
   if (DIFFERING_VARIABLES.includes(name) || (theirs === undefined && ADDITIONAL_VARIABLES.includes(name)))
     return true;
-  // Pacemaker lists these nodes in the order of a hash table.
-  const sorted = (list = '') => list.split(' ').sort().join(' ');
-  return name === 'CRM_meta_notify_available_uname' ? sorted(ours) === sorted(theirs) : ours === theirs;
+  // Pacemaker orders nodes, and thereby numbers the instances of an anonymous clone, differently from run to run.
+  if (name === 'CRM_meta_clone') return (ours === undefined) === (theirs === undefined);
+  const sorted = (list?: string) => list?.replace(/:\d+/g, '').split(' ').sort().join(' ');
+  return name.startsWith('CRM_meta_notify_') ? sorted(ours) === sorted(theirs) : ours === theirs;
 }

@@ -8,7 +8,10 @@ export const FAILURE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'a failed monitor restarts a resource in place until migration-threshold, and failure-timeout returns it',
     steps: [
-      { configure: service('weak', 'meta migration-threshold=2 failure-timeout=20s'), calls: ['start weak@m1'] },
+      {
+        configure: service('weak', 'meta migration-threshold=2 failure-timeout=20s'),
+        calls: ['start weak@m1'],
+      },
       { run: crash('weak'), calls: ['monitor/2s weak@m1=7', 'stop weak@m1', 'start weak@m1'] },
       {
         run: { m1: failNext('weak', 'monitor') },
@@ -38,7 +41,13 @@ export const FAILURE_SCENARIOS: readonly Scenario[] = [
       },
       {
         run: crash('canary'),
-        calls: ['monitor/2s canary@m1=7', 'stop other@m1', 'stop canary@m1', 'start canary@m2', 'start other@m2'],
+        calls: [
+          'monitor/2s canary@m1=7',
+          'stop other@m1',
+          'stop canary@m1',
+          'start canary@m2',
+          'start other@m2',
+        ],
       },
     ],
   },
@@ -50,7 +59,10 @@ export const FAILURE_SCENARIOS: readonly Scenario[] = [
         configure: service('unready'),
         calls: ['start unready@m1=1', 'stop unready@m1', 'start unready@m2'],
       },
-      { run: { m1: 'crm_resource --cleanup --resource unready' }, calls: ['stop unready@m2', 'start unready@m1'] },
+      {
+        run: { m1: 'crm_resource --cleanup --resource unready' },
+        calls: ['stop unready@m2', 'start unready@m1'],
+      },
     ],
   },
   {

@@ -34,7 +34,9 @@ function callsOn({ disk, name }: Machine): Call[] {
     const [kind, id = '', ...words] = head.split(' ');
     return { kind, id, words, variables };
   });
-  const ends = new Map(records.flatMap(({ kind, id, words }) => (kind === 'end' ? [[id, words.map(Number)]] : [])));
+  const ends = new Map(
+    records.flatMap(({ kind, id, words }) => (kind === 'end' ? [[id, words.map(Number)]] : [])),
+  );
   return records
     .filter(({ kind }) => kind === 'begin')
     .map(({ id, words: [action = ''], variables }) => {

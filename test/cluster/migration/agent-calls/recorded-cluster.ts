@@ -94,8 +94,15 @@ export class RecordedCluster {
     const device = `primitive fence stonith:fence_rack params socket=SOCKET pcmk_host_list="m1 m2 m3"`;
     const statements = `property ${options.join(' ')}\n${text.includes('stonith:') ? '' : device}\n${text}`;
     const draft = new ConfigurationDraft();
-    draft.update(readStatements(statements.replace(/SOCKET/g, cluster.powerSocket), { source: 'step' }), 'create');
-    const cib = formatCib({ header: {}, configuration: draft.configuration(), status: { nodes: [], tickets: [] } });
+    draft.update(
+      readStatements(statements.replace(/SOCKET/g, cluster.powerSocket), { source: 'step' }),
+      'create',
+    );
+    const cib = formatCib({
+      header: {},
+      configuration: draft.configuration(),
+      status: { nodes: [], tickets: [] },
+    });
     const node = cluster.machine('m2');
     const nodes = await cluster.runTools(node, 'cibadmin --query --scope nodes');
     const configuration = /<configuration>.*<\/configuration>/s.exec(cib)?.[0] ?? '';

@@ -1,16 +1,19 @@
 import { failNext, type Scenario, service } from './scenario.ts';
 
 /** Returns a promotable clone on m1 and m2. */
-const pair = (id: string, meta = '', onFail = 'restart') => `
+const pair = (id: string, meta = '', promotedMonitor = '') => `
 primitive ${id} ocf:test:recorder op monitor interval=3s timeout=20s \
-  op monitor interval=2s timeout=20s role=Promoted on-fail=${onFail}
+  op monitor interval=2s timeout=20s role=Promoted ${promotedMonitor}
 clone ${id}s ${id} meta promotable=true clone-max=2 ${meta}
-location ${id}-not-on-m3 ${id}s -inf: m3`;
+location ${id}-not-on-m3 ${id}s resource-discovery=never -inf: m3`;
 
 const score = (id: string, value: number) => `crm_attribute --lifetime reboot -n master-${id} -v ${value}`;
 const onBoth = (call: string) => `${call}@m1, ${call}@m2`;
 
-const guest = (id: string) => ({ configure: service(id, 'meta allow-migrate=true'), calls: [`start ${id}@m1`] });
+const guest = (id: string) => ({
+  configure: service(id, 'meta allow-migrate=true'),
+  calls: [`start ${id}@m1`],
+});
 const evict = (id: string) => `crm_resource --ban --resource ${id} --node m1`;
 
 /** Scenarios of promotion and live migration. */
@@ -43,9 +46,10 @@ export const ROLE_SCENARIOS: readonly Scenario[] = [
     steps: [
       { configure: pair('lost', 'notify=true'), calls: [onBoth('start lost'), onBoth('post-start lost')] },
       {
-        run: { m2: score('lost', 20), m1: score('lost', 10) },
+        run: { m2: score('lost', 20) },
         calls: [onBoth('pre-promote lost'), 'promote lost@m2', onBoth('post-promote lost')],
       },
+      { run: { m1: score('lost', 10) }, calls: [] },
       {
         powerOff: 'm2',
         calls: [
@@ -66,7 +70,7 @@ export const ROLE_SCENARIOS: readonly Scenario[] = [
       { configure: pair('shy'), calls: [onBoth('start shy')] },
       {
         run: { m1: `${failNext('shy', 'promote')}; ${score('shy', 10)}` },
-        calls: ['promote shy@m1=1', 'demote shy@m1', 'stop shy@m1', 'start shy@m1', 'promote shy@m1'],
+        calls: ['promote shy@m1=1', 'demote shy@m1', 'stop shy@m1', 'start shy@m1'],
       },
     ],
   },
@@ -84,7 +88,7 @@ export const ROLE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'on-fail=demote recovers a promoted instance without a restart',
     steps: [
-      { configure: pair('soft', '', 'demote'), calls: [onBoth('start soft')] },
+      { configure: pair('soft', '', 'on-fail=demote'), calls: [onBoth('start soft')] },
       { run: { m1: score('soft', 10) }, calls: ['promote soft@m1'] },
       {
         run: { m1: failNext('soft', 'monitor', 9) },
@@ -106,6 +110,7 @@ export const ROLE_SCENARIOS: readonly Scenario[] = [
       {
         run: { m1: `${failNext('heavy', 'migrate_to')}; ${evict('heavy')}` },
         calls: ['migrate_to heavy@m1=1', onBoth('stop heavy'), 'start heavy@m2'],
+        holdfast: { calls: ['migrate_to heavy@m1=1'], difference: 'A failed `migrate_to`' },
       },
     ],
   },

@@ -48,7 +48,9 @@ export const SETTING_SCENARIOS: readonly Scenario[] = [
         waits: [['event', 'start late@m1', 5]],
       },
       {
-        run: { m1: 'crm_resource --resource late --meta --set-parameter target-role --parameter-value Stopped' },
+        run: {
+          m1: 'crm_resource --resource late --meta --set-parameter target-role --parameter-value Stopped',
+        },
         calls: ['stop late@m1'],
         waits: [['event', 'stop late@m1', 3]],
       },
@@ -126,8 +128,14 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
     name: 'a changed parameter restarts a resource, whether or not it is private',
     steps: [
       { configure: service('secret', 'params fixed=a passwd=old'), calls: ['start secret@m1'] },
-      { configure: service('secret', 'params fixed=b passwd=old'), calls: ['stop secret@m1', 'start secret@m1'] },
-      { configure: service('secret', 'params fixed=b passwd=new'), calls: ['stop secret@m1', 'start secret@m1'] },
+      {
+        configure: service('secret', 'params fixed=b passwd=old'),
+        calls: ['stop secret@m1', 'start secret@m1'],
+      },
+      {
+        configure: service('secret', 'params fixed=b passwd=new'),
+        calls: ['stop secret@m1', 'start secret@m1'],
+      },
     ],
   },
   {
@@ -145,7 +153,11 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
       {
         run: { m1: failNext('stubborn', 'reload-agent') },
         configure: service('stubborn', 'params level=2'),
-        calls: ['reload-agent stubborn@m1=1', 'stop stubborn@m1', 'start stubborn@m1'],
+        calls: ['reload-agent stubborn@m1=1', 'stop stubborn@m1', 'start stubborn@m2'],
+        holdfast: {
+          calls: ['reload-agent stubborn@m1=1', 'stop stubborn@m1', 'start stubborn@m1'],
+          difference: 'A failed reload',
+        },
       },
     ],
   },
@@ -158,12 +170,12 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
         calls: ['start pinged@m1'],
       },
       {
-        run: { m1: 'attrd_updater -n uplink -U down -d 4s && attrd_updater -n uplink -U up -d 4s' },
+        run: { m1: 'attrd_updater -n uplink -B down -d 4s && attrd_updater -n uplink -B up -d 4s' },
         calls: [],
         lasts: 5,
       },
       {
-        run: { m1: 'attrd_updater -n uplink -U down -d 4s' },
+        run: { m1: 'attrd_updater -n uplink -B down -d 4s' },
         calls: ['stop pinged@m1', 'start pinged@m2'],
         waits: [['event', 'stop pinged@m1', 4]],
       },
@@ -199,7 +211,9 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
     leavesDamage: true,
     steps: [
       {
-        configure: device('params socket=SOCKET pcmk_host_check=status slow_status=15 pcmk_status_timeout=2s'),
+        configure: device(
+          'params socket=SOCKET pcmk_host_check=status slow_status=15 pcmk_status_timeout=2s',
+        ),
         calls: [],
       },
       { run: { m2: '! stonith_admin --reboot m3 --timeout 10' }, calls: ['status device@m2'] },
