@@ -1,3 +1,4 @@
+import { serializeDevices } from './device-rules.ts';
 import type { FenceAction } from './fence-device.ts';
 import type { DeviceLevel } from './fence-topology.ts';
 
@@ -51,7 +52,7 @@ export class BackOff {
     const { count = 0, failedAtMs = 0, retryAtMs = 0 } = this.#targets.get(order.target) ?? {};
     this.#targets.set(order.target, {
       order,
-      levelsKey: serializeLevels(levels),
+      levelsKey: serializeDevices(levels),
       count,
       failedAtMs,
       retryAtMs,
@@ -74,17 +75,11 @@ export class BackOff {
   /** Resets the backoff of targets whose devices or levels have changed. Other targets keep their delay. */
   reconfigured(levelsOf: (order: TriedOrder) => readonly DeviceLevel[]): void {
     for (const known of this.#targets.values()) {
-      const levelsKey = serializeLevels(levelsOf(known.order));
+      const levelsKey = serializeDevices(levelsOf(known.order));
       if (levelsKey === known.levelsKey) continue;
       known.levelsKey = levelsKey;
       known.count = 0;
       known.retryAtMs = Math.min(known.retryAtMs, known.failedAtMs + CHANGED_WAIT_MS);
     }
   }
-}
-
-function serializeLevels(levels: readonly DeviceLevel[]): string {
-  return JSON.stringify(
-    levels.map((level) => level.map((device) => ({ ...device, hostMap: [...device.hostMap] }))),
-  );
 }

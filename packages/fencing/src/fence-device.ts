@@ -4,7 +4,9 @@ import {
   parseDurationMs,
   primitivesOf,
   ResolvedResources,
+  type RuleTime,
 } from '@holdfast/model';
+import { hostAttributes } from './device-rules.ts';
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
 import { withFixedTarget, withoutForeignPorts } from './fixed-target.ts';
 import { readHostList, readHostMap } from './pcmk-parameters.ts';
@@ -20,6 +22,9 @@ export interface DeviceAction {
   /** Total number of attempts, at least 1 (`pcmk_reboot_retries`). */
   readonly attempts: number;
 }
+
+/** How a device answers `list` or `status`. A query without its own timeout shares that of the action. */
+export type DeviceQuery = Omit<DeviceAction, 'timeoutMs'> & { readonly timeoutMs?: number };
 
 /** A fence device: a `stonith` resource. All parameters except `pcmk_*` are passed to the agent. */
 export interface FenceDevice {
@@ -44,11 +49,12 @@ export interface FenceDevice {
   readonly splitsReboot: boolean;
   /** The `monitor` action, which checks that the device responds and affects no node. */
   readonly monitor: DeviceAction;
-  /** The agent's action names for `list` and `status` (`pcmk_list_action`, `pcmk_status_action`). */
-  readonly questions: Readonly<Record<'list' | 'status', string>>;
+  readonly questions: Readonly<Record<'list' | 'status', DeviceQuery>>;
   readonly traits: FenceAgentTraits;
   /** Devices with a higher priority are tried first. */
   readonly priority: number;
+  /** Set if parameters depend on rules: the device as each node runs it. See `deviceOn`. */
+  readonly byHost?: ReadonlyMap<string, FenceDevice>;
 }
 
 /** Inputs needed to build devices, in addition to their own configuration. */
@@ -61,6 +67,10 @@ export interface DeviceContext {
   readonly members?: readonly string[];
   /** False if the cluster cannot record that a host must be switched on again. Default: true. */
   readonly maySplitReboot?: boolean;
+  /** The time for date rules. Default: none applies. */
+  readonly time?: RuleTime | undefined;
+  /** True if a node may be too old for rules and for the timeouts of queries, on which the turns in a tie depend. */
+  readonly mayBeOlder?: boolean;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -77,25 +87,36 @@ export function fenceDevices(
     timeoutMs = DEFAULT_TIMEOUT_MS,
     members = [],
     maySplitReboot = true,
+    time,
+    mayBeOlder = false,
   }: DeviceContext = {},
 ): FenceDevice[] {
   const devices: FenceDevice[] = [];
   const resolved = ResolvedResources.of(configuration);
-  for (const primitive of configuration.resources.flatMap(primitivesOf)) {
-    const { class: agentClass, type } = mergeTemplate(primitive, resolved.context);
-    if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
-    if (/^stopped$/i.test(resolved.meta(primitive.id).get('target-role') ?? '')) continue;
-    const parameters = resolved.params(primitive.id);
-    const parts = { agent: type, traits: traitsOf(type), parameters, timeoutMs };
-    devices.push({
-      ...makeDevice(primitive.id, parts),
-      splitsReboot: maySplitReboot && canSplitReboot(parts),
-    });
-  }
   const names = [...members, ...configuration.nodes.map(({ name }) => name)];
   const nodes = new Set(names.map((name) => name.toLowerCase()));
   const cluster = { nodes, levels: configuration.fencingTopology };
-  return devices.map((device) => withFixedTarget(withoutForeignPorts(device, nodes), cluster));
+  const rule = { ...resolved.context.baseRule, ...time };
+  for (const primitive of configuration.resources.flatMap(primitivesOf)) {
+    const { id, class: agentClass, type } = mergeTemplate(primitive, resolved.context);
+    if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
+    if (/^stopped$/i.test(resolved.meta(id).get('target-role') ?? '')) continue;
+    const deviceWith = (parameters: ReadonlyMap<string, string>): FenceDevice => {
+      const parts = { agent: type, traits: traitsOf(type), parameters, timeoutMs, mayBeOlder };
+      const device = { ...makeDevice(id, parts), splitsReboot: maySplitReboot && canSplitReboot(parts) };
+      return withFixedTarget(withoutForeignPorts(device, nodes), cluster);
+    };
+    const onHost = (host: string): [string, FenceDevice] => {
+      const nodeAttributes = hostAttributes(configuration, host, rule);
+      return [host, deviceWith(resolved.params(id, { ...rule, nodeAttributes }))];
+    };
+    const hasRules = !mayBeOlder && members.length > 0 && resolved.possibleParams(id).length > 1;
+    devices.push({
+      ...deviceWith(resolved.params(id)),
+      ...(hasRules && { byHost: new Map([...members].sort().map(onHost)) }),
+    });
+  }
+  return devices;
 }
 
 /** Returns whether the device's configuration allows it to fence the target. */
@@ -130,6 +151,12 @@ export function targetCheck(device: FenceDevice, target: string): 'list' | 'stat
   return device.hostCheck === 'status' ? 'status' : 'list';
 }
 
+/** Returns the time that the query of `targetCheck` adds to the timeout of an action. Milliseconds. */
+export function targetCheckMs(device: FenceDevice, target: string): number {
+  const check = targetCheck(device, target);
+  return (check && device.questions[check].timeoutMs) ?? 0;
+}
+
 /** Returns the device's name for the target. */
 export function targetName(device: FenceDevice, target: string): string {
   return device.hostMap.get(target.toLowerCase()) ?? target;
@@ -151,7 +178,7 @@ function canSplitReboot({ agent, traits, parameters }: DeviceParts): boolean {
 
 function makeDevice(
   id: string,
-  { agent, traits, parameters, timeoutMs }: DeviceParts,
+  { agent, traits, parameters, timeoutMs, mayBeOlder }: DeviceParts,
 ): Omit<FenceDevice, 'splitsReboot'> {
   const hostList = readHostList(parameters.get('pcmk_host_list')).map((name) => name.toLowerCase());
   const hostMap = readHostMap(parameters.get('pcmk_host_map'));
@@ -181,8 +208,8 @@ function makeDevice(
     },
     monitor: readAction('monitor', parameters, timeoutMs),
     questions: {
-      list: parameters.get('pcmk_list_action') ?? 'list',
-      status: parameters.get('pcmk_status_action') ?? 'status',
+      list: readQuery('list', parameters, mayBeOlder),
+      status: readQuery('status', parameters, mayBeOlder),
     },
     traits: isHarmless ? { ...traits, effect: 'nothing' } : traits,
     priority: readInteger(parameters.get('priority'), 0),
@@ -199,6 +226,21 @@ interface DeviceParts {
   readonly traits: FenceAgentTraits;
   readonly parameters: ReadonlyMap<string, string>;
   readonly timeoutMs: number;
+  readonly mayBeOlder: boolean;
+}
+
+/** Reads a query's settings. One attempt is the default, because the action that it precedes is retried with it. */
+function readQuery(
+  query: 'list' | 'status',
+  parameters: ReadonlyMap<string, string>,
+  mayBeOlder: boolean,
+): DeviceQuery {
+  const timeoutMs = parseDurationMs(parameters.get(`pcmk_${query}_timeout`) ?? '') ?? 0;
+  return {
+    agentAction: parameters.get(`pcmk_${query}_action`) ?? query,
+    attempts: Math.max(1, readInteger(parameters.get(`pcmk_${query}_retries`), 1)),
+    ...(timeoutMs > 0 && !mayBeOlder && { timeoutMs }),
+  };
 }
 
 /** Reads an action's settings. The timeout is the action's, else the device's, else the cluster's. */

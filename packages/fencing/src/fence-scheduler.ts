@@ -1,8 +1,9 @@
 import type { FencingLevel } from '@holdfast/model';
-import { NEVER } from '@holdfast/ports';
+import { assert, NEVER } from '@holdfast/ports';
 import { BackOff, type TriedOrder } from './back-off.ts';
 import { type FenceStep, settingsOf } from './device-actions.ts';
-import { type FenceDevice, targetCheck, targetName } from './fence-device.ts';
+import { deviceOn } from './device-rules.ts';
+import { type FenceDevice, targetCheck, targetCheckMs, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
 import type { ProofMethod } from './fence-proof.ts';
 import { type FenceOrder, FenceRequest } from './fence-request.ts';
@@ -143,7 +144,7 @@ export class FenceScheduler {
     const levels = this.levelsOf(tried);
     const request = new FenceRequest(order, lifecycle, {
       levels,
-      hostsOf: (step) => this.#options.hostsOf(step, target),
+      hostsOf: (step) => this.#hostsOf(step, target),
       notBeforeMs: nowMs + order.delayMs + this.#deviceDelayMs(order, levels[0]?.[0]),
     });
     this.backOff.recordAttempt(tried, levels);
@@ -184,10 +185,13 @@ export class FenceScheduler {
 
   #startAttempt(request: FenceRequest, step: FenceStep, host: string, nowMs: number): FenceAttempt {
     const { target, targetIncarnation } = request.order;
-    const { device, action } = step;
+    const { action } = step;
+    const device = deviceOn(step.device, host);
+    assert(device !== undefined, 'a step runs only on a host that its device allows');
     // A node that fences itself may be the only one that could switch it on again.
-    const { agentAction, timeoutMs } =
-      step.replacesReboot && host === target ? device.actions.reboot : settingsOf(step);
+    const { agentAction, timeoutMs: actionMs } =
+      step.replacesReboot && host === target ? device.actions.reboot : settingsOf({ ...step, device });
+    const timeoutMs = actionMs + targetCheckMs(device, target);
     const attemptId = this.#nextAttempt++;
     const timeoutAtMs = nowMs + timeoutMs;
     const deadlineMs = timeoutAtMs + this.#options.answerGraceMs;
@@ -258,6 +262,10 @@ export class FenceScheduler {
     return soonestMs;
   }
 
+  #hostsOf(step: FenceStep, target: string): string[] {
+    return this.#options.hostsOf(step, target).filter((host) => deviceOn(step.device, host));
+  }
+
   #isBelowActionLimit(device: FenceDevice): boolean {
     if (device.actionLimit < 0) return true;
     let count = 0;
@@ -273,8 +281,10 @@ export class FenceScheduler {
 
   #deviceDelayMs(order: FenceOrder, device: FenceDevice | undefined): number {
     if (!device || order.action === 'on' || !this.#options.deviceDelays) return 0;
-    const baseMs = readDelayByTarget(device.delayBase, order.target);
-    return baseMs + Math.max(0, device.delayMaxMs - baseMs) * this.#options.random();
+    const [host = ''] = this.#hostsOf({ device, action: order.action }, order.target);
+    const { delayBase, delayMaxMs } = deviceOn(device, host) ?? device;
+    const baseMs = readDelayByTarget(delayBase, order.target);
+    return baseMs + Math.max(0, delayMaxMs - baseMs) * this.#options.random();
   }
 
   #finishIfDone(request: FenceRequest, nowMs: number): void {

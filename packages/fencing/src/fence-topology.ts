@@ -1,4 +1,5 @@
 import { type FencingLevel, isSameNodeName, Pattern } from '@holdfast/model';
+import { deviceAgainst } from './device-rules.ts';
 import { canConfirm, canFence, type FenceAction, type FenceDevice } from './fence-device.ts';
 
 /** One fencing level. All of its devices must succeed, in order. */
@@ -30,7 +31,7 @@ function hasFencingEffect(level: DeviceLevel): boolean {
 }
 
 function candidateLevels(query: TopologyQuery): DeviceLevel[] {
-  const able = query.devices.filter((device) => canFence(device, query.target));
+  const able = query.devices.flatMap((device) => deviceAgainst(device, query.target, canFence) ?? []);
   const unfencing = able.filter(({ traits }) => traits.unfences);
   if (query.action === 'on' && unfencing.length > 0) return [unfencing];
   const own = levelsOf(query);
@@ -38,7 +39,7 @@ function candidateLevels(query: TopologyQuery): DeviceLevel[] {
     return able.sort((left, right) => right.priority - left.priority).map((device) => [device]);
   }
   const ordered = [...own].sort((left, right) => Number(left.index) - Number(right.index));
-  const usable = query.devices.filter((device) => canConfirm(device, query.target));
+  const usable = query.devices.flatMap((device) => deviceAgainst(device, query.target, canConfirm) ?? []);
   const levels: DeviceLevel[] = [];
   for (const level of ordered) {
     const names = level.devices.split(',').map((name) => name.trim());

@@ -1,6 +1,7 @@
 /** @holdfast/fencing: fence devices, topology, retries and fencing confirmation. See README.md. */
 export * from './back-off.ts';
 export * from './device-actions.ts';
+export { deviceAgainst, deviceOn, serializeDevices, variantsOf } from './device-rules.ts';
 export * from './fence-agent-traits.ts';
 export * from './fence-device.ts';
 export * from './fence-host.ts';

@@ -23,7 +23,6 @@ export {
   CLUSTER_OPTIONS,
   currentOptionName,
   OPTION_DEFAULTS,
-  OPTIONS_WITHOUT_EFFECT,
   type OptionName,
   optionValue,
   RENAMED_OPTIONS,
@@ -108,6 +107,10 @@ export * from './status/operation-record.ts';
 export * from './status/poison-pill.ts';
 export * from './status/ticket-lapse.ts';
 export { checkEntity } from './validate/check-entity.ts';
+export { REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
+export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
+export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ineffective-settings.ts';
+export { noEffectWarning, SETTINGS, type SettingKind } from './validate/settings.ts';
 export { factsOf } from './validate/entity-facts.ts';
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';

@@ -1,4 +1,4 @@
-import { POWER_ON_LEVEL } from '@holdfast/cluster-state';
+import { ALL_OWNERS_LEVEL, POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import {
   type FenceAttempt,
   type FenceDevice,
@@ -6,6 +6,7 @@ import {
   type FenceOrder,
   type FenceScheduler,
   fenceDevices,
+  serializeDevices,
   type TriedOrder,
 } from '@holdfast/fencing';
 import { type Configuration, optionValue, unconditionalBlocks } from '@holdfast/model';
@@ -19,7 +20,7 @@ import type { Replica } from './replicated/replica.ts';
  * tiebreaker both build their requests here, so `holdfast node fence` tests exactly what a tie will do.
  */
 export class FenceSetup {
-  readonly #replica: Pick<Replica, 'state' | 'facts'>;
+  readonly #replica: Pick<Replica, 'state' | 'facts' | 'ruleTime'>;
   readonly #agents: Pick<FenceMetadataCache, 'version' | 'traitsOf'>;
   #devices: readonly FenceDevice[] = [];
   #readFrom:
@@ -28,11 +29,14 @@ export class FenceSetup {
         readonly agents: number;
         readonly memberVersion: number;
         readonly featureLevel: number;
+        readonly timeoutMs: number;
+        /** The time of the reading, if a device has rules. */
+        readonly nowSeconds: number | undefined;
       }
     | undefined;
 
   constructor(
-    replica: Pick<Replica, 'state' | 'facts'>,
+    replica: Pick<Replica, 'state' | 'facts' | 'ruleTime'>,
     agents: Pick<FenceMetadataCache, 'version' | 'traitsOf'>,
   ) {
     this.#replica = replica;
@@ -44,23 +48,30 @@ export class FenceSetup {
     const { configuration } = this.#replica.state.configuration;
     const { version, traitsOf } = this.#agents;
     const { members, memberVersion, featureLevel } = this.#replica.state;
+    const { facts, ruleTime: time } = this.#replica;
+    const timeoutMs = facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
     const before = this.#readFrom;
     if (
       before?.agents === version &&
       before.memberVersion === memberVersion &&
       before.featureLevel === featureLevel &&
+      before.timeoutMs === timeoutMs &&
+      (before.nowSeconds === undefined || before.nowSeconds === time?.nowSeconds) &&
       hasSameDevices(before.configuration, configuration)
     )
       return this.#devices;
-    this.#readFrom = { configuration, agents: version, memberVersion, featureLevel };
-    const timeoutMs =
-      this.#replica.facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
-    this.#devices = fenceDevices(configuration, {
+    const devices = fenceDevices(configuration, {
       traitsOf,
       timeoutMs,
+      time,
       members: [...members.keys()],
       maySplitReboot: featureLevel >= POWER_ON_LEVEL,
+      mayBeOlder: featureLevel < ALL_OWNERS_LEVEL,
     });
+    const hasRules = devices.some(({ byHost }) => byHost);
+    const nowSeconds = hasRules ? (time?.nowSeconds ?? 0) : undefined;
+    this.#readFrom = { configuration, agents: version, memberVersion, featureLevel, timeoutMs, nowSeconds };
+    if (!hasRules || serializeDevices(devices) !== serializeDevices(this.#devices)) this.#devices = devices;
     return this.#devices;
   }
 
@@ -124,6 +135,7 @@ export function fenceCommand(
   { device, proves, powerOn, targetCheck, ...attempt }: FenceAttempt,
   term: number,
 ): FenceCommand {
+  const query = targetCheck && device.questions[targetCheck];
   return {
     kind: 'fence',
     term,
@@ -140,7 +152,8 @@ export function fenceCommand(
     targetIncarnation: attempt.targetIncarnation,
     proves: proves ?? null,
     ...(powerOn && { powerOn }),
-    ...(targetCheck === undefined ? {} : { checkAction: device.questions[targetCheck] }),
+    ...(query && { checkAction: query.agentAction, checkAttempts: query.attempts }),
+    ...(query?.timeoutMs === undefined ? {} : { checkTimeoutMs: query.timeoutMs }),
   };
 }
 
@@ -157,6 +170,8 @@ export function fenceRun(command: FenceCommand, runId: number): FenceRun {
     ...(targetArgument === null ? {} : { targetArgument }),
     ...(targetCheck === null ? {} : { targetCheck }),
     ...(checkAction === undefined ? {} : { checkAction }),
+    ...(command.checkAttempts === undefined ? {} : { checkAttempts: command.checkAttempts }),
+    ...(command.checkTimeoutMs === undefined ? {} : { checkTimeoutMs: command.checkTimeoutMs }),
     parameters: command.parameters,
     timeoutMs: command.timeoutMs,
   };

@@ -18,6 +18,10 @@ export interface FenceRun {
   readonly targetCheck?: 'list' | 'status';
   /** The agent's action name for the `targetCheck` query. @default the value of `targetCheck` */
   readonly checkAction?: string;
+  /** Maximum number of attempts of that query. @default 1 */
+  readonly checkAttempts?: number;
+  /** The part of `timeoutMs` that is reserved for that query, and limits it. Default: it shares the whole. */
+  readonly checkTimeoutMs?: number;
   /** The target's node name, for agents that take a `nodename` argument. @default `target` */
   readonly nodeName?: string;
   /** Maximum number of attempts within the timeout. @default 1 */

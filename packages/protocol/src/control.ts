@@ -95,7 +95,8 @@ type ApiRequestBody =
   | {
       readonly kind: 'fence';
       readonly node: string;
-      readonly action: 'off' | 'reboot';
+      /** `on` unfences the node, and requires feature level 8. */
+      readonly action: 'off' | 'reboot' | 'on';
       readonly origin: string;
     }
   /** An operator's confirmation that the node is powered off (rule 8), recorded with name and reason. */

@@ -376,8 +376,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     warn('SHARED_ADDRESS', `${problem}.`);
   for (const { problem } of findUnsupported(state.configuration.configuration))
     warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
-  for (const { id, fixedTarget } of context.fenceSetup.devices)
-    if (fixedTarget === null)
+  for (const { id, fixedTarget, byHost } of context.fenceSetup.devices)
+    if (byHost ? [...byHost.values()].every((each) => each.fixedTarget === null) : fixedTarget === null)
       warn(
         'CONFIGURATION_IGNORED',
         `Fence device ${id} is not used: it always switches the same machine, and its parameters do not identify one node. ` +

@@ -4,6 +4,7 @@ import {
   HoldfastError,
   type Rule,
   type RuleExpression,
+  findIneffectiveSettings,
   validateConfiguration,
 } from '@holdfast/model';
 import {
@@ -56,8 +57,10 @@ export function setProperties(draft: ConfigurationDraft, pairs: readonly Pair[],
   if (force) return;
   const given = pairs.flatMap(([name, value]) => (value === null ? [] : [name]));
   const { warnings } = validateConfiguration(draft.configuration());
+  // An option without effect is valid. The edit warns about it.
+  const valid = new Set(findIneffectiveSettings(draft.configuration()).map(({ problem }) => problem));
   const objection = warnings.find(({ problem }) =>
-    given.some((name) => problem.split(/[\s:,]+/).includes(name)),
+    !valid.has(problem) && given.some((name) => problem.split(/[\s:,]+/).includes(name)),
   );
   if (objection) throw usageError(`${objection.problem}; use --force to set it anyway`);
 }

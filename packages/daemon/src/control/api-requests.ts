@@ -79,7 +79,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
   [CONTROL_PATHS.fence]: (fields) => ({
     kind: 'fence',
     node: fields.text('node'),
-    action: fields.oneOf('action', ['off', 'reboot']),
+    action: fields.oneOf('action', ['off', 'reboot', 'on']),
     origin: fields.text('origin'),
   }),
   [CONTROL_PATHS.confirmFenced]: (fields) => ({

@@ -31,6 +31,8 @@ export interface HostFenceRunnerOptions {
 interface Entry {
   readonly run: FenceRun;
   readonly startedAtMs: number;
+  /** When the current step times out: the query for the target, or the action. */
+  endsAtMs: number;
   spawnId: number | undefined;
   cancelled: boolean;
   /** Number of attempts at the action so far. */
@@ -89,6 +91,7 @@ export class HostFenceRunner implements FenceRunner {
     const entry: Entry = {
       run,
       startedAtMs: performance.now(),
+      endsAtMs: performance.now() + run.timeoutMs,
       spawnId: undefined,
       cancelled: false,
       runs: 0,
@@ -206,16 +209,24 @@ export class HostFenceRunner implements FenceRunner {
       const reason = `${run.agent} cannot list its targets and the target is not in pcmk_host_list`;
       setImmediate(() => this.#finish(entry, { timedOut: false, output: '', reason }));
     } else {
-      const call = {
-        action: run.checkAction ?? run.targetCheck,
-        names: run.targetCheck === 'list' ? [] : targetArguments,
-      };
-      this.#invoke(entry, file, call, (report) => {
-        const reason = targetProblem(run, report);
-        if (reason === undefined) this.#runAction(entry, file, targetArguments);
-        else this.#finish(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
-      });
+      if (run.checkTimeoutMs !== undefined) limitStep(entry, run.checkTimeoutMs);
+      this.#query(entry, file, targetArguments, run.checkAttempts ?? 1);
     }
+  }
+
+  /** Runs the query of `targetCheck`, and then the action if the agent knows the target. */
+  #query(entry: Entry, file: string, names: readonly string[], attempts: number): void {
+    const { run } = entry;
+    const { targetCheck = 'list', checkAction: action = targetCheck } = run;
+    this.#invoke(entry, file, { action, names: targetCheck === 'list' ? [] : names }, (report) => {
+      const reason = targetProblem(run, report);
+      if (reason === undefined) {
+        limitStep(entry, run.timeoutMs - (run.checkTimeoutMs ?? 0));
+        this.#runAction(entry, file, names);
+      } else if (attempts > 1 && mayRetry(entry, report))
+        setTimeout(() => this.#query(entry, file, names, attempts - 1), RETRY_MS);
+      else this.#finish(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
+    });
   }
 
   /** Prefetches the metadata of a device monitored on this node, so that fencing does not wait for it. */
@@ -231,9 +242,7 @@ export class HostFenceRunner implements FenceRunner {
     const { action, attempts = 1 } = entry.run;
     const isSbdReboot = entry.run.agent === FENCE_SBD && action === 'reboot';
     this.#invoke(entry, file, isSbdReboot ? sbdReboot(names) : { action, names }, (report) => {
-      // Many devices allow only one session at a time and briefly refuse others, so retry.
-      const again = entry.runs < attempts && report.code !== 0 && !report.timedOut && !report.cancelled;
-      if (again && remainingMs(entry) > RETRY_MS) {
+      if (entry.runs < attempts && mayRetry(entry, report)) {
         setTimeout(() => this.#runAction(entry, file, names), RETRY_MS);
         return;
       }
@@ -332,9 +341,18 @@ export class HostFenceRunner implements FenceRunner {
   }
 }
 
-/** Returns the time left of the run's timeout, which all its steps share. */
 function remainingMs(entry: Entry): number {
-  return Math.max(1, Math.round(entry.run.timeoutMs - (performance.now() - entry.startedAtMs)));
+  return Math.max(1, Math.round(entry.endsAtMs - performance.now()));
+}
+
+/** Gives the next step its own timeout, within that of the run. */
+function limitStep(entry: Entry, timeoutMs: number): void {
+  entry.endsAtMs = Math.min(performance.now() + timeoutMs, entry.startedAtMs + entry.run.timeoutMs);
+}
+
+/** Many devices allow only one session at a time and briefly refuse others, so a quick failure may be retried. */
+function mayRetry(entry: Entry, { code, timedOut, cancelled }: SpawnReport): boolean {
+  return code !== 0 && !timedOut && !cancelled && remainingMs(entry) > RETRY_MS;
 }
 
 /** Returns the target parameter configured by `pcmk_host_argument`, or none if there is no target. */

@@ -5,7 +5,9 @@ import {
   currentOptionName,
   isSecretName,
   type NameValue,
-  OPTIONS_WITHOUT_EFFECT,
+  ignoredRuleWarning,
+  noEffectWarning,
+  SETTINGS,
   type OptionName,
   optionValue,
   valueProblem,
@@ -23,14 +25,6 @@ const OLD_WATCHDOG_TIMEOUT = 'stonith-watchdog-timeout';
 const DEFAULT_WATCHDOG_TIMEOUT = '5s';
 /** The property set that takes precedence over all others. */
 const FIRST_SET = 'cib-bootstrap-options';
-
-/** Informational options that Pacemaker and its tools maintain for themselves. */
-const INFORMATIONAL_OPTIONS: readonly string[] = [
-  'dc-version',
-  'cluster-infrastructure',
-  'last-lrm-refresh',
-  'have-watchdog',
-];
 
 /** The watchdog setup of the cluster being imported. */
 export interface Watchdogs {
@@ -50,8 +44,8 @@ export function convertOptions(
   // An option that the import sets is removed from every set, because another set could take precedence.
   const replaced: readonly string[] =
     usesWatchdog || watchdogs.belongToSbd ? [MAINTENANCE, WATCHDOG_TIMEOUT] : [MAINTENANCE];
-  const isKept = ({ name = '' }: NameValue): boolean =>
-    !isDropped(name) && !replaced.includes(currentOptionName(name));
+  const isKept = ({ name = '', value }: NameValue): boolean =>
+    reasonToDrop(name, value) === undefined && !replaced.includes(currentOptionName(name));
   const kept = options.map((block) => ({ ...block, pairs: block.pairs.filter(isKept).map(inLowerCase) }));
   const timeout = watchdogs.timeout ?? DEFAULT_WATCHDOG_TIMEOUT;
   const timed = usesWatchdog ? withOption(kept, FIRST_SET, WATCHDOG_TIMEOUT, timeout) : kept;
@@ -77,8 +71,11 @@ export function withOption(
   return setInBlocks(isThere ? blocks : [...blocks, { id, rules: [], pairs: [] }], name, value);
 }
 
-function isDropped(name: string): boolean {
-  return INFORMATIONAL_OPTIONS.includes(name) || OPTIONS_WITHOUT_EFFECT.has(currentOptionName(name));
+/** Returns why an option is left out: it is information, or none of its values has an effect. */
+function reasonToDrop(name: string, value: string | undefined): string | undefined {
+  const entry = SETTINGS.option.get(currentOptionName(name));
+  if (entry?.isInformation) return entry.advice;
+  return entry?.only ? undefined : noEffectWarning('option', name, value);
 }
 
 /** Says how a running Holdfast cluster differs under a value, which is undefined if the option is not set. */
@@ -102,9 +99,6 @@ const DIFFERENCES: Partial<Record<OptionName, Difference>> = {
   'fence-reaction': (value) =>
     optionValue('fence-reaction', value) === 'panic' &&
     'only an armed watchdog resets the node; without one, panic is treated as stop (docs/fencing.md)',
-  'fence-remote-without-quorum': (value) =>
-    optionValue('fence-remote-without-quorum', value) &&
-    'has no effect, because remote nodes are not supported: remove it',
   'fencing-enabled': (value) =>
     !optionValue('fencing-enabled', value) &&
     'Pacemaker takes over from a lost node without fencing it, but Holdfast waits until an operator confirms ' +
@@ -118,14 +112,6 @@ const DIFFERENCES: Partial<Record<OptionName, Difference>> = {
   'priority-fencing-delay': (value) =>
     optionValue('priority-fencing-delay', value) > 0 &&
     'applies only when two voters cannot reach each other, and Holdfast may wait longer (docs/two-machines.md)',
-  'shutdown-lock': (value) =>
-    optionValue('shutdown-lock', value) &&
-    'a running cluster keeps no lock after a node has left, so its resources start elsewhere: to prevent that, ' +
-      'stop or unmanage them before you shut the node down',
-  'startup-fencing': (value) =>
-    !optionValue('startup-fencing', value) &&
-    'a running cluster ignores it and fences a node that did not leave cleanly and does not appear after a ' +
-      'start: start all nodes together',
   'unsafe-recovery': (value) =>
     optionValue('unsafe-recovery', value) &&
     'Pacemaker ignores it, but Holdfast then recovers resources without fencing: remove it unless you want that',
@@ -139,7 +125,7 @@ function quorumLossDifference(value: string | undefined, { configuration }: Impo
         'nodes must power it off before they take over: set it to stop if you rely on that'
       );
     case 'ignore':
-      return 'treated as not set: no resources are started without quorum (docs/two-machines.md)';
+      return false;
     case 'freeze':
       return 'the resources keep running without quorum, but one that fails is not recovered until quorum returns';
     case 'fence':
@@ -168,8 +154,8 @@ export function optionOutcome({ element, isConditional }: SourceObject, cluster:
   const name = currentOptionName(cluster.isOld ? written.replaceAll('_', '-') : written);
   const moved = cluster.isOld && Object.hasOwn(MOVED_OPTIONS, name) ? MOVED_OPTIONS[name] : undefined;
   if (moved) return ['changed', `converted to ${moved.name} in ${moved.section}`];
-  if (INFORMATIONAL_OPTIONS.includes(name)) return ['dropped', 'internal to Pacemaker'];
-  if (isDropped(name)) return ['dropped', 'has no effect in Holdfast (docs/cluster-options.md)'];
+  const reason = reasonToDrop(name, value);
+  if (reason !== undefined) return ['dropped', reason];
   if (name === WATCHDOG_TIMEOUT && cluster.usesSbd)
     return ['dropped', 'sbd holds the watchdog, so a lost node never counts as fenced by its timeout alone'];
   if (name === MAINTENANCE)
@@ -187,16 +173,13 @@ export function optionOutcome({ element, isConditional }: SourceObject, cluster:
   const problem = valueProblem(value, type);
   if (problem !== undefined) return ['changed', `the value ${problem}: correct it`];
   const differences = [
-    isConditional === true && RULE_IGNORED,
+    isConditional === true && ignoredRuleWarning(name),
+    noEffectWarning('option', name, value),
     DIFFERENCES[name as OptionName]?.(value, cluster),
   ].filter((each) => typeof each === 'string');
   if (differences.length > 0) return ['changed', differences.join('; ')];
   return ['kept', name === written ? 'unchanged' : `renamed to ${name}`];
 }
-
-const RULE_IGNORED =
-  'only the policy engine reads a set that has a rule: put options for fencing, quorum and access into a set ' +
-  'without one';
 
 /** Formats an option for the import report, omitting a secret value. */
 export function shownPair(name: string, value: string): string {

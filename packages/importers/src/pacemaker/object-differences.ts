@@ -3,6 +3,8 @@ import {
   checkEntity,
   type Entity,
   entitiesOf,
+  findIneffectiveSettings,
+  noEffectWarning,
   metaValues,
   type NameValue,
   OPERATION_META,
@@ -23,31 +25,6 @@ import { agentOf } from './replaced-agents.ts';
 /** Receives one way in which an object behaves differently than under Pacemaker. */
 export type ReportChange = (id: string, reason: string) => void;
 
-/** Whether an attribute belongs to a resource or to an operation. */
-type Scope = 'resource' | 'operation';
-
-/** Attributes of older Pacemaker versions that pass validation but have no effect, with their replacements. */
-const OBSOLETE: Readonly<Record<Scope, ReadonlyMap<string, string>>> = {
-  resource: new Map([
-    ['is_managed', 'is-managed'],
-    ['multiple_active', 'multiple-active'],
-    ['resource_stickiness', 'resource-stickiness'],
-    ['resource-failure-stickiness', 'migration-threshold'],
-    ['restart-type', 'a mandatory order constraint'],
-  ]),
-  operation: new Map([
-    ['disabled', 'enabled'],
-    ['on_fail', 'on-fail'],
-    ['prereq', 'the meta attribute requires'],
-    ['requires', 'the meta attribute requires'],
-  ]),
-};
-
-/** The `pcmk_` parameters of a fence device that Holdfast reads (docs/fencing.md). */
-const DEVICE_PARAMETERS: readonly RegExp[] = [
-  /^pcmk_(host_(list|map|check|argument)|delay_(base|max)|action_limit|(list|status)_action)$/,
-  /^pcmk_(off|reboot|on|monitor)_(action|timeout|retries)$/,
-];
 /** The parameters that spare a fence device from being asked for its targets with `list`. */
 const TARGET_PARAMETERS = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
 
@@ -73,6 +50,8 @@ export function reportDifferences(cluster: ImportedCluster, report: ReportChange
     });
     reportEntity(entity, cluster, report);
   }
+  for (const { id, problem } of findIneffectiveSettings(cluster.configuration))
+    report(id, problem.replace(`${id}: `, ''));
   for (const device of cluster.fenceDevices)
     for (const reason of deviceDifferences(device, cluster)) report(device.id, reason);
   for (const { id } of fabricDevicesOfPair(cluster)) report(id, FABRIC_PAIR);
@@ -113,20 +92,16 @@ function resourceDifferences(resource: Resource | Template, cluster: ImportedClu
   const migratesPromoted = resource.kind === 'primitive' && isOn('allow-migrate') && isOn('promotable');
   const migratesContainers = resource.kind === 'bundle' && isOn('allow-migrate');
   return [
-    ...ofResource.map((pair) => attributeDifference('resource', pair, cluster)),
-    ...ofOperations.map((pair) => attributeDifference('operation', pair, cluster)),
+    ...[...ofResource, ...ofOperations].map((pair) => attributeDifference(pair, cluster)),
     migratesPromoted && 'a promoted instance is demoted before it moves, and is not live-migrated',
     migratesContainers && 'the containers are stopped and started, and are not live-migrated',
   ].filter((each) => typeof each === 'string');
 }
 
 function attributeDifference(
-  scope: Scope,
   { name = '', value = '' }: NameValue,
   cluster: ImportedCluster,
 ): string | undefined {
-  const replacement = OBSOLETE[scope].get(name);
-  if (replacement !== undefined) return `${name} has no effect: use ${replacement}`;
   if (name === 'on-fail' && value.toLowerCase() === 'block')
     return 'on-fail=block lasts until holdfast resource cleanup, even with a failure-timeout';
   if (name === 'requires' && value.toLowerCase() === 'fencing' && !cluster.facts.value('fencing-enabled'))
@@ -150,19 +125,10 @@ function colocationDifferences(colocation: ColocationConstraint, cluster: Import
 }
 
 function deviceDifferences(device: Primitive, { configuration, members }: ImportedCluster): string[] {
-  const template = configuration.templates.find(({ id }) => id === device.template);
-  const blocks = [...device.params, ...(template?.params ?? [])];
-  const names = blocks.flatMap(({ pairs }) => pairs.flatMap(({ name }) => name ?? []));
   const parameter = resourceValues(configuration, 'params');
   const isSet = (name: string): boolean => parameter(device.id, name) !== undefined;
-  const isRead = (name: string): boolean => DEVICE_PARAMETERS.some((pattern) => pattern.test(name));
-  const ignored = names.filter((name) => name.startsWith('pcmk_') && !isRead(name));
-  const isIndirect = blocks.some(({ rules }) => rules.length > 0);
   const isDelayed = members.length === 2 && (isSet('pcmk_delay_base') || isSet('pcmk_delay_max'));
   return [
-    ...ignored.map((name) => `${name} has no effect: remove it (docs/fencing.md)`),
-    isSet('action') && 'the parameter action has no effect: use pcmk_reboot_action or fencing-action',
-    isIndirect && 'fencing ignores parameters that depend on a rule: write them out',
     !TARGET_PARAMETERS.some(isSet) &&
       "it fences only the nodes that the agent's list action names: set pcmk_host_list or pcmk_host_map",
     ['port', 'plug'].some(isSet) &&
@@ -183,6 +149,7 @@ export function defaultOutcome({ section, element }: SourceObject, cluster: Impo
   if (type === undefined) return ['changed', `not a known ${scope} attribute: correct or remove it`];
   const problem = value === '' ? undefined : valueProblem(value, type);
   if (problem !== undefined) return ['changed', `the value ${problem}: correct it`];
-  const difference = attributeDifference(scope, { name, value }, cluster);
+  const difference = 
+    noEffectWarning(scope === 'resource' ? 'meta' : 'op', name, value) ?? attributeDifference({ name, value }, cluster);
   return difference === undefined ? ['kept', 'unchanged'] : ['changed', difference];
 }

@@ -2,6 +2,7 @@ import type { ValueType } from '../validate/value-syntax.ts';
 import { parseBoolean } from '../values/boolean.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import { integerOr, scoreOr } from '../values/score.ts';
+import { type NoEffect, type NoEffects, REMOTE_ALTERNATIVE } from './no-effect.ts';
 
 /** The type of an option's value, its default (null: none, or it depends on the cluster), and what it controls. */
 type Definition = readonly [
@@ -89,8 +90,8 @@ const LATER = {
   'witness-object-secret': ['text', null, 'Secret access key for the object store'],
 } as const satisfies Record<string, Definition>;
 
-/** Pacemaker's tuning options, which Holdfast stores and ignores. Their types are frozen like those of `ORIGINAL`. */
-const IGNORED = {
+/** Pacemaker's tuning options and obsolete options. Their types are frozen like those of `ORIGINAL`. */
+const TUNING = {
   'load-threshold': ['text', null, 'Load at which Pacemaker throttles'],
   'dc-deadtime': ['duration', null, 'Time to wait for a leader at startup'],
   'election-timeout': ['duration', null, 'Timeout of an election'],
@@ -110,7 +111,7 @@ const IGNORED = {
   'expected-quorum-votes': ['integer', null, 'Replaced by the voter list'],
 } as const satisfies Record<string, Definition>;
 
-const TABLE = { ...ORIGINAL, ...LATER, ...IGNORED };
+const TABLE = { ...ORIGINAL, ...LATER, ...TUNING };
 const ROWS: readonly (readonly [string, Definition])[] = Object.entries(TABLE);
 
 /** The current name of a cluster option. */
@@ -178,5 +179,61 @@ export const APPLIED_OPTIONS: ReadonlyMap<string, ValueType> = new Map(
   [...CLUSTER_OPTIONS].map(([name, type]) => [name, name in LATER ? 'text' : type]),
 );
 
-/** Pacemaker's tuning options, which Holdfast accepts but ignores. */
-export const OPTIONS_WITHOUT_EFFECT: ReadonlySet<string> = new Set(Object.keys(IGNORED));
+const INFORMATION: NoEffect = { advice: 'it is internal to Pacemaker', isInformation: true };
+const DETECTION: NoEffect = { advice: 'elections follow the detection timeout; use holdfast cluster timing' };
+const JOIN: NoEffect = { advice: 'a join is retried until it succeeds; remove it' };
+const SERIES: NoEffect = { advice: 'the history keeps the inputs of transitions; see holdfast history' };
+
+/** The options that have no effect on a running cluster, or that have such values. */
+export const INEFFECTIVE_OPTIONS: NoEffects = {
+  'dc-version': INFORMATION,
+  'cluster-infrastructure': INFORMATION,
+  'last-lrm-refresh': INFORMATION,
+  'have-watchdog': INFORMATION,
+  'no-quorum-policy': {
+    only: ['ignore'],
+    advice: 'nothing starts without quorum; give two nodes a fence device or a witness (docs/two-machines.md)',
+  },
+  'startup-fencing': {
+    implied: 'true',
+    advice: 'an absent node is fenced unless it left cleanly; stop the cluster with holdfast cluster stop --all',
+  },
+  'node-pending-timeout': {
+    implied: '0',
+    advice: 'a node that does not finish joining runs nothing; fence it with holdfast node fence',
+  },
+  'fence-remote-without-quorum': {
+    implied: 'false',
+    advice: `remote nodes are not supported; ${REMOTE_ALTERNATIVE}`,
+  },
+  'load-threshold': { advice: 'Holdfast does not throttle by load; use node-action-limit' },
+  'dc-deadtime': DETECTION,
+  'election-timeout': DETECTION,
+  'shutdown-escalation': { advice: 'use the node setting stopTimeoutMs' },
+  'join-integration-timeout': JOIN,
+  'join-finalization-timeout': JOIN,
+  'transition-delay': { implied: '0', advice: 'dampen node attributes instead, with attrd_updater --delay' },
+  'cluster-ipc-limit': { advice: 'queues have fixed limits; remove it' },
+  'pe-error-series-max': SERIES,
+  'pe-warn-series-max': SERIES,
+  'pe-input-series-max': SERIES,
+  'default-resource-stickiness': { advice: 'use resource-stickiness in rsc_defaults' },
+  'default-action-timeout': { advice: 'use timeout in op_defaults' },
+  'default-migration-threshold': { advice: 'use migration-threshold in rsc_defaults' },
+  'default-resource-failure-stickiness': { advice: 'use migration-threshold in rsc_defaults' },
+  'is-managed-default': { advice: 'use is-managed in rsc_defaults' },
+  'expected-quorum-votes': { advice: 'the votes follow from the voter list; remove it' },
+} satisfies Partial<Record<OptionName, NoEffect>>;
+
+/** Options that are read without a clock, because all nodes must agree on them or no node core reads them. */
+export const OPTIONS_WITHOUT_DATE_RULES: ReadonlySet<string> = new Set<OptionName>([
+  'unsafe-recovery',
+  'no-quorum-delay',
+  'enable-acl',
+  'deletion-protection',
+  'early-warning-health',
+  'incident-delay',
+  'incident-warning-delay',
+  'incident-maintenance-delay',
+  'maintenance-until',
+]);

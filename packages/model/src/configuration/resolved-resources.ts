@@ -1,6 +1,6 @@
 import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
 import { ReferenceIndex } from '../rules/reference-index.ts';
-import type { RuleTime } from '../rules/rule-context.ts';
+import type { RuleContext, RuleTime } from '../rules/rule-context.ts';
 import type { Configuration } from './configuration.ts';
 import { mergeTemplate, type ResolutionContext, resolveClone, resolveMeta } from './resolution.ts';
 import type { Resource } from './resource.ts';
@@ -57,11 +57,11 @@ export class ResolvedResources {
     return meta;
   }
 
-  /** Returns a resource's own and inherited parameters, without those that depend on a node's attributes. */
-  params(id: string): Values {
-    const { references, baseRule } = this.context;
+  /** Returns a resource's own and inherited parameters, by default without those that depend on a node. */
+  params(id: string, rule: RuleContext = this.context.baseRule): Values {
+    const { references } = this.context;
     const into = new Map<string, string>();
-    for (const { params } of this.#lineage(id)) evaluateBlocks(params, baseRule, { references, into });
+    for (const { params } of this.#lineage(id)) evaluateBlocks(params, rule, { references, into });
     return into;
   }
 

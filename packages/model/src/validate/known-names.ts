@@ -1,3 +1,4 @@
+import { type NoEffect, type NoEffects, REMOTE_ALTERNATIVE } from '../configuration/no-effect.ts';
 import type { ValueType } from './value-syntax.ts';
 
 /** The known attribute names of one scope, mapped to the types of their values. */
@@ -51,6 +52,8 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   'resource-failure-stickiness': 'score',
   provides: 'text',
   is_template: 'boolean',
+  /** A boolean for groups. Its type is frozen as `text`, because older nodes accept any value. */
+  collocated: 'text',
 };
 
 const CLONE_META: Readonly<Record<string, ValueType>> = {
@@ -93,6 +96,41 @@ export const OPERATION_META = table({
   requires: ['nothing', 'quorum', 'fencing', 'unfencing'],
   prereq: ['nothing', 'quorum', 'fencing', 'unfencing'],
 });
+
+const GUEST: NoEffect = { advice: `guest nodes are not supported; ${REMOTE_ALTERNATIVE}` };
+
+/** The meta attributes that have no effect on a running cluster, or that have such values. */
+export const INEFFECTIVE_META: NoEffects = {
+  requires: {
+    only: ['nothing', 'quorum'],
+    advice:
+      'nothing starts without quorum, and a resource that must not run twice also waits for fencing; use ' +
+      'requires=fencing, or clone the resource',
+  },
+  'container-attribute-target': { advice: 'agents always run on the host and use its attributes; remove it' },
+  'remote-node': GUEST,
+  'remote-addr': GUEST,
+  'remote-port': GUEST,
+  'remote-connect-timeout': GUEST,
+  'remote-allow-migrate': GUEST,
+  is_managed: { advice: 'use is-managed' },
+  is_template: { implied: 'false', advice: 'use rsc_template' },
+  multiple_active: { advice: 'use multiple-active' },
+  resource_stickiness: { advice: 'use resource-stickiness' },
+  'resource-failure-stickiness': { advice: 'use migration-threshold' },
+  'restart-type': { implied: 'ignore', advice: 'use a mandatory order constraint' },
+};
+
+/** The operation attributes that have no effect on a running cluster, or that have such values. */
+export const INEFFECTIVE_OPERATION_META: NoEffects = {
+  description: { advice: 'it is a comment', isInformation: true },
+  'on-fail': { only: ['restart-container'], advice: 'guest nodes are not supported; use on-fail=restart' },
+  'record-pending': { implied: 'true', advice: 'the status always shows pending operations; remove it' },
+  disabled: { implied: 'false', advice: 'use enabled=false' },
+  on_fail: { advice: 'use on-fail' },
+  prereq: { advice: 'use the meta attribute requires of the resource' },
+  requires: { advice: 'use the meta attribute requires of the resource' },
+};
 
 /** Gives each name the unrestricted type `text`, so that any value is accepted when a change is applied. */
 function asText(names: Readonly<Record<string, ValueType>>): Readonly<Record<string, ValueType>> {

@@ -1,5 +1,6 @@
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Configuration } from '../configuration/configuration.ts';
+import { REMOTE_ALTERNATIVE } from '../configuration/no-effect.ts';
 import { resourceParts } from '../configuration/primitives-of.ts';
 import type { Resource, Template } from '../configuration/resource.ts';
 
@@ -13,10 +14,6 @@ export interface Unsupported {
   /** A sentence that names the construct and the alternative. */
   readonly problem: string;
 }
-
-/** The alternative to remote nodes and guest nodes. */
-export const REMOTE_ALTERNATIVE =
-  'install Holdfast on that host and join it as a non-voting node (holdfast cluster token --no-vote)';
 
 const GUEST_ATTRIBUTE = 'remote-node';
 

@@ -1,5 +1,4 @@
 import { type Entity, entitiesOf, entityKey } from '../change/entity.ts';
-import { currentOptionName, OPTIONS_WITHOUT_EFFECT } from '../configuration/cluster-options.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
@@ -10,6 +9,7 @@ import { matchNodeName } from '../values/member-name.ts';
 import { checkEntity } from './check-entity.ts';
 import { EMPTY_INDEX, updateIndex } from './configuration-index.ts';
 import { findHiddenCharacters } from './find-hidden-characters.ts';
+import { findIneffectiveSettings } from './find-ineffective-settings.ts';
 import { findLoops } from './find-loops.ts';
 import { findProposalErrors } from './find-proposal-errors.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
@@ -50,7 +50,7 @@ export function validateConfiguration(
     ...findSharedAddresses(configuration),
     ...findProposalErrors(entities),
     ...findHiddenCharacters(entities),
-    ...optionWarnings(configuration),
+    ...findIneffectiveSettings(configuration),
   ];
   return {
     errors: findings.filter((each) => each.level === 'error').slice(0, LIMITS.reportedProblems),
@@ -99,22 +99,6 @@ function hasRecurringMonitor({ operations, operationsContainer }: Primitive): bo
     (each) =>
       each.idRef !== undefined ||
       (each.name === 'monitor' && parseDurationMs(each.attributes.interval ?? '0') !== 0),
-  );
-}
-
-/** Warns about options that have no effect, but may be set for other tools or left from an old configuration. */
-function optionWarnings({ options }: Configuration): Finding[] {
-  return options.flatMap((value) =>
-    value.pairs
-      .filter(({ name = '' }) => OPTIONS_WITHOUT_EFFECT.has(currentOptionName(name)))
-      .map(
-        ({ name }): Finding => ({
-          level: 'warning',
-          entity: entityKey({ kind: 'options', value }),
-          id: value.id ?? 'property',
-          problem: `${value.id ?? 'property'}: ${name} has no effect in Holdfast (see docs/cluster-options.md)`,
-        }),
-      ),
   );
 }
 

@@ -1,11 +1,20 @@
 import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
-import type { ApiRequest } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 
-/** Fences a node at an operator's request. Responds once the fencing is confirmed or has failed. */
+/** Lowest feature level at which every leader checks whether unfencing is safe. */
+const UNFENCE_LEVEL = 8;
+
+/** Refuses a request to unfence a node that an older leader might receive. */
+export function unfencingProblem({ replica }: NodeContext): ApiResponse | undefined {
+  const problem = 'some nodes run an older version that does not support unfencing: upgrade them first';
+  return replica.state.featureLevel < UNFENCE_LEVEL ? refusal('REQUEST_INVALID', { problem }) : undefined;
+}
+
+/** Fences or unfences a node at an operator's request. Responds once the fencing is confirmed or has failed. */
 export function fenceOnRequest(
   context: NodeContext,
   leadership: Leadership,
@@ -17,7 +26,12 @@ export function fenceOnRequest(
     respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
     return;
   }
-  leadership.fencing.queue.clearFailures(node);
+  if (action !== 'on') leadership.fencing.queue.clearFailures(node);
+  else if (mayRegainFabric(context, leadership, node)) {
+    const problem = `${node} may still run resources that were recovered elsewhere; it is unfenced when it rejoins`;
+    respond(refusal('REQUEST_INVALID', { problem }));
+    return;
+  }
   recordRequest(context, `fence ${node} (${action})`, request);
   leadership.fencing.order(node, action, origin, 'requested by an operator', (proven, reason) => {
     leadership.schedule.invalidateAndRetry(
@@ -26,6 +40,15 @@ export function fenceOnRequest(
     if (proven) respond({ ok: true, value: { node, action } });
     else respond(refusal('FENCING_FAILED', { node, problem: reason }));
   });
+}
+
+/** Returns true if unfencing would give a lost node access to the fabric again, which voids its fencing (rule 18). */
+function mayRegainFabric({ replica, fenceSetup }: NodeContext, { fencing }: Leadership, node: string): boolean {
+  const devices = fenceSetup.levelsOf(fencing.queue, node, 'on').flat();
+  return (
+    replica.state.members.get(node)?.status !== 'admitted' &&
+    devices.some(({ traits }) => traits.effect === 'fabric')
+  );
 }
 
 /** Records a named operator's confirmation that a node is off (S11). Refused while the node is reachable. */

@@ -1,3 +1,4 @@
+import { unfencingProblem } from './fence-requests.ts';
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
@@ -59,6 +60,8 @@ export class LocalRequests {
         return timedMaintenanceProblem(this.#context.replica.state.featureLevel, request.change);
       case 'fail':
         return this.#fail(request);
+      case 'fence':
+        return request.action === 'on' ? unfencingProblem(this.#context) : undefined;
       case 'claim':
         return claimProblem(this.#context.replica.state, request);
       case 'dlm':

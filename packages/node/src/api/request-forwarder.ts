@@ -96,7 +96,7 @@ export class RequestForwarder {
     for (const [id, entry] of this.#waiting) {
       const { to, sinceMs, request } = entry;
       if (to === undefined || to === leader) continue;
-      if (request.kind === 'fence') {
+      if (request.kind === 'fence' && request.action !== 'on') {
         entry.isOrphan = true;
         continue;
       }

@@ -1,4 +1,4 @@
-import { canFence } from '@holdfast/fencing';
+import { canFence, variantsOf } from '@holdfast/fencing';
 import type { NodeContext } from '../node-context.ts';
 
 /** Lowest feature level at which a forced recovery clears the watchdog timeouts recorded in the log. */
@@ -43,7 +43,7 @@ export class TakeoverConditions {
   /** Returns true if a fabric device can fence this node, which stops only what depends on the fabric (rule 18). */
   #isFencedByFabric(): boolean {
     const { fenceSetup, options } = this.#context;
-    return fenceSetup.devices.some(
+    return fenceSetup.devices.flatMap(variantsOf).some(
       (device) => device.traits.effect === 'fabric' && canFence(device, options.name),
     );
   }

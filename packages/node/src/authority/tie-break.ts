@@ -275,6 +275,7 @@ export class TieBreak {
     const { replica, options, outbox, fenceSetup, autonomy, membership, nowMs } = this.#context;
     const { node } = request;
     const { leader, soleVoterNeeds: needs } = replica.consensus;
+    if (request.action === 'on') return false;
     if (needs?.other !== node || needs.objects.length > 0 || membership.stateOf(node) === 'alive')
       return false;
     const joint = this.#jointAuthority;

@@ -1,5 +1,5 @@
 import type { TieProblem } from '@holdfast/cluster-state';
-import { type DeviceLevel, type FenceDevice, targetName } from '@holdfast/fencing';
+import { type DeviceLevel, deviceOn, type FenceDevice, targetName } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
 import type { RunIds } from '../member/run-ids.ts';
@@ -156,8 +156,10 @@ export class TieEvidence {
   }
 
   #startRound(peer: string, all: readonly DeviceLevel[]): void {
-    const { nowMs, outbox } = this.#context;
-    const levels = all.filter((level) => level.length > 0);
+    const { nowMs, outbox, options } = this.#context;
+    const levels = all
+      .map((level) => level.map((device) => deviceOn(device, options.name)))
+      .filter((level): level is FenceDevice[] => level.length > 0 && !level.includes(undefined));
     const devices = [...new Set(levels.flat())].filter(({ traits }) => traits.reportsStatus !== false);
     this.#nextRoundMs = NEVER;
     if (devices.length === 0) return;
@@ -174,9 +176,9 @@ export class TieEvidence {
         runId,
         agent,
         device: id,
-        action: questions.status,
+        action: questions.status.agentAction,
         parameters,
-        timeoutMs: QUERY_TIMEOUT_MS,
+        timeoutMs: questions.status.timeoutMs ?? QUERY_TIMEOUT_MS,
       };
       outbox.emit({ kind: 'runFence', run: { ...run, ...target } });
     }

@@ -3,6 +3,8 @@ import {
   type DeviceLevel,
   type FenceDevice,
   isMeantFor,
+  targetCheckMs,
+  variantsOf,
   levelSteps,
   readDelayByTarget,
   settingsOf,
@@ -92,7 +94,11 @@ function longestFencingMs(context: NodeContext, levels: readonly DeviceLevel[]):
   const proof = replica.state.proofs.get(options.name);
   const isFixed = more.length === 0 && only?.agent === FENCE_SBD && proof?.device === only.id;
   const steps = levels.flatMap((level) => levelSteps(level, fenceSetup.action));
-  const timeoutsMs = steps.reduce((sumMs, step) => sumMs + settingsOf(step).timeoutMs, 0);
+  const timeoutsMs = steps.reduce((sumMs, step) => {
+    const runMs = (device: FenceDevice) =>
+      settingsOf({ ...step, device }).timeoutMs + targetCheckMs(device, options.name);
+    return sumMs + Math.max(...variantsOf(step.device).map(runMs));
+  }, 0);
   const longestMs = isFixed ? (proof.tookMs ?? timeoutsMs) : timeoutsMs;
   return Math.ceil(longestMs * TIMEOUT_MARGIN) + 2 * detectionSkewMs(context);
 }

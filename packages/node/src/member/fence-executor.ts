@@ -1,4 +1,4 @@
-import { targetName } from '@holdfast/fencing';
+import { canConfirm, deviceOn, targetName } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
@@ -92,7 +92,8 @@ export class FenceExecutor {
     const { fenceRuns, fenceSetup, replica, outbox, options } = this.#context;
     const { target, targetIncarnation, powerOn } = reboot;
     fenceRuns.finishReboot(reboot);
-    for (const device of fenceSetup.devices.filter(({ id }) => powerOn?.includes(id))) {
+    const own = fenceSetup.devices.flatMap((each) => deviceOn(each, options.name) ?? []);
+    for (const device of own.filter((each) => powerOn?.includes(each.id) && canConfirm(each, target))) {
       const runId = this.#runIds.next();
       const attempt = { attemptId: -runId, host: options.name, target, targetIncarnation, device };
       const action = { ...device.actions.on, targetName: targetName(device, target) };

@@ -1,4 +1,4 @@
-import { canFence, type FenceDevice, fenceDevices } from '@holdfast/fencing';
+import { canFence, deviceOn, type FenceDevice, fenceDevices } from '@holdfast/fencing';
 import { parseDurationMs } from '@holdfast/model';
 import type { FenceResult } from '@holdfast/ports';
 import { type Cluster, refuseAgentRun } from '../cluster.ts';
@@ -25,7 +25,10 @@ export async function queryFenceDevices(
   const { question, given, parameters } = request;
   const timeoutMs = parseDurationMs(given.get('timeout') ?? '') ?? DEFAULT_TIMEOUT_MS;
   const isXml = given.get('output-as') === 'xml';
-  const devices = fenceDevices(cluster.configuration().configuration);
+  const devices = fenceDevices(cluster.configuration().configuration, {
+    members: cluster.nodes().map(({ name }) => name),
+    time: { nowSeconds: Math.floor((cluster.timeMs?.() ?? Date.now()) / 1000) },
+  }).map((each) => deviceOn(each, cluster.self) ?? each);
   const list = (names: readonly string[], what: 'device' | 'target'): ToolResult => {
     const title = what === 'device' ? 'registered fence devices' : 'fence targets';
     const item = what === 'device' ? { name: 'device' } : {};
@@ -52,14 +55,13 @@ export async function queryFenceDevices(
   const device = devices.find(({ id }) => id === subject);
   const failing = question === 'query' ? `Could not query fence device ${subject}` : "Couldn't list targets";
   if (!device) throw new CommandFailure(EXIT.noSuchObject, `${failing}: No such device`);
-  const { agent, parameters: own, monitor, questions } = device;
+  const { agent, parameters: own, monitor } = device;
   if (question === 'list-targets') {
     const result = await runFenceAgent(cluster, {
       agent,
       device: device.id,
       parameters: own,
-      action: questions.list,
-      timeoutMs,
+      ...listQuery(device, timeoutMs),
     });
     if (result.rcCode === 0 && result.output.trim() !== '') return list(targetsIn(result), 'target');
     throw new CommandFailure(EXIT.error, `${failing}: ${problemOf(result)}`);
@@ -85,15 +87,18 @@ async function canFenceTarget(
   timeoutMs: number,
 ): Promise<boolean> {
   if (device.hostCheck !== 'dynamic-list' || !canFence(device, target)) return canFence(device, target);
-  const { agent, parameters, questions } = device;
+  const { agent, parameters } = device;
   const result = await runFenceAgent(cluster, {
     agent,
     device: device.id,
     parameters,
-    action: questions.list,
-    timeoutMs,
+    ...listQuery(device, timeoutMs),
   });
   return result.rcCode === 0 && targetsIn(result).includes(target);
+}
+
+function listQuery({ questions: { list } }: FenceDevice, timeoutMs: number) {
+  return { action: list.agentAction, attempts: list.attempts, timeoutMs: list.timeoutMs ?? timeoutMs };
 }
 
 async function validate(

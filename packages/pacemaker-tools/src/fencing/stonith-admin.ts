@@ -14,6 +14,7 @@ import { DEVICE_QUERIES, queryFenceDevices } from './fence-device-queries.ts';
 export const RULES: readonly OptionRule[] = [
   { names: ['reboot', 'B'], value: 'text' },
   { names: ['fence', 'F', 'off'], value: 'text' },
+  { names: ['unfence', 'U'], value: 'text' },
   { names: ['history', 'H'], value: 'text' },
   { names: ['tag', 'T'], value: 'text' },
   { names: ['confirm', 'C'], value: 'text' },
@@ -67,14 +68,14 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
   if (question) return queryFenceDevices(call, cluster, { question, given, parameters });
   const definition = lastOf(given, Object.keys(DEFINITIONS) as (keyof typeof DEFINITIONS)[]);
   if (definition) throw new CommandFailure(EXIT.unimplemented, DEFINITIONS[definition]);
-  const command = lastOf(given, ['reboot', 'fence', 'history', 'confirm', 'last']);
+  const command = lastOf(given, ['reboot', 'fence', 'unfence', 'history', 'confirm', 'last']);
   if (command === undefined)
     throw new CommandFailure(
       EXIT.usage,
-      'one of --reboot, --fence, --confirm, --history, --last is required',
+      'one of --reboot, --fence, --unfence, --confirm, --history, --last is required',
     );
   const wanted = targetOf(cluster, given, given.get(command) ?? '');
-  if (command === 'reboot' || command === 'fence' || command === 'confirm') {
+  if (command !== 'history' && command !== 'last') {
     const node = nodeName(cluster, wanted);
     if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
     if (command === 'confirm') {
@@ -85,9 +86,9 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
         operator: process.getuid?.() === 0 ? 'root' : userInfo().username,
         reason,
       });
-    } else if (!(await wasFenced(cluster, node, given.get('tolerance')))) {
+    } else if (command === 'unfence' || !(await wasFenced(cluster, node, given.get('tolerance')))) {
       await awaitDelay(given.get('delay'));
-      const action = command === 'reboot' ? 'reboot' : 'off';
+      const action = ({ reboot: 'reboot', fence: 'off', unfence: 'on' } as const)[command];
       await sendRequest(cluster, { kind: 'fence', node, action, origin: given.get('tag') ?? 'agent' });
     }
     return succeed('');
@@ -129,7 +130,7 @@ async function wasFenced(cluster: Cluster, node: string, tolerance: string | und
   if (toleranceMs === 0) return false;
   const { fencing } = await cluster.status();
   return fencing.history.some(
-    ({ target, state, atMs }) => target === node && state === 'done' && Date.now() - atMs <= toleranceMs,
+    ({ target, state, action, atMs }) => target === node && state === 'done' && action !== 'on' && Date.now() - atMs <= toleranceMs,
   );
 }
 

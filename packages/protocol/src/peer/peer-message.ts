@@ -207,6 +207,10 @@ export interface FenceCommand {
   readonly powerOn?: readonly string[];
   /** The agent's action name for `targetCheck`, if it is not the default. */
   readonly checkAction?: string;
+  /** Maximum number of attempts of that query. @default 1 */
+  readonly checkAttempts?: number;
+  /** The part of `timeoutMs` that is reserved for that query, and limits it. Default: it shares the whole. */
+  readonly checkTimeoutMs?: number;
   /**
    * Whether this run only checks that the device responds; it has no target and is not recorded in the history.
    * Repeating the command with a `timeoutMs` of 0 cancels the run.

@@ -140,6 +140,8 @@ const message = byField('kind', {
     proves: optional(proofMethod),
     powerOn: optional(list(name)),
     checkAction: optional(text),
+    checkAttempts: optional(count),
+    checkTimeoutMs: optional(count),
     asksOnly: optional(flag),
   }),
   fenceAnswer: lenient({ term: count, attempt: count, ok: flag, problem: text }),

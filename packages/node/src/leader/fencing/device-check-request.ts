@@ -1,4 +1,4 @@
-import type { FenceDevice } from '@holdfast/fencing';
+import { deviceOn, type FenceDevice } from '@holdfast/fencing';
 import type { NodeContext } from '../../node-context.ts';
 
 /** Lowest feature level that supports device checks. Older nodes would report a check as their own fencing. */
@@ -30,9 +30,10 @@ export function cancelDeviceCheck(context: NodeContext, check: DeviceCheckReques
 
 function sendCheck(
   { outbox, replica }: NodeContext,
-  { attempt, member, device }: DeviceCheckRequest,
+  { attempt, member, device: configured }: DeviceCheckRequest,
   timeoutMs: number,
 ): void {
+  const device = deviceOn(configured, member) ?? configured;
   outbox.send(member, {
     kind: 'fence',
     term: replica.consensus.term,

@@ -1,5 +1,5 @@
 import type { TimedPart } from '@holdfast/cluster-state';
-import { type FenceDevice, levelSteps } from '@holdfast/fencing';
+import { deviceOn, type FenceDevice, levelSteps } from '@holdfast/fencing';
 import { redactOutput, secretParameterValues } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
@@ -145,8 +145,8 @@ export class DeviceHealthChecks implements TimedPart {
     const { fencing, hosts } = this.#sources;
     const { state } = this.#context.replica;
     for (const step of fencing.levelsAgainst(target).flatMap((level) => levelSteps(level, 'reboot'))) {
-      const { device } = step;
       for (const member of hosts.of(step, target)) {
+        const device = deviceOn(step.device, member) ?? step.device;
         if (member === target || hosts.monitors(device.id, member)) continue;
         const incarnation = state.members.get(member)?.incarnation;
         const about = JSON.stringify([incarnation, device.agent, device.monitor, device.parameters]);

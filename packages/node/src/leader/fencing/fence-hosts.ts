@@ -1,5 +1,5 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import { type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
+import { deviceOn, type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
 import { OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import type { FenceBans } from '@holdfast/planning';
 import type { NodeContext } from '../../node-context.ts';
@@ -47,6 +47,7 @@ export class FenceHosts {
       const entry = this.#reports.current(name, incarnation);
       const present = name === self || membership.stateOf(name) === 'alive';
       if (status !== 'admitted' || !present || (entry === undefined && name !== self)) continue;
+      if (!deviceOn(device, name)) continue;
       const reaches = hasReached(entry?.histories.get(device.id));
       const host = { name, reaches, banned: this.bans[device.id]?.includes(name) ?? false };
       if (name === self) hosts.unshift(host);

@@ -1,5 +1,5 @@
 import { POWER_ON_LEVEL, type ProofRecord } from '@holdfast/cluster-state';
-import { type FenceDevice, HostRotation, targetName } from '@holdfast/fencing';
+import { canConfirm, deviceAgainst, deviceOn, type FenceDevice, HostRotation, targetName } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { RESPONSE_GRACE_MS } from './device-check-request.ts';
@@ -108,12 +108,13 @@ export class PowerOn {
 
   #runNext(job: Job): void {
     const { fenceSetup, nowMs, timing } = this.#context;
-    const device = fenceSetup.devices.find(({ id }) => id === job.devices[0]);
     const { target } = job.proof;
+    const configured = fenceSetup.devices.find(({ id }) => id === job.devices[0]);
+    const device = configured && deviceAgainst(configured, target, canConfirm);
     const hosts = device ? this.#hosts.of({ device, action: 'on' }, target) : [];
     const others = hosts.filter((name) => name !== target);
     const host = job.rotation.next(others, device?.actions.on.attempts ?? 0);
-    if (device && host !== undefined) this.#send(job, device, host);
+    if (device && host !== undefined) this.#send(job, deviceOn(device, host) ?? device, host);
     else if (job.problem === '' && nowMs < job.sinceMs + timing.requestMs)
       job.notBeforeMs = nowMs + timing.detectionMs;
     else this.#finishDevice(job, job.problem || 'no node can run the fence agent');
