@@ -106,9 +106,14 @@ export function fenceDevices(
       const device = { ...makeDevice(id, parts), splitsReboot: maySplitReboot && canSplitReboot(parts) };
       return withFixedTarget(withoutForeignPorts(device, nodes), cluster);
     };
+    const variants = new Map<string, FenceDevice>();
     const onHost = (host: string): [string, FenceDevice] => {
       const nodeAttributes = hostAttributes(configuration, host, rule);
-      return [host, deviceWith(resolved.params(id, { ...rule, nodeAttributes }))];
+      const parameters = resolved.params(id, { ...rule, nodeAttributes });
+      const key = JSON.stringify([...parameters]);
+      const variant = variants.get(key) ?? deviceWith(parameters);
+      variants.set(key, variant);
+      return [host, variant];
     };
     const hasRules = !mayBeOlder && members.length > 0 && resolved.possibleParams(id).length > 1;
     devices.push({

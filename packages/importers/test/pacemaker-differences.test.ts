@@ -24,13 +24,11 @@ describe('cluster options', () => {
     ['fencing-enabled', 'OFF', /operator confirms/],
     ['stonith-enabled', 'flase', /not a boolean/],
     ['stonith-enable', 'false', /not a known cluster option/],
-    ['startup-fencing', 'false', /running cluster ignores it/],
-    ['no-quorum-policy', 'Ignore', /treated as not set/],
+    ['no-quorum-policy', 'Ignore', /has no effect: nothing starts without quorum/],
     ['no-quorum-policy', 'freeze', /not recovered/],
     ['no-quorum-policy', 'suicide', /armed watchdog/],
     ['fence-reaction', 'panic', /armed watchdog/],
     ['priority-fencing-delay', '15s', /two voters/],
-    ['shutdown-lock', 'true', /keeps no lock/],
     ['cluster-name', 'shop', /cluster init --name/],
   ])('%s=%s is reported as changed, in any property set', (name, value, reason) => {
     for (const options of [pair(name, value), `${NEXT_SET}${pair(name, value)}`]) {
@@ -43,6 +41,7 @@ describe('cluster options', () => {
   test.each([
     ['stonith-enabled', 'yes'],
     ['startup-fencing', 'true'],
+    ['shutdown-lock', 'true'],
     ['no-quorum-policy', 'stop'],
     ['symmetric-cluster', 'false'],
   ])('%s=%s is kept', (name, value) => {
@@ -62,9 +61,10 @@ describe('cluster options', () => {
     expect(noteOf(cloned, 'no-quorum-policy')).toMatch(/^changed: .*anonymous clone/);
   });
 
-  test('an option that depends on a rule is reported as changed', () => {
-    const options = `${NEXT_SET}${RULE}${pair('stonith-timeout', '120s')}`;
-    expect(noteOf(imported(DUMMY, { options }), 'stonith-timeout')).toMatch(/^changed: only the policy/);
+  test('an option that depends on a rule is reported only if the rule is not evaluated', () => {
+    const options = `${NEXT_SET}${RULE}${pair('stonith-timeout', '120s')}${pair('no-quorum-delay', '5s')}`;
+    expect(noteOf(imported(DUMMY, { options }), 'stonith-timeout')).toMatch(/^kept/);
+    expect(noteOf(imported(DUMMY, { options }), 'no-quorum-delay')).toMatch(/^changed: .*date rule/);
   });
 
   test('the daemon reads the imported options as they were meant', () => {
@@ -86,18 +86,17 @@ describe('fencing', () => {
     expect(noteOf(imported(resources), 'fence device')).toMatch(/^changed: .*add a fence device/);
   });
 
-  test('a device with a host list is kept', () => {
-    const result = imported(device(HOSTS + pair('pcmk_reboot_timeout', '90s')));
+  test.each(['', RULE])('a device with a host list is kept: %s', (rule) => {
+    const result = imported(device(rule + HOSTS + pair('pcmk_reboot_timeout', '90s')));
     expect(noteOf(result, 'primitive power')).toBe('kept: unchanged');
     expect(noteOf(result, 'fence device')).toBe('none');
   });
 
   test.each([
     [pair('ip', '192.0.2.9'), /^changed: .*set pcmk_host_list/],
-    [HOSTS + pair('action', 'off'), /^changed: the parameter action has no effect/],
-    [HOSTS + pair('pcmk_list_retries', '5'), /^changed: pcmk_list_retries has no effect/],
+    [HOSTS + pair('action', 'off'), /^changed: action has no effect/],
+    [HOSTS + pair('pcmk_list_retry', '5'), /^changed: pcmk_list_retry has no effect/],
     [HOSTS + pair('pcmk_delay_max', '15'), /^changed: in a tie/],
-    [RULE + HOSTS, /^changed: fencing ignores parameters that depend on a rule/],
   ])('a device parameter that behaves differently is reported: %s', (pairs, note) => {
     expect(noteOf(imported(device(pairs)), 'primitive power')).toMatch(note);
   });
@@ -118,7 +117,7 @@ describe('resources, constraints and alerts', () => {
 
   test.each([
     [meta('migration-treshold', '3'), /^changed: migration-treshold is not a known meta attribute/],
-    [meta('restart-type', 'restart'), /^changed: restart-type has no effect/],
+    [meta('restart-type', 'restart'), /^changed: restart-type=restart has no effect/],
     [stop('on-fail="block"'), /^changed: on-fail=block lasts/],
     [stop('on-fail="fence"'), /^kept: unchanged$/],
   ])('a group member with %s has its own outcome', (inner, note) => {

@@ -30,7 +30,7 @@ export class FenceSetup {
         readonly memberVersion: number;
         readonly featureLevel: number;
         readonly timeoutMs: number;
-        /** The time of the reading, if a device has rules. */
+        /** The time of the reading, if it may depend on a date rule. */
         readonly nowSeconds: number | undefined;
       }
     | undefined;
@@ -68,10 +68,14 @@ export class FenceSetup {
       maySplitReboot: featureLevel >= POWER_ON_LEVEL,
       mayBeOlder: featureLevel < ALL_OWNERS_LEVEL,
     });
-    const hasRules = devices.some(({ byHost }) => byHost);
-    const nowSeconds = hasRules ? (time?.nowSeconds ?? 0) : undefined;
+    // A rule may refer to any other rule in the configuration.
+    const isTimed =
+      devices.some(({ byHost }) => byHost) &&
+      ((before?.configuration === configuration && before.nowSeconds !== undefined) ||
+        JSON.stringify(configuration).includes('"kind":"date"'));
+    const nowSeconds = isTimed ? (time?.nowSeconds ?? 0) : undefined;
     this.#readFrom = { configuration, agents: version, memberVersion, featureLevel, timeoutMs, nowSeconds };
-    if (!hasRules || serializeDevices(devices) !== serializeDevices(this.#devices)) this.#devices = devices;
+    if (!isTimed || serializeDevices(devices) !== serializeDevices(this.#devices)) this.#devices = devices;
     return this.#devices;
   }
 
@@ -123,6 +127,7 @@ function hasSameDevices(one: Configuration, other: Configuration): boolean {
   return (
     one.resources === other.resources &&
     one.nodes === other.nodes &&
+    one.constraints === other.constraints &&
     one.fencingTopology === other.fencingTopology &&
     one.templates === other.templates &&
     one.options === other.options &&

@@ -112,7 +112,10 @@ export interface ControlApi {
   /** Performs one step of this node's drain. A client that is silent for a minute before its command ends fails it. */
   drain: { request: Sent<'drain'>; response: DrainAnswer };
   /** Fences a node. The response is sent when the fencing has succeeded or failed. */
-  fence: { request: Sent<'fence'>; response: { readonly node: string; readonly action: Sent<'fence'>['action'] } };
+  fence: {
+    request: Sent<'fence'>;
+    response: { readonly node: string; readonly action: Sent<'fence'>['action'] };
+  };
   /** Records an operator's confirmation that a node is powered off. A false confirmation causes split brain. */
   confirmFenced: {
     request: Sent<'confirmFenced'>;

@@ -1,10 +1,10 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import {
   type AttributeBlock,
+  findIneffectiveSettings,
   HoldfastError,
   type Rule,
   type RuleExpression,
-  findIneffectiveSettings,
   validateConfiguration,
 } from '@holdfast/model';
 import {
@@ -59,8 +59,8 @@ export function setProperties(draft: ConfigurationDraft, pairs: readonly Pair[],
   const { warnings } = validateConfiguration(draft.configuration());
   // An option without effect is valid. The edit warns about it.
   const valid = new Set(findIneffectiveSettings(draft.configuration()).map(({ problem }) => problem));
-  const objection = warnings.find(({ problem }) =>
-    !valid.has(problem) && given.some((name) => problem.split(/[\s:,]+/).includes(name)),
+  const objection = warnings.find(
+    ({ problem }) => !valid.has(problem) && given.some((name) => problem.split(/[\s:,]+/).includes(name)),
   );
   if (objection) throw usageError(`${objection.problem}; use --force to set it anyway`);
 }

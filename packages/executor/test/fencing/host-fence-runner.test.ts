@@ -69,6 +69,28 @@ ${act}
 
 const input = () => readFileSync(join(directory, 'input'), 'utf8').trim().split('\n');
 
+describe.each(['list', 'status'] as const)('the %s query before an action', (targetCheck) => {
+  const off = { agent: 'fence_x', action: 'off', target: 'n2', targetCheck };
+  const answering = (how: string) =>
+    agent('fence_x', ['port'], `case "$input" in *action=off*) exit 0;; esac; ${how}`, {
+      actions: ['off', 'list'],
+    });
+
+  test('has its own timeout', async () => {
+    answering('exec sleep 5');
+    expect(await run({ ...off, checkTimeoutMs: 100 })).toMatchObject({ timedOut: true });
+    expect(input()).toContain(`action=${targetCheck}`);
+  });
+
+  test.each([
+    [1, undefined],
+    [2, 0],
+  ])('with %i attempts, gives the action the result %s', async (checkAttempts, rcCode) => {
+    answering(`mkdir ${directory}/once && exit 1; echo n2`);
+    expect((await run({ ...off, checkAttempts })).rcCode).toBe(rcCode);
+  });
+});
+
 describe('fence_sbd', () => {
   test('fails its monitor if no sbd on this host reads the disk', async () => {
     agent('fence_sbd', ['plug']);

@@ -3,13 +3,13 @@ import {
   type AttributeBlock,
   CLUSTER_OPTIONS,
   currentOptionName,
+  ignoredRuleWarning,
   isSecretName,
   type NameValue,
-  ignoredRuleWarning,
   noEffectWarning,
-  SETTINGS,
   type OptionName,
   optionValue,
+  SETTINGS,
   valueProblem,
 } from '@holdfast/model';
 import type { Outcome } from '../import-result.ts';

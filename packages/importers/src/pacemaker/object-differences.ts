@@ -4,13 +4,14 @@ import {
   type Entity,
   entitiesOf,
   findIneffectiveSettings,
-  noEffectWarning,
   metaValues,
   type NameValue,
+  noEffectWarning,
   OPERATION_META,
   type Primitive,
   parseBoolean,
   RESOURCE_META,
+  ResolvedResources,
   type Resource,
   resourceParts,
   resourceValues,
@@ -126,7 +127,8 @@ function colocationDifferences(colocation: ColocationConstraint, cluster: Import
 
 function deviceDifferences(device: Primitive, { configuration, members }: ImportedCluster): string[] {
   const parameter = resourceValues(configuration, 'params');
-  const isSet = (name: string): boolean => parameter(device.id, name) !== undefined;
+  const possible = ResolvedResources.of(configuration).possibleParams(device.id);
+  const isSet = (name: string): boolean => possible.some((values) => values.has(name));
   const isDelayed = members.length === 2 && (isSet('pcmk_delay_base') || isSet('pcmk_delay_max'));
   return [
     !TARGET_PARAMETERS.some(isSet) &&
@@ -149,7 +151,8 @@ export function defaultOutcome({ section, element }: SourceObject, cluster: Impo
   if (type === undefined) return ['changed', `not a known ${scope} attribute: correct or remove it`];
   const problem = value === '' ? undefined : valueProblem(value, type);
   if (problem !== undefined) return ['changed', `the value ${problem}: correct it`];
-  const difference = 
-    noEffectWarning(scope === 'resource' ? 'meta' : 'op', name, value) ?? attributeDifference({ name, value }, cluster);
+  const difference =
+    noEffectWarning(scope === 'resource' ? 'meta' : 'op-block', name, value) ??
+    attributeDifference({ name, value }, cluster);
   return difference === undefined ? ['kept', 'unchanged'] : ['changed', difference];
 }

@@ -192,11 +192,13 @@ export const INEFFECTIVE_OPTIONS: NoEffects = {
   'have-watchdog': INFORMATION,
   'no-quorum-policy': {
     only: ['ignore'],
-    advice: 'nothing starts without quorum; give two nodes a fence device or a witness (docs/two-machines.md)',
+    advice:
+      'nothing starts without quorum; give two nodes a fence device or a witness (docs/two-machines.md)',
   },
   'startup-fencing': {
     implied: 'true',
-    advice: 'an absent node is fenced unless it left cleanly; stop the cluster with holdfast cluster stop --all',
+    advice:
+      'an absent node is fenced unless it left cleanly; stop the cluster with holdfast cluster stop --all',
   },
   'node-pending-timeout': {
     implied: '0',

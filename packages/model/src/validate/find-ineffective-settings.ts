@@ -43,7 +43,7 @@ function ofEntity(entity: Entity, facts: ConfigurationFacts): [id: string, warni
     case 'resource-defaults':
       return [[entity.value.id ?? 'rsc_defaults', warningsOf('meta', pairsOf([entity.value], facts))]];
     case 'operation-defaults':
-      return [[entity.value.id ?? 'op_defaults', warningsOf('op', pairsOf([entity.value], facts))]];
+      return [[entity.value.id ?? 'op_defaults', warningsOf('op-block', pairsOf([entity.value], facts))]];
     case 'resource':
     case 'template':
       return resourceParts(entity.value).map((part) => [part.id, ofResource(part, facts)]);
@@ -63,14 +63,18 @@ function ofResource(resource: Resource | Template, facts: ConfigurationFacts): s
     (isDevice || (value === 'quorum' && primitives.every(({ id }) => facts.runsEverywhere(id))));
   const meta = pairsOf(resource.meta, facts).filter((pair) => !isImplied(pair));
   const ofOperations = ('operations' in resource ? resource.operations : []).flatMap((operation) => [
-    ...Object.entries(operation.attributes).map(([name, value]) => ({ name, value })),
-    ...pairsOf(operation.meta, facts),
+    ...Object.entries(operation.attributes).flatMap(
+      ([name, value]) => noEffectWarning('op', name, value) ?? [],
+    ),
+    ...warningsOf('op-block', pairsOf(operation.meta, facts)),
   ]);
   const parameters = isDevice ? pairsOf(resource.params, facts) : [];
-  const unknown = parameters.filter(({ name = '' }) => name.startsWith('pcmk_') && !SETTINGS.device.has(name));
+  const unknown = parameters.filter(
+    ({ name = '' }) => name.startsWith('pcmk_') && !SETTINGS.device.has(name),
+  );
   return [
     ...warningsOf('meta', meta),
-    ...warningsOf('op', ofOperations),
+    ...ofOperations,
     ...warningsOf('device', parameters),
     ...unknown.map(({ name }) => `${name} has no effect: correct or remove it (docs/fencing.md)`),
   ];
@@ -83,6 +87,6 @@ function pairsOf(blocks: readonly AttributeBlock[], { resolved }: ConfigurationF
     .flatMap((pair) => references.pair(pair) ?? []);
 }
 
-function warningsOf(kind: SettingKind, pairs: readonly NameValue[]): string[] {
+function warningsOf(kind: SettingKind | 'op-block', pairs: readonly NameValue[]): string[] {
   return pairs.flatMap(({ name = '', value }) => noEffectWarning(kind, name, value) ?? []);
 }

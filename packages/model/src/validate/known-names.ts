@@ -132,6 +132,15 @@ export const INEFFECTIVE_OPERATION_META: NoEffects = {
   requires: { advice: 'use the meta attribute requires of the resource' },
 };
 
+const IN_OPERATION = 'it is ignored in op_defaults and op_meta; write it directly in the op';
+
+/** The operation attributes that take effect only as attributes of the `op` itself, as in Pacemaker. */
+export const INEFFECTIVE_IN_BLOCKS: NoEffects = {
+  interval: { implied: '0', advice: IN_OPERATION },
+  enabled: { implied: 'true', advice: IN_OPERATION },
+  role: { implied: 'started', advice: IN_OPERATION },
+};
+
 /** Gives each name the unrestricted type `text`, so that any value is accepted when a change is applied. */
 function asText(names: Readonly<Record<string, ValueType>>): Readonly<Record<string, ValueType>> {
   return Object.fromEntries(Object.keys(names).map((name) => [name, 'text'] as const));

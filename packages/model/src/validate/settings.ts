@@ -3,7 +3,13 @@ import type { NoEffect, NoEffects } from '../configuration/no-effect.ts';
 import { parseBoolean } from '../values/boolean.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import { INEFFECTIVE_DEVICE_PARAMETERS, PCMK_PARAMETERS } from './device-parameters.ts';
-import { INEFFECTIVE_META, INEFFECTIVE_OPERATION_META, OPERATION_META, RESOURCE_META } from './known-names.ts';
+import {
+  INEFFECTIVE_IN_BLOCKS,
+  INEFFECTIVE_META,
+  INEFFECTIVE_OPERATION_META,
+  OPERATION_META,
+  RESOURCE_META,
+} from './known-names.ts';
 
 /** A cluster option, a resource meta attribute, an operation attribute, or a parameter of a fence device. */
 export type SettingKind = 'option' | 'meta' | 'op' | 'device';
@@ -22,9 +28,19 @@ export const SETTINGS: Readonly<Record<SettingKind, Settings>> = {
   device: settings(PCMK_PARAMETERS, INEFFECTIVE_DEVICE_PARAMETERS),
 };
 
-/** Returns the warning for a setting that has no effect with this value; undefined if none is due. */
-export function noEffectWarning(kind: SettingKind, name: string, value = ''): string | undefined {
-  const entry = SETTINGS[kind].get(kind === 'option' ? currentOptionName(name) : name);
+const IN_OPERATION_BLOCKS = settings([], { ...INEFFECTIVE_OPERATION_META, ...INEFFECTIVE_IN_BLOCKS });
+
+/**
+ * Returns the warning for a setting that has no effect with this value; undefined if none is due.
+ * @param kind `op-block` for an operation attribute in `op_defaults` or among the meta attributes of an operation
+ */
+export function noEffectWarning(
+  kind: SettingKind | 'op-block',
+  name: string,
+  value = '',
+): string | undefined {
+  const table = kind === 'op-block' ? IN_OPERATION_BLOCKS : SETTINGS[kind];
+  const entry = table.get(kind === 'option' ? currentOptionName(name) : name);
   if (entry === undefined || entry.isInformation || value === '' || value === '#default') return undefined;
   const { advice, only, implied } = entry;
   const is = (other: string) => isSameValue(value.trim().toLowerCase(), other);

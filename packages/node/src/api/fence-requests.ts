@@ -43,7 +43,11 @@ export function fenceOnRequest(
 }
 
 /** Returns true if unfencing would give a lost node access to the fabric again, which voids its fencing (rule 18). */
-function mayRegainFabric({ replica, fenceSetup }: NodeContext, { fencing }: Leadership, node: string): boolean {
+function mayRegainFabric(
+  { replica, fenceSetup }: NodeContext,
+  { fencing }: Leadership,
+  node: string,
+): boolean {
   const devices = fenceSetup.levelsOf(fencing.queue, node, 'on').flat();
   return (
     replica.state.members.get(node)?.status !== 'admitted' &&

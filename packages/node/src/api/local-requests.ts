@@ -1,4 +1,3 @@
-import { unfencingProblem } from './fence-requests.ts';
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
@@ -11,6 +10,7 @@ import type { ShutdownController } from '../shutdown-controller.ts';
 import { claimProblem } from './claim-requests.ts';
 import { type DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
+import { unfencingProblem } from './fence-requests.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
 
 /** The components of a node that serve requests from local clients. */

@@ -43,8 +43,8 @@ export class TakeoverConditions {
   /** Returns true if a fabric device can fence this node, which stops only what depends on the fabric (rule 18). */
   #isFencedByFabric(): boolean {
     const { fenceSetup, options } = this.#context;
-    return fenceSetup.devices.flatMap(variantsOf).some(
-      (device) => device.traits.effect === 'fabric' && canFence(device, options.name),
-    );
+    return fenceSetup.devices
+      .flatMap(variantsOf)
+      .some((device) => device.traits.effect === 'fabric' && canFence(device, options.name));
   }
 }

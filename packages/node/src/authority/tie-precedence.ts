@@ -3,11 +3,11 @@ import {
   type DeviceLevel,
   type FenceDevice,
   isMeantFor,
-  targetCheckMs,
-  variantsOf,
   levelSteps,
   readDelayByTarget,
   settingsOf,
+  targetCheckMs,
+  variantsOf,
 } from '@holdfast/fencing';
 import { FENCE_SBD, holdingSubject, isTrue, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';

@@ -22,13 +22,18 @@ export class ObservedCluster extends CrmCluster {
   }
 
   callsOf(operation: string, resource?: string): ObservedCluster['calls'] {
-    return this.calls.filter((each) => each.operation === operation && each.resource === (resource ?? each.resource));
+    return this.calls.filter(
+      (each) => each.operation === operation && each.resource === (resource ?? each.resource),
+    );
   }
 
   /** Returns the largest number of calls of an operation that began within half a second. */
   atOnce(operation: string): number {
     const times = this.callsOf(operation).map(({ atMs }) => atMs);
-    return Math.max(0, ...times.map((atMs) => times.filter((each) => each >= atMs && each < atMs + 500).length));
+    return Math.max(
+      0,
+      ...times.map((atMs) => times.filter((each) => each >= atMs && each < atMs + 500).length),
+    );
   }
 
   /** Makes an operation of these resources take this long on every host. */

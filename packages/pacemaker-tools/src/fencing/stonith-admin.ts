@@ -130,7 +130,8 @@ async function wasFenced(cluster: Cluster, node: string, tolerance: string | und
   if (toleranceMs === 0) return false;
   const { fencing } = await cluster.status();
   return fencing.history.some(
-    ({ target, state, action, atMs }) => target === node && state === 'done' && action !== 'on' && Date.now() - atMs <= toleranceMs,
+    ({ target, state, action, atMs }) =>
+      target === node && state === 'done' && action !== 'on' && Date.now() - atMs <= toleranceMs,
   );
 }
 

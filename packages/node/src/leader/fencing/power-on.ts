@@ -1,5 +1,12 @@
 import { POWER_ON_LEVEL, type ProofRecord } from '@holdfast/cluster-state';
-import { canConfirm, deviceAgainst, deviceOn, type FenceDevice, HostRotation, targetName } from '@holdfast/fencing';
+import {
+  canConfirm,
+  deviceAgainst,
+  deviceOn,
+  type FenceDevice,
+  HostRotation,
+  targetName,
+} from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { RESPONSE_GRACE_MS } from './device-check-request.ts';
