@@ -55,7 +55,7 @@ const PLACES: readonly (readonly [string, SettingKind, (pairs: Pairs) => string]
 ];
 
 /** Returns a valid value of a setting other than the implied one. */
-function valueOf(kind: SettingKind, name: string, implied: string | undefined): string {
+function sampleValue(kind: SettingKind, name: string, implied: string | undefined): string {
   const type = { option: CLUSTER_OPTIONS, meta: RESOURCE_META, op: OPERATION_META, device: undefined }[
     kind
   ]?.get(name);
@@ -93,7 +93,7 @@ test.each(PLACES)(
       const due = entries.filter(({ only }) => at < (only?.length ?? 1));
       if (due.length === 0) continue;
       const pairs = due.map(
-        ({ name, only, implied }) => [name, only?.[at] ?? valueOf(kind, name, implied)] as const,
+        ({ name, only, implied }) => [name, only?.[at] ?? sampleValue(kind, name, implied)] as const,
       );
       for (const report of await reportsOf(write(pairs)))
         for (const { name, advice } of due)

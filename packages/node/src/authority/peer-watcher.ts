@@ -1,4 +1,4 @@
-import { type DeviceLevel, type FenceDevice, targetName } from '@holdfast/fencing';
+import { type DeviceLevel, type FenceDevice, targetName, variantsOf } from '@holdfast/fencing';
 import type { NodeContext } from '../node-context.ts';
 
 /** Tells the daemon which host it may have to probe in a tie, so that it can test the probe while all is well. */
@@ -27,7 +27,7 @@ export class PeerWatcher {
   }
 
   #addressesFor(node: string): string[] {
-    const devices = this.#levelsOf(node).flat();
+    const devices = this.#levelsOf(node).flat().flatMap(variantsOf);
     return devices.filter(({ traits }) => traits.effect === 'power').map((device) => addressOf(device, node));
   }
 }

@@ -157,18 +157,17 @@ export class TieEvidence {
 
   #startRound(peer: string, all: readonly DeviceLevel[]): void {
     const { nowMs, outbox, options } = this.#context;
-    const levels = all
-      .map((level) => level.map((device) => deviceOn(device, options.name)))
-      .filter((level): level is FenceDevice[] => level.length > 0 && !level.includes(undefined));
+    const levels = all.filter((level) => level.length > 0);
     const devices = [...new Set(levels.flat())].filter(({ traits }) => traits.reportsStatus !== false);
     this.#nextRoundMs = NEVER;
     if (devices.length === 0) return;
     const queries = new Map(devices.map((device) => [this.#runIds.next(), device]));
     this.#round = { startedMs: nowMs, levels, queries, off: new Set() };
     for (const [runId, device] of queries) {
-      const { id, agent, parameters, questions, targetArgument } = device;
+      const own = deviceOn(device, options.name) ?? device;
+      const { id, agent, parameters, questions, targetArgument } = own;
       const target = {
-        target: targetName(device, peer),
+        target: targetName(own, peer),
         nodeName: peer,
         ...(targetArgument && { targetArgument }),
       };

@@ -1,6 +1,7 @@
 import type { OwnRecords, TieProblem } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
+  deviceOn,
   type FenceAttempt,
   type FenceDevice,
   type FenceOrder,
@@ -104,7 +105,7 @@ export class TieFencing {
       const value = boundaries.attempt('the bans of fence devices', compute) ?? {};
       this.#bans = { index: replica.appliedIndex, value };
     }
-    return !this.#bans.value[device.id]?.includes(node);
+    return deviceOn(device, node) !== undefined && !this.#bans.value[device.id]?.includes(node);
   }
 
   /** Ends every wait of an order that has not been sent yet, so that its delay is computed again. */
@@ -294,7 +295,7 @@ export class TieFencing {
     // Check the devices round-robin, so that a later fencing level is reached while the first level's device is down.
     const device = devices[this.#checkCount++ % devices.length];
     if (!device) return;
-    const { agent, parameters } = device;
+    const { agent, parameters } = deviceOn(device, this.#context.options.name) ?? device;
     const runId = this.#runIds.next();
     this.#deviceCheck = { runId, dueMs: NEVER, answered: false };
     const run = {
