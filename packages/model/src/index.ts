@@ -23,7 +23,6 @@ export {
   CLUSTER_OPTIONS,
   currentOptionName,
   OPTION_DEFAULTS,
-  OPTIONS_WITHOUT_EFFECT,
   type OptionName,
   optionValue,
   RENAMED_OPTIONS,
@@ -40,6 +39,7 @@ export {
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
 export * from './configuration/maintenance-timers.ts';
+export { REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resolution.ts';
@@ -108,13 +108,16 @@ export * from './status/operation-record.ts';
 export * from './status/poison-pill.ts';
 export * from './status/ticket-lapse.ts';
 export { checkEntity } from './validate/check-entity.ts';
+export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';
+export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ineffective-settings.ts';
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
 export { agentsIn, namedAgents } from './validate/named-agents.ts';
 export * from './validate/secret-uses.ts';
+export { noEffectWarning, SETTINGS, type SettingKind } from './validate/settings.ts';
 export * from './validate/unsupported.ts';
 export { validateConfiguration } from './validate/validate-configuration.ts';
 export { valueProblem } from './validate/value-syntax.ts';

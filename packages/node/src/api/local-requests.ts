@@ -10,6 +10,7 @@ import type { ShutdownController } from '../shutdown-controller.ts';
 import { claimProblem } from './claim-requests.ts';
 import { type DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
+import { unfencingProblem } from './fence-requests.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
 
 /** The components of a node that serve requests from local clients. */
@@ -59,6 +60,8 @@ export class LocalRequests {
         return timedMaintenanceProblem(this.#context.replica.state.featureLevel, request.change);
       case 'fail':
         return this.#fail(request);
+      case 'fence':
+        return request.action === 'on' ? unfencingProblem(this.#context) : undefined;
       case 'claim':
         return claimProblem(this.#context.replica.state, request);
       case 'dlm':

@@ -1,5 +1,5 @@
 import type { TieProblem } from '@holdfast/cluster-state';
-import { type DeviceLevel, type FenceDevice, targetName } from '@holdfast/fencing';
+import { type DeviceLevel, deviceOn, type FenceDevice, targetName } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
 import type { RunIds } from '../member/run-ids.ts';
@@ -156,7 +156,7 @@ export class TieEvidence {
   }
 
   #startRound(peer: string, all: readonly DeviceLevel[]): void {
-    const { nowMs, outbox } = this.#context;
+    const { nowMs, outbox, options } = this.#context;
     const levels = all.filter((level) => level.length > 0);
     const devices = [...new Set(levels.flat())].filter(({ traits }) => traits.reportsStatus !== false);
     this.#nextRoundMs = NEVER;
@@ -164,9 +164,10 @@ export class TieEvidence {
     const queries = new Map(devices.map((device) => [this.#runIds.next(), device]));
     this.#round = { startedMs: nowMs, levels, queries, off: new Set() };
     for (const [runId, device] of queries) {
-      const { id, agent, parameters, questions, targetArgument } = device;
+      const own = deviceOn(device, options.name) ?? device;
+      const { id, agent, parameters, questions, targetArgument } = own;
       const target = {
-        target: targetName(device, peer),
+        target: targetName(own, peer),
         nodeName: peer,
         ...(targetArgument && { targetArgument }),
       };
@@ -174,9 +175,9 @@ export class TieEvidence {
         runId,
         agent,
         device: id,
-        action: questions.status,
+        action: questions.status.agentAction,
         parameters,
-        timeoutMs: QUERY_TIMEOUT_MS,
+        timeoutMs: questions.status.timeoutMs ?? QUERY_TIMEOUT_MS,
       };
       outbox.emit({ kind: 'runFence', run: { ...run, ...target } });
     }
