@@ -8,7 +8,7 @@ import type { Step } from './scenario.ts';
 const TOLERANCE_MS = { early: 300, late: scaled(8000) };
 
 /** The variables whose values differ by design. The manual's table of differences names each of them. */
-export const DIFFERING_VARIABLES = ['crm_feature_set', 'CRM_meta_on_node_uuid'];
+export const DIFFERING_VARIABLES = ['crm_feature_set', 'CRM_meta_on_node_uuid', 'nodename'];
 /** The variables that Holdfast also sets where Pacemaker omits them. The table names these too. */
 export const ADDITIONAL_VARIABLES = [
   'CRM_meta_name',
@@ -19,7 +19,7 @@ export const ADDITIONAL_VARIABLES = [
 
 /** Returns the problems with the calls, their order and their timing. */
 export function checkCalls(step: Step, stages: readonly string[], { eventMs, calls }: Outcome): string[] {
-  const actual = withoutRepeatedMonitors(calls.filter(({ isRoutine }) => !isRoutine));
+  const actual = withoutRepetitions(calls.filter(({ isRoutine }) => !isRoutine));
   const rest = [...actual];
   let previous: Call[] = [];
   const problems: string[] = [];
@@ -43,9 +43,9 @@ export function checkCalls(step: Step, stages: readonly string[], { eventMs, cal
   return problems;
 }
 
-/** A monitor may fail again before the cluster has reacted. */
-function withoutRepeatedMonitors(calls: readonly Call[]): Call[] {
-  return calls.filter(({ label }, at) => !label.startsWith('monitor') || label !== calls[at - 1]?.label);
+/** A monitor may fail again before the cluster has reacted, and a device is asked again until the request expires. */
+function withoutRepetitions(calls: readonly Call[]): Call[] {
+  return calls.filter(({ label }, at) => !/^(monitor|status)/.test(label) || label !== calls[at - 1]?.label);
 }
 
 function labelsOf(calls: readonly Call[]): string[] {

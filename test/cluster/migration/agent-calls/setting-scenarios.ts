@@ -203,7 +203,13 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
         ),
         calls: [],
       },
-      { run: { m2: 'stonith_admin --reboot m3' }, calls: ['reboot device@m2'] },
+      { run: { m2: 'stonith_admin --fence m3' }, calls: ['off device@m2'] },
+      { rejoin: 'm3', calls: [] },
+      {
+        run: { m2: 'stonith_admin --reboot m3' },
+        calls: ['reboot device@m2'],
+        holdfast: { calls: ['off device@m2', 'on device@m2'], difference: 'A reboot' },
+      },
     ],
   },
   {
@@ -211,12 +217,10 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
     leavesDamage: true,
     steps: [
       {
-        configure: device(
-          'params socket=SOCKET pcmk_host_check=status slow_status=15 pcmk_status_timeout=2s',
-        ),
+        configure: device('params socket=SOCKET pcmk_host_check=status slow_status=5 pcmk_status_timeout=2s'),
         calls: [],
       },
-      { run: { m2: '! stonith_admin --reboot m3 --timeout 10' }, calls: ['status device@m2'] },
+      { run: { m2: '! stonith_admin --reboot m3 --timeout 10' }, calls: ['status device@m2'], lasts: 8 },
     ],
   },
 ];
