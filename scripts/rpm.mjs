@@ -10,6 +10,8 @@ import { treeEntries } from './tree-entries.mjs';
 
 /** @type {Record<string, string>} */
 const ARCHITECTURES = { x64: 'x86_64', arm64: 'aarch64' };
+/** Distributions name the packages of these libraries differently, but all provide their sonames. */
+const LIBRARIES = ['libc.so.6(GLIBC_2.28)', 'libgcc_s.so.1()', 'libstdc++.so.6()'];
 /** Directories that Holdfast owns entirely. Elsewhere, files are listed individually. */
 const OWN_DIRECTORIES = ['/usr/lib/holdfast', '/usr/share/doc/holdfast'];
 
@@ -83,7 +85,7 @@ Release: 1
 Summary: ${SUMMARY}
 License: Apache-2.0
 AutoReqProv: no
-Requires: glibc >= 2.28, libgcc, libstdc++
+Requires: ${LIBRARIES.map((each) => `${each}(64bit)`).join(', ')}
 Recommends: resource-agents, fence-agents, ipmitool, iproute, iputils
 %description
 ${DESCRIPTION}

@@ -15,26 +15,29 @@ export interface BuiltPackage {
 }
 
 /** Runs `npm run package`, unless another test of the same run has already done so. */
-export function buildPackage(): BuiltPackage {
-  const found = newest();
+export function buildPackage(arch: string = process.arch): BuiltPackage {
+  const found = newest(arch);
   // The parent process is the test runner, so its start time is the start of this run.
   const beganMs = statSync(`/proc/${process.ppid}`).ctimeMs;
   if (found && statSync(found.archive).mtimeMs > beganMs) return found;
   const env = { ...process.env, NODE_OPTIONS: '' };
-  execFileSync(process.execPath, [join(ROOT, 'scripts/run.mjs'), 'package'], {
+  execFileSync(process.execPath, [join(ROOT, 'scripts/run.mjs'), 'package', '--arch', arch], {
     cwd: ROOT,
     env,
     stdio: 'pipe',
   });
-  return newest()!;
+  return newest(arch)!;
 }
 
-function newest(): BuiltPackage | undefined {
+function newest(arch: string): BuiltPackage | undefined {
   const paths = (existsSync(OUTPUT) ? readdirSync(OUTPUT) : []).map((name) => join(OUTPUT, name));
   const ofKind = (ending: string) =>
     paths
       .filter((path) => path.endsWith(ending))
       .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)[0];
-  const archive = ofKind('.tar.gz');
-  return archive === undefined ? undefined : { archive, debian: ofKind('.deb'), rpm: ofKind('.rpm') };
+  const [debian, rpm] = arch === 'x64' ? ['amd64', 'x86_64'] : ['arm64', 'aarch64'];
+  const archive = ofKind(`-${arch}.tar.gz`);
+  return archive === undefined
+    ? undefined
+    : { archive, debian: ofKind(`_${debian}.deb`), rpm: ofKind(`.${rpm}.rpm`) };
 }

@@ -41,6 +41,14 @@ export {
 export * from './configuration/constraint.ts';
 export * from './configuration/maintenance-timers.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
+export {
+  isMark,
+  NODE_SWITCHES,
+  type RecordMarks,
+  type RecordPlace,
+  recordMarks,
+  withMarks,
+} from './configuration/record-marks.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resolution.ts';
 export { metaValues, ResolvedResources, resourceValues } from './configuration/resolved-resources.ts';

@@ -138,8 +138,8 @@ export class ClusterNode {
   }
 
   /** Returns a node's transient attributes as known to this node. Empty during startup. */
-  attributesOf(node: string): Readonly<Record<string, string>> {
-    return this.#running?.attributesOf(node) ?? {};
+  attributesOf(node: string, isReplicated = false): Readonly<Record<string, string>> {
+    return this.#running?.attributesOf(node, isReplicated) ?? {};
   }
 
   #start(stored: StoredState): void {

@@ -422,9 +422,9 @@ export class RunningNode {
   }
 
   /** Returns a node's transient attributes: current values for this node, replicated values for others. */
-  attributesOf(node: string): Readonly<Record<string, string>> {
+  attributesOf(node: string, isReplicated = false): Readonly<Record<string, string>> {
     const { replica, options } = this.#context;
-    return node === options.name
+    return node === options.name && !isReplicated
       ? this.#member.operations.attributes.toRecord()
       : replica.state.attributes.of(node);
   }

@@ -57,6 +57,8 @@ export interface Cluster {
   configuration(): RevisionedConfiguration;
   /** Returns a node's transient attributes. */
   attributesOf(node: string): Readonly<Record<string, string>>;
+  /** Returns this node's transient attributes as the log has them. Available only inside the daemon. */
+  replicatedAttributes?(): Readonly<Record<string, string>>;
   status(): Promise<StatusReport>;
   /** Returns the time on which the nodes agree, in epoch milliseconds. Absent without a daemon. */
   timeMs?(): number;

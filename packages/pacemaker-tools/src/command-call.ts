@@ -16,6 +16,11 @@ export interface CommandCall {
   readonly copies?: ShadowCibStore;
 }
 
+/** Returns whether a resource agent or a handler of DRBD makes the call. */
+export function isFromAgent({ environment }: CommandCall): boolean {
+  return Boolean(environment.OCF_RESOURCE_INSTANCE || environment.DRBD_RESOURCE);
+}
+
 /** Storage for shadow CIBs, by name. Each method throws a descriptive Error on failure. */
 export interface ShadowCibStore {
   path(name: string): string;

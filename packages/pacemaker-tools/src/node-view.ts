@@ -1,4 +1,4 @@
-import { isPrivateAttribute } from '@holdfast/model';
+import { isPrivateAttribute, TRANSIENT_UTILIZATION } from '@holdfast/model';
 import type { ClusterState } from '@holdfast/policy-engine';
 import type { NodeReport } from '@holdfast/protocol';
 import type { StatusContext } from '@holdfast/simulate';
@@ -26,9 +26,12 @@ export function nodeFlags({ state, standby, standbyOnFail = false, maintenance }
   };
 }
 
-/** Returns a node's transient attributes, without fail counts, failure times and private attributes. */
+/** Returns a node's transient attributes, without fail counts, failure times, utilization and private attributes. */
 export function shownAttributes(cluster: Cluster, node: string): [name: string, value: string][] {
   return Object.entries(cluster.attributesOf(node)).filter(
-    ([name]) => !/^(fail-count|last-failure)-/.test(name) && !isPrivateAttribute(name),
+    ([name]) =>
+      !/^(fail-count|last-failure)-/.test(name) &&
+      !isPrivateAttribute(name) &&
+      !name.startsWith(TRANSIENT_UTILIZATION),
   );
 }

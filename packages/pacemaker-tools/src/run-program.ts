@@ -1,4 +1,4 @@
-import { attrdUpdater } from './attributes/attrd-updater.ts';
+import { RULES as ATTRD_OPTIONS, attrdCommand, attrdUpdater } from './attributes/attrd-updater.ts';
 import { crmAttribute } from './attributes/crm-attribute.ts';
 import { crmFailcount } from './attributes/crm-failcount.ts';
 import { crmMaster } from './attributes/crm-master.ts';
@@ -34,10 +34,15 @@ import { type GivenOptions, lastOf, type OptionRule, readOptions } from './read-
 
 /**
  * The process that must handle a call. `cli` is the caller's own process, with the caller's files, standard input and
- * time zone. `daemon` is needed to run agents and to query peers. An object names the `holdfast` command that replaces
- * the call.
+ * time zone. `daemon` is needed to run agents and to query peers. `daemon-if-local` knows more than the control API, but
+ * is not required. An object names the `holdfast` command that replaces the call.
  */
-export type Answerer = 'any' | 'cli' | 'daemon' | { readonly id: string; readonly argv: readonly string[] };
+export type Answerer =
+  | 'any'
+  | 'cli'
+  | 'daemon'
+  | 'daemon-if-local'
+  | { readonly id: string; readonly argv: readonly string[] };
 
 /** Options that ask about installed agents instead of a cluster. */
 export const AGENT_QUESTIONS = {
@@ -65,7 +70,7 @@ const VERSION = `Pacemaker ${PACEMAKER_VERSION}\n`;
 
 /** All emulated programs. A `standalone` one needs no cluster, except with `--live-check`. */
 const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
-  ['attrd_updater', { run: attrdUpdater }],
+  ['attrd_updater', { run: attrdUpdater, answeredBy: [ATTRD_OPTIONS, attrdAnswerer] }],
   ['crm_attribute', { run: crmAttribute }],
   ['crm_master', { run: crmMaster }],
   ['cibadmin', { run: cibadmin, answeredBy: [CIBADMIN_OPTIONS, cliWith('xml-file', 'xml-pipe')] }],
@@ -102,6 +107,12 @@ function cliWith(...options: readonly string[]): Choice {
 
 function timeAnswerer(given: GivenOptions, { environment }: CommandCall): Answerer {
   return environment.TZ !== process.env.TZ || given.get('xml-text') === '-' ? 'cli' : 'any';
+}
+
+/** Only the daemon knows dampened values. */
+function attrdAnswerer(given: GivenOptions): Answerer {
+  const isReading = attrdCommand(given) === 'query' || given.has('pattern') || given.has('wait');
+  return isReading && !given.has('claim') ? 'daemon-if-local' : 'any';
 }
 
 function adminAnswerer(given: GivenOptions): Answerer {

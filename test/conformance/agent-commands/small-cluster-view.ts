@@ -18,6 +18,7 @@ export function viewOf(world: InMemoryWorld, self: string): Cluster {
     nodes: () => node()?.nodes() ?? [],
     configuration: () => node()?.configuration() ?? EMPTY_REVISIONED_CONFIGURATION,
     attributesOf: (name) => node()?.attributesOf(name) ?? {},
+    replicatedAttributes: () => node()?.attributesOf(self, true) ?? {},
     status: async () => {
       const answer = await request({ kind: 'status' });
       if (answer.ok) return answer.value as StatusReport;

@@ -27,15 +27,12 @@ install /mnt/shared/fence_rack /usr/sbin/`;
 export class SystemdCluster extends Rack<SystemdContainer> {
   /** The directory that every host mounts as /mnt/shared. */
   readonly shared = join(this.directory, 'shared');
-  /** The base system is by default this host's, without its configuration and enabled services. */
-  readonly disks: Disks = {
-    directory: join(this.directory, 'disks'),
-    base: process.env.HOLDFAST_BASE ?? '/',
-    shared: this.shared,
-  };
+  readonly disks: Disks;
 
-  constructor(names: readonly string[] = ['m1', 'm2', 'm3']) {
+  /** @param base the root file system; by default this host's, without its configuration and enabled services */
+  constructor(names: readonly string[] = ['m1', 'm2', 'm3'], base = process.env.HOLDFAST_BASE ?? '/') {
     super();
+    this.disks = { directory: join(this.directory, 'disks'), base, shared: this.shared };
     this.bootMs = 500;
     this.machines.push(...names.map((name) => new SystemdContainer(name, this.disks)));
   }

@@ -1,5 +1,11 @@
 import { printObject, showObjects } from '@holdfast/formats';
-import { type Configuration, type SecretTest, withoutRecords, withoutSecrets } from '@holdfast/model';
+import {
+  type Configuration,
+  recordMarks,
+  type SecretTest,
+  withoutRecords,
+  withoutSecrets,
+} from '@holdfast/model';
 
 /**
  * Returns a diff of two configurations as statements, object by object, with `-` for old and `+` for new. A changed
@@ -10,9 +16,10 @@ export function configurationDifference(
   after: Configuration,
   isSecret: SecretTest,
 ): string[] {
+  const marks = recordMarks(before, after);
   const [old, next] = [
-    objectsOf(withoutRecords(before), isSecret),
-    objectsOf(withoutRecords(after), isSecret),
+    objectsOf(withoutRecords(before, marks), isSecret),
+    objectsOf(withoutRecords(after, marks), isSecret),
   ];
   const lines: string[] = [];
   for (const key of new Set([...old.keys(), ...next.keys()])) {

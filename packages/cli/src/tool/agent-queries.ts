@@ -13,8 +13,10 @@ import {
 } from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/cib-selection.ts';
 import { createClient } from '../command/create-client.ts';
+import { lsbMetadata } from './lsb-metadata.ts';
 
 const STANDARDS = ['ocf', 'lsb', 'service', 'systemd', 'stonith'];
+const INIT_SCRIPTS = '/etc/init.d';
 
 /** Serves the `crm_resource` queries about installed agents. Returns undefined for any other invocation. */
 export async function handleAgentQuery(
@@ -32,6 +34,9 @@ export async function handleAgentQuery(
       item: 'item',
     });
   if (query === 'show-metadata') {
+    const [, script = ''] = /^(?:lsb|service):(.+)/.exec(subject) ?? [];
+    if (script !== '' && initScripts().includes(script))
+      return { code: 0, stdout: lsbMetadata(script, join(INIT_SCRIPTS, script)), stderr: '' };
     const { descriptions = [] } = await client.describeAgents([subject]);
     const metadata = descriptions.find(({ agent }) => agent === subject)?.metadata;
     if (metadata) return { code: 0, stdout: `${metadata.trimEnd()}\n`, stderr: '' };
@@ -62,10 +67,10 @@ export async function handleAgentQuery(
 
 /** Lists the LSB init scripts on this host. Those of other nodes are not known. */
 function initScripts(): string[] {
-  const directory = '/etc/init.d';
-  if (!existsSync(directory)) return [];
-  const isScript = (name: string): boolean => (statSync(join(directory, name)).mode & 0o100) !== 0;
-  return readdirSync(directory).filter(isScript).sort();
+  if (!existsSync(INIT_SCRIPTS)) return [];
+  const isScript = (name: string): boolean =>
+    ((statSync(join(INIT_SCRIPTS, name), { throwIfNoEntry: false })?.mode ?? 0) & 0o100) !== 0;
+  return readdirSync(INIT_SCRIPTS).filter(isScript).sort();
 }
 
 /** Serves the `stonith_admin` queries about fence agents. Returns undefined for any other invocation. */

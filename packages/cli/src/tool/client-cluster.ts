@@ -4,6 +4,7 @@ import {
   HoldfastError,
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
+  TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
 import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/pacemaker-tools';
 import { unpackCluster } from '@holdfast/policy-engine';
@@ -79,6 +80,8 @@ export class ClientCluster implements Cluster {
   attributesOf(node: string): Readonly<Record<string, string>> {
     const state = this.#snapshot.information.status.nodes.find(({ name }) => name === node);
     const pairs = (state?.transientAttributes ?? []).flatMap((block) => block.pairs);
+    const utilization = (state?.transientUtilization ?? []).flatMap((block) => block.pairs);
+    pairs.push(...utilization.map((pair) => ({ ...pair, name: `${TRANSIENT_UTILIZATION}${pair.name}` })));
     return Object.fromEntries(
       pairs.flatMap(({ name, value }) => (name && value !== undefined ? [[name, value]] : [])),
     );

@@ -54,7 +54,10 @@ export async function runPacemakerCommand(
       throw localOnlyError(remote, ['tool', program], args);
     const agentResult = await AGENT_QUERY_HANDLERS[program]?.(call, given);
     if (agentResult) return await runWithOutputOptions(call, async () => agentResult);
-    const path = answeredBy === 'daemon' ? await daemonProgram(program, to) : undefined;
+    const path =
+      answeredBy === 'daemon' || answeredBy === 'daemon-if-local'
+        ? await daemonProgram(program, to)
+        : undefined;
     if (path) return await runWithOutputOptions(call, async (plain) => spawnProgram(path, plain.args));
     // Shadow CIBs are created from and committed to the live cluster, whichever shadow is selected.
     if (program === 'crm_shadow') delete process.env.CIB_shadow;

@@ -17,7 +17,7 @@ import { CALLS, CALLS_DESCRIPTOR, CLIENT, DELEGATE_TO_CLI, REPLY_DESCRIPTOR } fr
 /** The number of bytes that can be written to an empty pipe without blocking (PIPE_BUF). */
 const PIPE_BUF_BYTES = 4096;
 /** The caller's environment variables that commands use. */
-const VARIABLES = ['OCF_RESOURCE_INSTANCE', 'OCF_RESKEY_CRM_meta_on_node', 'TZ'] as const;
+const VARIABLES = ['OCF_RESOURCE_INSTANCE', 'OCF_RESKEY_CRM_meta_on_node', 'DRBD_RESOURCE', 'TZ'] as const;
 
 /** A process that has invoked a command and is waiting for the reply. */
 export interface Caller {

@@ -44,6 +44,7 @@ export function createClusterView({
     nodes: () => core.nodes?.() ?? [],
     configuration: () => core.configuration?.() ?? EMPTY_REVISIONED_CONFIGURATION,
     attributesOf: (node) => core.attributesOf?.(node) ?? {},
+    replicatedAttributes: () => core.attributesOf?.(first.name, true) ?? {},
     status: () => newestStatus(checkedRequest, first.name),
     timeMs: () => core.inspect().timeAt?.(SYSTEM_CLOCK.nowMs()) ?? Date.now(),
     lastChange: () => lastChangeIn(core.audits?.() ?? []),

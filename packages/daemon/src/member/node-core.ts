@@ -21,5 +21,5 @@ export interface NodeCore {
   /** Returns the timing that the failure detector uses now; undefined before the node has started. */
   detectorTiming?(): MemberTiming | undefined;
   /** Returns a node's transient attributes, as last received by this node. */
-  attributesOf?(node: string): Readonly<Record<string, string>>;
+  attributesOf?(node: string, isReplicated?: boolean): Readonly<Record<string, string>>;
 }

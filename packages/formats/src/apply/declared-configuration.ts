@@ -1,4 +1,4 @@
-import { type Configuration, EMPTY_CONFIGURATION, ENTITY_LISTS } from '@holdfast/model';
+import { type Configuration, EMPTY_CONFIGURATION, ENTITY_LISTS, keptRecordNotes } from '@holdfast/model';
 import { type ShownObject, showObjects } from '../crm-syntax/print-configuration.ts';
 import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
 import { withAlertDefaults } from '../edit/alert-defaults.ts';
@@ -43,7 +43,8 @@ export function declaredConfiguration(
   const written = { ...draft.configuration(), ...(namesNodes ? {} : { nodes: [] }) };
   const wanted = withOperationalState(present, withAlertDefaults(present, written));
   const configuration = withLeastChange(present, wanted);
-  return { configuration, notes: [...draft.notes, ...liftedSwitches(present, configuration)] };
+  const effects = [...liftedSwitches(present, configuration), ...keptRecordNotes(written, configuration)];
+  return { configuration, notes: [...draft.notes, ...effects] };
 }
 
 /** Returns a configuration with the meaning of `wanted` that shares as much as possible with `present`. */

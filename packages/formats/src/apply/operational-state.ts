@@ -5,13 +5,15 @@ import {
   DELETION_PROTECTION,
   DRILLS_SET,
   isDeletionProtected,
-  isDrbdFence,
+  isRecordConstraint,
   isTrue,
   MAINTENANCE_UNTIL,
   type NameValue,
+  NODE_SWITCHES,
   parseBoolean,
   type Resource,
-  withoutRecords,
+  recordMarks,
+  withoutRecordValues,
   withRecordsOf,
 } from '@holdfast/model';
 import { isUnconditional } from '../edit/edit-attributes.ts';
@@ -32,7 +34,6 @@ const KEPT_OPTIONS = [
   'witness-object-key-id',
   'witness-object-secret',
 ];
-const NODE_SWITCHES = ['standby', 'maintenance', MAINTENANCE_UNTIL];
 
 /** The meta attributes that `resource stop`, `unmanage` and `maintenance` set, with a test for the normal value. */
 const RESOURCE_SWITCHES = new Map<string, (value: string) => boolean>([
@@ -43,10 +44,11 @@ const RESOURCE_SWITCHES = new Map<string, (value: string) => boolean>([
 
 /** Returns the declared configuration with the state that operators, agents and the cluster keep in `present`. */
 export function withOperationalState(present: Configuration, written: Configuration): Configuration {
-  const declared = withoutRecords(written);
+  const marks = recordMarks(present, written);
+  const declared = withoutRecordValues(written, marks);
   const known = resourcesById(present);
   const remaining = resourcesById(declared);
-  const stated = declared.constraints.filter((each) => !isDrbdFence(each));
+  const stated = declared.constraints.filter((each) => !isRecordConstraint(each, marks));
   const statedIds = new Set(stated.map(({ id }) => id));
   const moves = present.constraints.filter(
     (each) => isTemporaryLocation(each) && remaining.has(each.resource ?? '') && !statedIds.has(each.id),

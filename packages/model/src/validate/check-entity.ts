@@ -2,6 +2,7 @@ import type { Entity } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import { APPLIED_OPTIONS, currentOptionName } from '../configuration/cluster-options.ts';
 import type { RawElement } from '../configuration/configuration.ts';
+import { MARKS_SET } from '../configuration/record-marks.ts';
 import { DRILLS_SET } from '../drills/drill-property-set.ts';
 import { LIMITS } from '../limits.ts';
 import { checkBlock, checkBlocks } from './check-attributes.ts';
@@ -27,12 +28,12 @@ export function checkEntity(entity: Entity, report: Report): void {
       checkConstraint(entity.value, report);
       return;
     case 'options':
-      // The names in the drills set are not known options, so its warnings are suppressed. Errors are still reported,
-      // so that this node reaches the same result as nodes of older versions, which know no drills.
+      // Drills and marks are not known options, so the warnings of their sets are suppressed. Errors are still reported,
+      // so that this node reaches the same result as nodes of older versions, which know neither.
       checkBlock(
         entity.value,
         entity.value.id ?? 'property',
-        isDrills(entity) ? errorsOnly(report) : report,
+        isOwnSet(entity) ? errorsOnly(report) : report,
         {
           table: APPLIED_OPTIONS,
           noun: 'cluster option',
@@ -73,8 +74,8 @@ export function checkEntity(entity: Entity, report: Report): void {
   }
 }
 
-function isDrills(entity: Extract<Entity, { kind: 'options' }>): boolean {
-  return entity.value.id === DRILLS_SET;
+function isOwnSet(entity: Extract<Entity, { kind: 'options' }>): boolean {
+  return entity.value.id === DRILLS_SET || entity.value.id === MARKS_SET;
 }
 
 function errorsOnly(report: Report): Report {

@@ -20,3 +20,11 @@ export function privateAttribute(name: string): string {
 export function isPrivateAttribute(name: string): boolean {
   return name.startsWith(PRIVATE);
 }
+
+/** Returns the name under which a dampened value is replicated until it takes effect: as JSON, null for a deletion. */
+export function pendingAttribute(name: string): string {
+  return privateAttribute(`#pending:${name}`);
+}
+
+/** The prefix of the stored name of a transient attribute that is a node's utilization. */
+export const TRANSIENT_UTILIZATION = '#utilization:';

@@ -4,6 +4,7 @@ import {
   changeToJson,
   diffConfigurations,
   type RevisionedConfiguration,
+  recordMarks,
   revisionedConfigurationPieces,
   withoutRecords,
 } from '@holdfast/model';
@@ -133,5 +134,6 @@ function changesOnlyRecords(before: Configuration, after: Configuration): boolea
     return false;
   const differs = (one: Configuration, other: Configuration) =>
     diffConfigurations(one, other).operations.length > 0;
-  return differs(before, after) && !differs(withoutRecords(before), withoutRecords(after));
+  const marks = recordMarks(before, after);
+  return differs(before, after) && !differs(withoutRecords(before, marks), withoutRecords(after, marks));
 }

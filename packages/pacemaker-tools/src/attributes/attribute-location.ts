@@ -3,9 +3,15 @@ import {
   type AttributeBlock,
   type Configuration,
   type ConfiguredNode,
+  HoldfastError,
+  isMark,
+  isOwnRecord,
   nextAttributeValue,
+  type RecordPlace,
+  withMarks,
 } from '@holdfast/model';
 import { type Cluster, nodeNumber, readBarrier, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, isFromAgent } from '../command-call.ts';
 import { commit } from '../commit.ts';
 
 /** The CIB sections that hold options and defaults, by section name. */
@@ -48,7 +54,9 @@ export function pairsAt(cluster: Cluster, location: AttributeLocation): FoundPai
   const blocks = blocksOf(cluster, location).filter((each) =>
     set === undefined ? isPlain(each) : each.id === set,
   );
-  const names = new Set(blocks.flatMap(({ pairs }) => pairs.flatMap(({ name }) => name ?? [])));
+  const names = new Set(
+    blocks.flatMap(({ pairs }) => pairs.flatMap((pair) => (isMark(pair) ? [] : (pair.name ?? [])))),
+  );
   return [...names].flatMap((name) => pairAt(cluster, location, name) ?? []);
 }
 
@@ -61,6 +69,35 @@ export function pairAt(
   const { block, pair } = findPair(blocksOf(cluster, location), name, location.ids) ?? {};
   if (pair?.name === undefined || pair.value === undefined) return undefined;
   return { id: pair.id ?? `${block?.id ?? ''}-${pair.name}`, name: pair.name, value: pair.value };
+}
+
+/**
+ * Marks a cluster option or node attribute as a runtime record. Hooks run outside agents and through sudo, so nothing
+ * distinguishes their calls from an operator's, and every call counts. The mark precedes the value, so that no file can
+ * replace the value in between. @throws CommandFailure
+ */
+export async function markAsRecord(
+  call: CommandCall,
+  cluster: Cluster,
+  location: AttributeLocation,
+  name: string,
+): Promise<void> {
+  const place = recordPlace(call, location, name);
+  if (!place || isOwnRecord(name) || cluster.fileHeader?.()) return;
+  // Each round of concurrent marks has a winner, so the retries end.
+  const shouldRetry = (error: unknown) => error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT';
+  await commit(cluster, (before) => withMarks(before, [place]), { shouldRetry }).catch((error: unknown) => {
+    // Agents and hooks run as root. A user whom ACLs allow to write only the value is an operator.
+    if (!(error instanceof CommandFailure && error.code === EXIT.notAllowed)) throw error;
+  });
+}
+
+function recordPlace(call: CommandCall, location: AttributeLocation, name: string): RecordPlace | undefined {
+  if (location.section !== 'nodes')
+    return location.section === 'crm_config' ? { kind: 'option', name } : undefined;
+  const { node, utilization } = location;
+  if (!utilization) return { kind: 'attribute', name, node };
+  return isFromAgent(call) ? { kind: 'utilization', name, node } : undefined;
 }
 
 /** Sets an attribute, or removes it if null, and waits until applied locally. @throws CommandFailure */

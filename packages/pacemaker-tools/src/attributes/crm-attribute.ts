@@ -1,10 +1,11 @@
-import { Pattern } from '@holdfast/model';
+import { Pattern, pendingAttribute } from '@holdfast/model';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import {
   type AttributeLocation,
+  markAsRecord,
   OPTION_SECTIONS,
   type OptionSection,
   pairAt,
@@ -48,7 +49,7 @@ export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise
   const name = isById ? pairAt(cluster, scope, undefined)?.name : named;
   if (command === 'query') return query(given, { call, cluster, scope, name });
   if (name === undefined && given.has('pattern') && scope.section === 'status') {
-    const names = Object.keys(cluster.attributesOf(scope.node)).filter(selection(given));
+    const names = transientNames(cluster, scope.node).filter(selection(given));
     for (const each of names)
       await setTransient(cluster, scope.node, each, command === 'delete' ? null : given);
     return succeed('');
@@ -61,10 +62,17 @@ export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise
     return succeed('');
   }
   const id = value === null ? (pairAt(cluster, scope, name)?.id ?? '') : '';
-  if (value !== null || id !== '') await writeAt(cluster, scope, name, value);
+  if (value !== null || id !== '') {
+    await markAsRecord(call, cluster, scope, name);
+    await writeAt(cluster, scope, name, value);
+  }
   const kind = scope.section === 'crm_config' ? 'crm_config option' : `${scope.section} attribute`;
   const set = given.has('set-name') ? ` set=${given.get('set-name')}` : '';
   return succeed(id === '' || given.has('quiet') ? '' : `Deleted ${kind}: id=${id}${set} name=${name}\n`);
+}
+
+function transientNames(cluster: Cluster, node: string): string[] {
+  return Object.keys(cluster.attributesOf(node)).filter((name) => !name.startsWith(pendingAttribute('')));
 }
 
 /** Sets a transient attribute to the `--update` value in `given`, or removes it if `given` is null. */
@@ -89,7 +97,8 @@ function promotionScoreName(given: GivenOptions, { environment }: CommandCall): 
 function scopeOf(given: GivenOptions, cluster: Cluster, isPromotion: boolean): Scope {
   const wanted = given.get('node');
   const lifetime = given.get('lifetime') ?? (isPromotion ? 'reboot' : undefined);
-  const type = lifetime === undefined ? given.get('type') : sectionOf(lifetime);
+  const named = given.get('type');
+  const type = lifetime === undefined ? named && (sectionOf(named) || named) : sectionOf(lifetime);
   const section = type ?? (wanted === undefined && !given.has('utilization') ? 'crm_config' : 'nodes');
   const ids = { set: given.get('set-name'), pair: given.get('id') };
   if (section in OPTION_SECTIONS) return { section: section as OptionSection, ids };
@@ -120,8 +129,7 @@ function query(
   }: { call: CommandCall; cluster: Cluster; scope: Scope; name: string | undefined },
 ): ToolResult {
   const find = (each: string | undefined) => foundAt(cluster, scope, each);
-  const all =
-    scope.section === 'status' ? Object.keys(cluster.attributesOf(scope.node)).flatMap(find) : undefined;
+  const all = scope.section === 'status' ? transientNames(cluster, scope.node).flatMap(find) : undefined;
   const isOne = name !== undefined || given.has('id');
   const known = isOne
     ? find(name)

@@ -86,8 +86,15 @@ function checkVersion({ attributes }: XmlElement, patch: XmlElement): void {
   const ahead = compare(attributes, source).find((each) => each !== 0) ?? 0;
   if (ahead < 0) throw failed(', requesting full refresh');
   if (ahead === 0 && compare(target, source).some((each) => each > 0)) return;
-  const message = 'Could not apply patch: Update was older than existing configuration';
-  throw new CommandFailure(EXIT.outdated, message);
+  throw outdatedPatch();
+}
+
+/** Returns the error for a patch that was made for an earlier version. */
+export function outdatedPatch(): CommandFailure {
+  return new CommandFailure(
+    EXIT.outdated,
+    'Could not apply patch: Update was older than existing configuration',
+  );
 }
 
 function failed(rest = ''): CommandFailure {

@@ -4,10 +4,11 @@ import type { PreviewAnswer } from '@holdfast/protocol';
 import { type Cluster, sendRequest } from '../cluster.ts';
 import { currentState } from '../last-known-state.ts';
 import { LEADER_TIMEOUT_MS, type LeaderWait } from '../leader-wait.ts';
+import { shownConfiguration, shownInformation } from './shown-cib.ts';
 
 /** Returns this node's configuration as a CIB with an empty status section. */
 export function configurationDocument(cluster: Cluster): XmlElement {
-  const { configuration } = cluster.configuration();
+  const configuration = shownConfiguration(cluster);
   const header = { 'validate-with': 'pacemaker-3.9' };
   return readXml(formatCib({ header, configuration, status: { nodes: [], tickets: [] } }));
 }
@@ -30,14 +31,13 @@ export async function localCibDocument(cluster: Cluster): Promise<XmlElement> {
   const header = {
     'have-quorum': status.quorate ? '1' : '0',
     ...(status.leader === null ? {} : { 'dc-uuid': status.leader }),
-    epoch: String(cluster.configuration().counter),
   };
   return documentOf(cluster, { ...information, header });
 }
 
-function documentOf(cluster: Cluster, information: ClusterInformation): XmlElement {
-  // Use the local configuration, because the leader's has options adjusted for the policy engine.
-  return readXml(formatCib({ ...information, configuration: cluster.configuration().configuration }));
+/** Returns the CIB of the local configuration and the given status. */
+export function documentOf(cluster: Cluster, information: ClusterInformation): XmlElement {
+  return readXml(formatCib(shownInformation(cluster, information)));
 }
 
 /** Returns the first element in document order that matches the predicate, including the root. */

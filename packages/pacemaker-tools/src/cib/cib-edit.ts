@@ -1,19 +1,32 @@
 import { AccessDocument, selectNodes } from '@holdfast/access';
 import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
-import { type Configuration, isRuntimeRecord, type Rule, withRecordsOf } from '@holdfast/model';
+import {
+  type Configuration,
+  changedPlaces,
+  HoldfastError,
+  isOwnRecord,
+  isRuntimeRecord,
+  keptRecordNotes,
+  type Rule,
+  withMarks,
+  withRecordsOf,
+} from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import { CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { commit } from '../commit.ts';
 import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import type { GivenOptions } from '../read-options.ts';
-import { applyPatch } from './apply-patch.ts';
-import { cibDocument, configurationDocument, findElement } from './cib-document.ts';
+import { applyPatch, outdatedPatch } from './apply-patch.ts';
+import { configurationDocument, documentOf, findElement } from './cib-document.ts';
+import { storedConfiguration } from './shown-cib.ts';
 
 interface Edit {
   readonly command: 'create' | 'modify' | 'replace' | 'patch' | 'delete' | 'delete-all' | 'erase';
   readonly given: GivenOptions;
   /** The XML input of the command. */
   readonly text: string | undefined;
+  /** Whether an agent or a handler makes the edit, so that what it changes is a runtime record. @default false */
+  readonly isFromAgent?: boolean;
 }
 
 /** Applies the edit to the CIB and commits the difference as one transaction. @throws CommandFailure */
@@ -21,26 +34,50 @@ export async function editCib(cluster: Cluster, edit: Edit): Promise<ToolResult>
   const { command, given, text } = edit;
   const element = text === undefined ? undefined : parseXmlInput(text);
   const wait = new LeaderWait(cluster, timeoutMsOf(given));
-  if (command === 'replace' && element?.name === 'cib')
-    refuseOutdated(await cibDocument(cluster, wait), element);
-  const whole = command === 'patch' ? await cibDocument(cluster, wait) : undefined;
   // Never retry a patch or a whole CIB: it is based on one version, and would undo the concurrent change.
   const isVersioned = command === 'patch' || element?.name === 'cib';
-  await commit(
-    cluster,
-    (before) => applyEdit(cluster, edit, whole ?? configurationDocument(cluster), before),
-    { shouldRetry: isVersioned ? () => false : undefined, wait },
-  );
-  return succeed('');
+  if (isVersioned) await wait.readBarrier();
+  const state = isVersioned ? await wait.leaderState() : undefined;
+  const refuseRetry = (error: unknown): boolean => {
+    // DRBD's fence handler starts over after this exit code, and then finds the constraint that has overtaken its own.
+    if (command === 'patch' && error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT')
+      throw outdatedPatch();
+    return false;
+  };
+  let notes: readonly string[] = [];
+  const apply = (before: Configuration): Configuration => {
+    const root = state && command === 'patch' ? documentOf(cluster, state) : configurationDocument(cluster);
+    if (state && element && command === 'replace') refuseOutdated(documentOf(cluster, state), element);
+    const edited = storedConfiguration(cluster, applyEdit(cluster, edit, root));
+    const after = withRecordsKept(before, edited, edit, element);
+    notes = keptRecordNotes(edited, after);
+    if (!edit.isFromAgent || cluster.fileHeader?.()) return after;
+    return withMarks(
+      after,
+      changedPlaces(before, after).filter(({ name }) => !isOwnRecord(name)),
+    );
+  };
+  await commit(cluster, apply, { shouldRetry: isVersioned ? refuseRetry : undefined, wait });
+  return { ...succeed(''), stderr: notes.map((note) => `note: ${note}\n`).join('') };
+}
+
+/** Restores the runtime records that the input does not single out, because it may come from a backup. */
+function withRecordsKept(
+  before: Configuration,
+  edited: Configuration,
+  { command, isFromAgent }: Edit,
+  element: XmlElement | undefined,
+): Configuration {
+  if (command.startsWith('delete') || (element && isRecordOnly(element))) return edited;
+  // DRBD 9's fence handler narrows its own constraint with a patch.
+  if (command === 'patch' && isFromAgent) return edited;
+  // Marks protect against sections and whole documents. Operators may change what they have set with crm_attribute.
+  const isSpecific = isFromAgent || command === 'patch' || element?.attributes.id !== undefined;
+  return withRecordsOf(before, edited, isSpecific ? new Map() : undefined);
 }
 
 /** Edits the document `root` and returns its configuration. @throws CommandFailure */
-function applyEdit(
-  cluster: Cluster,
-  { command, given, text }: Edit,
-  root: XmlElement,
-  before: Configuration,
-): Configuration {
+function applyEdit(cluster: Cluster, { command, given, text }: Edit, root: XmlElement): Configuration {
   const xpath = given.get('xpath');
   // Parse the input again for each attempt, because the edit makes the element part of the document.
   const element = text === undefined ? undefined : parseXmlInput(text);
@@ -50,15 +87,13 @@ function applyEdit(
     removeSelected(root, xpath, command === 'delete-all');
   } else if (element === undefined)
     throw new CommandFailure(EXIT.usage, 'Specify the XML input with --xml-text, --xml-file or --xml-pipe');
-  else if (command === 'patch') patch(root, element);
+  else if (command === 'patch') patch(root, element, cluster);
   else EDITS[command](root, element, given);
   // A complete CIB includes the status from when it was read. That status is ignored instead of rejected.
   if (element?.name !== 'cib' && command !== 'patch')
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
   const parsed = parseEdited(root, () => configurationDocument(cluster));
-  const edited = withMasterRules(root, parsed);
-  const isExplicit = command.startsWith('delete') || (element !== undefined && isRecordOnly(element));
-  return isExplicit ? edited : withRecordsOf(before, edited);
+  return withMasterRules(root, parsed);
 }
 
 /**
@@ -80,10 +115,10 @@ function withMasterRules(root: XmlElement, configuration: Configuration): Config
   return { ...configuration, constraints };
 }
 
-/** Whether the element is one nvpair or has only runtime records. Only such input may overwrite those records. */
+/** Whether the element is one nvpair or location constraint, or has only runtime records. */
 function isRecordOnly({ name, children }: XmlElement): boolean {
   const isRecord = (each: XmlElement) => each.name === 'nvpair' && isRuntimeRecord(each.attributes.name);
-  return name === 'nvpair' || (children.length > 0 && children.every(isRecord));
+  return name === 'nvpair' || name === 'rsc_location' || (children.length > 0 && children.every(isRecord));
 }
 
 /** Names of the CIB elements that belong to the status instead of the configuration. */
@@ -132,9 +167,11 @@ function parseEdited(root: XmlElement, unchanged: () => XmlElement): Configurati
 }
 
 /** Applies a patch of the whole CIB, unless it changes the status section. @throws CommandFailure */
-function patch(root: XmlElement, changes: XmlElement): void {
+function patch(root: XmlElement, changes: XmlElement, cluster: Cluster): void {
   const paths = changes.children.map(({ attributes }) => attributes.path ?? '');
   if (paths.some((path) => path.startsWith('/cib/status'))) throw stateRefused();
+  // The digest also covers the status and the time, which change in a live cluster without a new version.
+  if (!cluster.fileHeader?.()) delete changes.attributes.digest;
   applyPatch(root, changes, true);
 }
 

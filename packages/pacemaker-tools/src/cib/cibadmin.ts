@@ -6,6 +6,7 @@ import {
   CommandFailure,
   EXIT,
   inputOf,
+  isFromAgent,
   succeed,
   type ToolResult,
 } from '../command-call.ts';
@@ -14,6 +15,7 @@ import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read
 import { cibDocument, findElement, localCibDocument } from './cib-document.ts';
 import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
+import { withShownNodeIds } from './shown-cib.ts';
 
 /** The options of `cibadmin`. */
 export const RULES: readonly OptionRule[] = [
@@ -68,7 +70,7 @@ const DANGEROUS: readonly string[] = ['delete-all', 'erase', 'upgrade'];
 /** Implements `cibadmin`, which queries the CIB as XML and modifies its configuration section. */
 export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const positionals: string[] = [];
-  const given = readOptions(call.args, RULES, undefined, positionals);
+  const given = new Map(readOptions(call.args, RULES, undefined, positionals));
   if (positionals.length > 0)
     throw new CommandFailure(EXIT.usage, `Unexpected arguments: ${positionals.join(' ')}`);
   const command = lastOf(given, COMMANDS);
@@ -80,6 +82,8 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
   }
   if (given.has('show-access'))
     throw new CommandFailure(EXIT.usage, '--show-access is not supported: use "pcs acl" to list permissions');
+  const path = given.get('xpath');
+  if (path !== undefined) given.set('xpath', withShownNodeIds(cluster, path, 'xpath'));
   switch (command) {
     case 'empty':
       return succeed(emptyCib(given.get('empty')));
@@ -95,8 +99,11 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
       const xpath = given.get('xpath');
       return succeed(xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given));
     }
-    default:
-      return editCib(cluster, { command, given, text: xmlInput(call, given) });
+    default: {
+      const input = xmlInput(call, given);
+      const text = input && withShownNodeIds(cluster, input);
+      return editCib(cluster, { command, given, text, isFromAgent: isFromAgent(call) });
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import { formatCib, formatXml, parseCib, readXml } from '@holdfast/formats';
-import { withoutRecords } from '@holdfast/model';
+import { recordMarks, withoutRecords } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import {
   type CommandCall,
@@ -13,6 +13,7 @@ import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read
 import { cibDocument, findElement } from './cib-document.ts';
 import { editCib } from './cib-edit.ts';
 import { emptyCib } from './cibadmin.ts';
+import { withShownNodeIds } from './shown-cib.ts';
 
 /** The options of `crm_shadow`. */
 export const RULES: readonly OptionRule[] = [
@@ -55,7 +56,7 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<To
     const shadow = readShadow(shadows, active);
     return command === 'display'
       ? succeed(shadow)
-      : difference(comparable(await liveCibText(cluster)), comparable(shadow));
+      : difference(comparable(await liveCibText(cluster), cluster), comparable(shadow, cluster));
   }
   const name = given.get(command) ?? '';
   if ((command === 'commit' || command === 'delete') && !given.has('force')) {
@@ -67,13 +68,10 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<To
     case 'delete':
       shadows.remove(name);
       return succeed(UNSET);
-    case 'commit':
-      await editCib(cluster, {
-        command: 'replace',
-        given: new Map(),
-        text: configurationIn(readShadow(shadows, name)),
-      });
-      return succeed(UNSET);
+    case 'commit': {
+      const text = withShownNodeIds(cluster, configurationIn(readShadow(shadows, name)));
+      return { ...(await editCib(cluster, { command: 'replace', given: new Map(), text })), stdout: UNSET };
+    }
     case 'switch':
       readShadow(shadows, name);
       return succeed(activationHint('To switch to the named shadow instance, paste', name));
@@ -133,9 +131,13 @@ function configurationIn(text: string): string {
 }
 
 /** Returns the configuration section of a CIB without its runtime records. */
-function comparable(text: string): string {
+function comparable(text: string, cluster: Cluster): string {
   const document = parseCib(text);
-  return configurationIn(formatCib({ ...document, configuration: withoutRecords(document.configuration) }));
+  const configuration = withoutRecords(
+    document.configuration,
+    recordMarks(cluster.configuration().configuration),
+  );
+  return configurationIn(formatCib({ ...document, configuration }));
 }
 
 /** Prints the lines that differ between the live and the shadow CIB. Exits with 1 if there are any. */

@@ -1,8 +1,8 @@
-import { type Cluster, nameHash } from '../cluster.ts';
+import { type Cluster, nameHash, nodeNumber } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 
 const USAGE =
-  'Usage: corosync-cmapctl [PREFIX...]\nOnly totem.cluster_name and the names in nodelist can be read.\n';
+  'Usage: corosync-cmapctl [PREFIX...]\nOnly totem.cluster_name and the names and ids in nodelist can be read.\n';
 
 /**
  * Implements the queries of `corosync-cmapctl` from which `fence_scsi` derives a node's reservation key: the cluster's
@@ -13,7 +13,12 @@ export async function corosyncCmapctl({ args }: CommandCall, cluster: Cluster): 
   if (args.includes('--help') || args.includes('-h')) return succeed(USAGE);
   const name = cluster.name ?? (await cluster.status()).cluster.name;
   const lines = [
-    ...cluster.nodes().map((node) => `nodelist.node.${nameHash(node.name)}.name (str) = ${node.name}\n`),
+    ...cluster
+      .nodes()
+      .flatMap((node) => [
+        `nodelist.node.${nameHash(node.name)}.name (str) = ${node.name}\n`,
+        `nodelist.node.${nameHash(node.name)}.nodeid (u32) = ${nodeNumber(cluster, node.name)}\n`,
+      ]),
     `totem.cluster_name (str) = ${name}\n`,
   ];
   const found = (args.length > 0 ? args : ['']).map((prefix) =>

@@ -1,5 +1,5 @@
-import { isTrue, ocfCodeText, operationStatusText, parseScore } from '@holdfast/model';
-import type { ClusterState } from '@holdfast/policy-engine';
+import { isTrue, ocfCodeText, operationStatusText } from '@holdfast/model';
+import { type Ban, type ClusterState, readBans } from '@holdfast/policy-engine';
 import type { FenceReport } from '@holdfast/protocol';
 import { type StatusLine, statusLine } from '@holdfast/simulate';
 import { timeText } from '../time-text.ts';
@@ -43,31 +43,19 @@ export function ticketLines({ input }: ClusterState): StatusLine[] {
   });
 }
 
-/** A location constraint with a negative score. */
-export interface Ban {
-  readonly id: string;
-  readonly resource: string;
-  readonly node: string;
-  readonly weight: number;
-  readonly isForPromoted: boolean;
-}
-
-/** Returns the negative location constraints whose ids start with `prefix`. */
+/** Returns the bans whose ids start with `prefix`, the last one first as in Pacemaker. */
 export function bansIn({ input }: ClusterState, prefix: string): Ban[] {
-  return input.configuration.constraints.flatMap((each): Ban[] => {
-    if (each.kind !== 'location' || !each.id.startsWith(prefix)) return [];
-    const { id, resource, node, score = '', role } = each;
-    if (resource === undefined || node === undefined || !score.startsWith('-')) return [];
-    const weight = parseScore(score) ?? 0;
-    return [{ id, resource, node, weight, isForPromoted: /^(promoted|master)$/i.test(role ?? '') }];
-  });
+  const header = { 'execution-date': String(Math.floor(Date.now() / 1000)), ...input.header };
+  return readBans({ ...input, header })
+    .filter(({ id }) => id.startsWith(prefix))
+    .reverse();
 }
 
 /** Formats the "Negative Location Constraints" section. */
 export function banLines(state: ClusterState, prefix: string): StatusLine[] {
   return bansIn(state, prefix).map(({ id, resource, node, isForPromoted }) => {
     return statusLine(
-      `${id}\tprevents ${resource} from ${isForPromoted ? 'becoming promoted' : 'running'} on ${node}`,
+      `${id}\tprevents ${resource} from ${isForPromoted ? 'running in Promoted role' : 'running'} on ${node}`,
     );
   });
 }

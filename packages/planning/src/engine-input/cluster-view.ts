@@ -10,6 +10,7 @@ import {
   isReplicationReport,
   type NodeState,
   type ResourceHistory,
+  TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
 import { unattendedHistories } from './unattended-instances.ts';
 
@@ -82,6 +83,7 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord, read: Read
       join: entry ? 'member' : 'pending',
       expected: 'member',
       transientAttributes: transientBlock(name, transient),
+      ...transientUtilization(name, transient),
       resources: entry ? read(member, entry) : [],
       hasHistory: entry !== undefined,
     };
@@ -130,11 +132,26 @@ function transientBlock(node: string, attributes: Readonly<Record<string, string
   const isShown = (name: string) =>
     !isPrivateAttribute(name) ||
     [isReplicationReport, isReinitRequest, isPoolState, isDrbdState].some((matches) => matches(name));
-  const shown = Object.entries(attributes).filter(([name]) => isShown(name));
+  const shown = Object.entries(attributes).filter(
+    ([name]) => isShown(name) && !name.startsWith(TRANSIENT_UTILIZATION),
+  );
   const pairs = shown.map(([name, value]) => ({
     id: `status-${node}-${name}`,
     name,
     value,
   }));
   return pairs.length === 0 ? [] : [{ id: `status-${node}`, rules: [], pairs }];
+}
+
+function transientUtilization(
+  node: string,
+  attributes: Readonly<Record<string, string>>,
+): Partial<NodeState> {
+  const id = `status-utilization-${node}`;
+  const pairs = Object.entries(attributes).flatMap(([key, value]) => {
+    if (!key.startsWith(TRANSIENT_UTILIZATION)) return [];
+    const name = key.slice(TRANSIENT_UTILIZATION.length);
+    return { id: `${id}-${name}`, name, value };
+  });
+  return pairs.length === 0 ? {} : { transientUtilization: [{ id, rules: [], pairs }] };
 }

@@ -6,6 +6,8 @@ import type { Role } from './role.ts';
 /** A resolved location constraint, with a score for each node that it applies to. */
 export interface Location {
   readonly id: string;
+  /** The id of the rule that gives the scores, if any. */
+  readonly ruleId: string | undefined;
   readonly resource: ResourceInstance;
   /** The role that the constraint applies to. `Role.unknown` means any. */
   readonly role: Role;

@@ -10,6 +10,7 @@ export function addLocation(
   state: ClusterState,
   init: {
     id: string;
+    ruleId?: string | undefined;
     resource: ResourceInstance;
     nodes: readonly { node: NodeInstance; score: number }[];
     role?: Role;
@@ -19,6 +20,7 @@ export function addLocation(
 ): Location {
   const location: Location = {
     id: init.id,
+    ruleId: init.ruleId,
     resource: init.resource,
     role: init.role ?? Role.unknown,
     discovery: init.discovery ?? Discovery.always,

@@ -8,7 +8,13 @@ import {
   secretParameters,
 } from '@holdfast/admin';
 import { type ConfigurationDraft, withProtectionOf } from '@holdfast/formats';
-import { type Configuration, changeToJson, diffConfigurations, withRecordsOf } from '@holdfast/model';
+import {
+  type Configuration,
+  changeToJson,
+  diffConfigurations,
+  keptRecordNotes,
+  withRecordsOf,
+} from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
@@ -35,8 +41,10 @@ export class ConfigureRestore extends EditCommand {
     const version = await fetchVersion(client, args.version);
     const namesAll = now.nodes.every(({ name }) => version.nodes.some((node) => node.name === name));
     const wasMember = namesAll ? () => true : await fetchMembership(client, args.version);
-    const wanted = withProtectionOf(now, withRecordsOf(now, withNodesOf(now, version, wasMember)));
+    const restored = withNodesOf(now, version, wasMember);
+    const wanted = withProtectionOf(now, withRecordsOf(now, restored));
     this.printLines(...configurationDifference(now, wanted, await secretParameters(client, now, wanted)));
+    this.printLines(...keptRecordNotes(restored, wanted).map((note) => `note: ${note}`));
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)
       this.printPreview(await planChange(client, changeToJson(change)));

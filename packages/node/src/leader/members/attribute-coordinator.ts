@@ -1,4 +1,5 @@
 import { attributeChanges, type OwnAttributes, type ReportRegistry } from '@holdfast/cluster-state';
+import { pendingAttribute } from '@holdfast/model';
 import { mattersForPlacement, type TransitionSchedule } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
@@ -124,6 +125,9 @@ export class AttributeCoordinator {
       const entry = status === 'admitted' ? this.#reports.current(node, incarnation) : undefined;
       if (!entry) continue;
       const reported = Object.entries(entry.attributes).filter(([name]) => !LEADER_ONLY.test(name));
+      // Dampening delays only the effect of a value. `attrd_updater` returns it at once, on every node.
+      for (const [name, { values }] of this.#waiting)
+        if (values.has(node)) reported.push([pendingAttribute(name), JSON.stringify(values.get(node))]);
       const changes = attributeChanges(state.attributes.of(node), Object.fromEntries(reported));
       if (changes) commands.push({ kind: 'attributes', node, incarnation, changes } as const);
     }

@@ -160,7 +160,15 @@ function locateByRule(
     const score = ruleScore(rule, node, overrides);
     if (score !== undefined) nodes.push({ node, score });
   }
-  addLocation(state, { id: constraint.id, resource, nodes, role, discovery, isHealth: isHealthRule(rule) });
+  addLocation(state, {
+    id: constraint.id,
+    ruleId: rule.id,
+    resource,
+    nodes,
+    role,
+    discovery,
+    isHealth: isHealthRule(rule),
+  });
 }
 
 /** Returns whether a rule takes its score from a `#health` attribute, or cannot match without testing one. */

@@ -1,0 +1,84 @@
+import {
+  type ClusterInformation,
+  type Configuration,
+  type ConfiguredNode,
+  withMarksOf,
+  withoutMarks,
+} from '@holdfast/model';
+import { type Cluster, nodeNumber } from '../cluster.ts';
+
+/*
+ * The CIB of a live cluster differs from what is stored. As in Pacemaker, every node has an entry whose id is the
+ * number that `crm_node` prints. The marks of runtime records are left out, because scripts search the CIB for the
+ * names that they contain.
+ */
+
+/** Returns the local configuration as the CIB shows it. */
+export function shownConfiguration(cluster: Cluster): Configuration {
+  const { configuration } = cluster.configuration();
+  if (cluster.fileHeader?.()) return configuration;
+  const configured = new Set(configuration.nodes.map(({ name }) => name));
+  const implied = cluster.nodes().flatMap(({ name }) => (configured.has(name) ? [] : bareNode(name)));
+  const nodes = [...configuration.nodes, ...implied].map((node) =>
+    node.type === 'remote' ? node : { ...node, id: nodeNumber(cluster, node.name) },
+  );
+  return { ...withoutMarks(configuration), nodes };
+}
+
+/** Returns the local configuration with the given status, as the CIB shows them. */
+export function shownInformation(cluster: Cluster, information: ClusterInformation): ClusterInformation {
+  // The leader's configuration has options adjusted for the policy engine.
+  const configuration = shownConfiguration(cluster);
+  if (cluster.fileHeader?.()) return { ...information, configuration };
+  const ids = new Map(configuration.nodes.map(({ name, id }) => [name, id]));
+  const nodes = information.status.nodes.map((node) => ({ ...node, id: ids.get(node.name) ?? node.id }));
+  const leader = information.header['dc-uuid'];
+  const leaderName = information.status.nodes.find(({ id }) => id === leader)?.name ?? leader;
+  const header = {
+    ...information.header,
+    ...(leaderName === undefined ? {} : { 'dc-uuid': nodeNumber(cluster, leaderName) }),
+    // The version must be that of the configuration shown, or a patch could be based on older content than it claims.
+    epoch: String(cluster.configuration().counter),
+    num_updates: '0',
+    admin_epoch: '0',
+  };
+  return { ...information, header, configuration, status: { ...information.status, nodes } };
+}
+
+/** Reverses `shownConfiguration` for an edited CIB, so that only the edit changes the stored configuration. */
+export function storedConfiguration(cluster: Cluster, edited: Configuration): Configuration {
+  if (cluster.fileHeader?.()) return edited;
+  const { configuration } = cluster.configuration();
+  const members = new Set(cluster.nodes().map(({ name }) => name));
+  const nodes = edited.nodes.flatMap((node) => {
+    if (node.id !== nodeNumber(cluster, node.name)) return node;
+    const stored = configuration.nodes.find(({ name }) => name === node.name);
+    if (stored) return { ...node, id: stored.id };
+    if (!members.has(node.name)) return node;
+    return isBare(node) ? [] : { ...node, id: node.name };
+  });
+  return withMarksOf(configuration, { ...edited, nodes });
+}
+
+const ID_IN_XPATH = /(\b(?:node|node_state|transient_attributes|lrm)\[@id=)(["'])(.*?)\2/g;
+const ID_IN_XML = /(<node\s(?:[^>]*\s)?id=|\spath="\/cib\/configuration\/nodes\/node\[@id=)(["'])(.*?)\2/g;
+
+/** COMPATIBILITY: up to 0.10.0 the CIB showed a node's name or stored id, by which scripts may still select it. */
+export function withShownNodeIds(cluster: Cluster, text: string, syntax: 'xml' | 'xpath' = 'xml'): string {
+  if (cluster.fileHeader?.()) return text;
+  const { nodes } = shownConfiguration(cluster);
+  const selector = syntax === 'xml' ? ID_IN_XML : ID_IN_XPATH;
+  return text.replace(selector, (whole, start: string, quote: string, id: string) => {
+    if (nodes.some((each) => each.id === id)) return whole;
+    const name = cluster.configuration().configuration.nodes.find((each) => each.id === id)?.name ?? id;
+    return `${start}${quote}${nodes.find((each) => each.name === name)?.id ?? id}${quote}`;
+  });
+}
+
+function bareNode(name: string): ConfiguredNode {
+  return { id: name, name, attributes: [], utilization: [] };
+}
+
+function isBare({ attributes, utilization, type, description, score }: ConfiguredNode): boolean {
+  return attributes.length + utilization.length === 0 && (type ?? description ?? score) === undefined;
+}

@@ -1,0 +1,32 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ROOT } from '../paths.ts';
+
+/** What the package recommends, and the programs that the tests of an installed package call. */
+const PACKAGES =
+  'systemd,systemd-sysv,iproute2,iputils-arping,resource-agents,python3,procps,util-linux,passwd,rpm,' +
+  'prometheus-hacluster-exporter';
+
+/** Returns the directory in which `buildDebianRoot` keeps the root file system of a release. */
+export function debianRoot(release: string): string {
+  return join(ROOT, '.holdfast', `debian-${release}`);
+}
+
+/** Builds a minimal root file system of a release from this host's Debian mirror, unless it exists. */
+export function buildDebianRoot(release: string): void {
+  const root = debianRoot(release);
+  if (existsSync(root)) return;
+  if (spawnSync('mmdebstrap', ['--version']).error)
+    throw new Error('mmdebstrap is missing; install it with "apt install mmdebstrap"');
+  const sources = execFileSync('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Origin: Debian']);
+  const [mirror] = /^.*\/debian\/?$/m.exec(sources.toString()) ?? [];
+  if (!mirror) throw new Error('APT knows no Debian mirror; configure one and run "apt update"');
+  const partial = `${root}.partial`;
+  rmSync(partial, { recursive: true, force: true });
+  mkdirSync(dirname(root), { recursive: true });
+  // In its own mount namespace, an interrupted build leaves nothing mounted in the directory.
+  const build = ['mmdebstrap', '--variant=minbase', `--include=${PACKAGES}`, release, partial, mirror];
+  execFileSync('unshare', ['--mount', ...build], { stdio: 'pipe', maxBuffer: 2 ** 26 });
+  renameSync(partial, root);
+}
