@@ -28,7 +28,7 @@ export function checkEntity(entity: Entity, report: Report): void {
       checkConstraint(entity.value, report);
       return;
     case 'options':
-      // Drills and marks are not known options, so the warnings of their sets are suppressed. Errors are still reported,
+      // Drills and marks are not known options, so their warnings are suppressed. Errors are still reported,
       // so that this node reaches the same result as nodes of older versions, which know neither.
       checkBlock(
         entity.value,

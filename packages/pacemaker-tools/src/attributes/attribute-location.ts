@@ -21,6 +21,8 @@ export const OPTION_SECTIONS = {
   op_defaults: { list: 'operationDefaults', set: 'op_defaults-options' },
 } as const;
 
+const MARK_RETRIES = 100;
+
 /** Name of a CIB section that holds options or defaults. */
 export type OptionSection = keyof typeof OPTION_SECTIONS;
 
@@ -83,9 +85,11 @@ export async function markAsRecord(
   name: string,
 ): Promise<void> {
   const place = recordPlace(call, location, name);
-  if (!place || isOwnRecord(name) || cluster.fileHeader?.()) return;
-  // Each round of concurrent marks has a winner, so the retries end.
-  const shouldRetry = (error: unknown) => error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT';
+  if (!place || isOwnRecord(name) || cluster.fileHeader?.() || cluster.isFiltered?.()) return;
+  // The agents of all nodes may write their first values at once, and each round has only one winner.
+  let retries = MARK_RETRIES;
+  const shouldRetry = (error: unknown) =>
+    error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT' && retries-- > 0;
   await commit(cluster, (before) => withMarks(before, [place]), { shouldRetry }).catch((error: unknown) => {
     // Agents and hooks run as root. A user whom ACLs allow to write only the value is an operator.
     if (!(error instanceof CommandFailure && error.code === EXIT.notAllowed)) throw error;

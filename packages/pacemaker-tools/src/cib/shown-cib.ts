@@ -32,6 +32,9 @@ export function shownInformation(cluster: Cluster, information: ClusterInformati
   if (cluster.fileHeader?.()) return { ...information, configuration };
   const ids = new Map(configuration.nodes.map(({ name, id }) => [name, id]));
   const nodes = information.status.nodes.map((node) => ({ ...node, id: ids.get(node.name) ?? node.id }));
+  // A witness has no state, and a node without state would appear to be unclean.
+  const known = new Set([...nodes, ...cluster.configuration().configuration.nodes].map(({ name }) => name));
+  const entries = configuration.nodes.filter(({ name }) => known.has(name));
   const leader = information.header['dc-uuid'];
   const leaderName = information.status.nodes.find(({ id }) => id === leader)?.name ?? leader;
   const header = {
@@ -42,7 +45,12 @@ export function shownInformation(cluster: Cluster, information: ClusterInformati
     num_updates: '0',
     admin_epoch: '0',
   };
-  return { ...information, header, configuration, status: { ...information.status, nodes } };
+  return {
+    ...information,
+    header,
+    configuration: { ...configuration, nodes: entries },
+    status: { ...information.status, nodes },
+  };
 }
 
 /** Reverses `shownConfiguration` for an edited CIB, so that only the edit changes the stored configuration. */
