@@ -13,12 +13,21 @@ const LIBRARIES = '/usr/aarch64-linux-gnu';
 /** From Linux 6.7 a user namespace has its own binfmt_misc, so the host's is not changed. */
 const NAMESPACES = ['--map-root-user', '--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
-const SCRIPT = `set -e
-mount -t binfmt_misc none /proc/sys/fs/binfmt_misc
+/**
+ * Sets up the emulator and runs its argument. Agents do not inherit QEMU_LD_PREFIX, so the libraries are linked where
+ * the emulator looks by default. A daemon that runs as root calls setgroups, which the namespace forbids.
+ */
+const SETUP = `mount -t binfmt_misc none /proc/sys/fs/binfmt_misc
 cat ${FORMAT} > /proc/sys/fs/binfmt_misc/register
 mount -t tmpfs tmpfs /run
+mkdir /run/upper /run/work
+mount -t overlay overlay -o lowerdir=/etc,upperdir=/run/upper,workdir=/run/work /etc
+mkdir -p /etc/qemu-binfmt
+ln -sfn ${LIBRARIES} /etc/qemu-binfmt/aarch64
 ip link set lo up
-usr/lib/holdfast/node_modules/node/bin/node -p process.arch
+unshare --map-user=1000 --map-group=1000 sh -ec "$0"`;
+
+const SCRIPT = `usr/lib/holdfast/node_modules/node/bin/node -p process.arch
 holdfastd --config holdfast.json &
 daemon=$!
 until [ -S "$HOLDFAST_SOCKET" ]; do kill -0 $daemon; sleep 1; done
@@ -54,11 +63,7 @@ test('the arm64 package runs a node and a service under emulation', () => {
     HOME: directory,
     HOLDFAST_SOCKET: socket,
   };
-  // Agents do not inherit QEMU_LD_PREFIX, so the libraries are mounted where the emulator looks by default.
-  const libraries = `mount -t tmpfs tmpfs /mnt; mkdir /mnt/upper /mnt/work
-mount -t overlay overlay -o lowerdir=/etc,upperdir=/mnt/upper,workdir=/mnt/work /etc
-mkdir -p /etc/qemu-binfmt; ln -sfn ${LIBRARIES} /etc/qemu-binfmt/aarch64`;
-  const result = spawnSync('unshare', [...NAMESPACES, 'sh', '-ec', `${libraries}\n${SCRIPT}`], {
+  const result = spawnSync('unshare', [...NAMESPACES, 'sh', '-ec', SETUP, SCRIPT], {
     cwd: directory,
     env,
     encoding: 'utf8',
