@@ -44,7 +44,6 @@ export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export {
   isMark,
   NODE_SWITCHES,
-  type RecordMarks,
   type RecordPlace,
   recordMarks,
   withMarks,

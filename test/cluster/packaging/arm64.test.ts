@@ -31,7 +31,9 @@ const SCRIPT = `usr/lib/holdfast/node_modules/node/bin/node -p process.arch
 holdfastd --config holdfast.json &
 daemon=$!
 until [ -S "$HOLDFAST_SOCKET" ]; do kill -0 $daemon; sleep 1; done
-holdfast cluster init --name one
+# Under emulation the first start can take longer than this command waits.
+holdfast cluster init --name one || [ $? = 124 ]
+holdfast status --wait n1=online --within 120
 holdfast configure primitive sleeper ocf:holdfast:service params 'command=exec sleep 1000' \\
   op start timeout=120s op stop timeout=120s op monitor interval=60s timeout=120s
 holdfast status --wait sleeper=running --within 300
@@ -55,7 +57,8 @@ test('the arm64 package runs a node and a service under emulation', () => {
     stateDir: join(directory, 'state'),
     socket,
     agentDirs: [join(directory, 'usr/lib/holdfast/agents')],
-    logFile: join(directory, 'log'),
+    heartbeatIntervalMs: 1000,
+    detectionTimeoutMs: 10_000,
   };
   writeFileSync(join(directory, 'holdfast.json'), JSON.stringify(settings));
   const env = {

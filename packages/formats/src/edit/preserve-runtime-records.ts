@@ -1,4 +1,4 @@
-import { diffConfigurations, keptRecordNotes, withRecordsOf } from '@holdfast/model';
+import { diffConfigurations, keptRecordNotes, runtimeRecords, withRecordsOf } from '@holdfast/model';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 
 /**
@@ -12,5 +12,8 @@ export function preserveRuntimeRecords(draft: ConfigurationDraft, edit: () => vo
   const merged = withRecordsOf(present, wanted);
   if (diffConfigurations(wanted, merged).operations.length === 0) return;
   draft.resetTo(merged);
+  const kept = runtimeRecords(merged);
+  for (const [name, value] of runtimeRecords(wanted))
+    if (kept.get(name) !== value) draft.note(`${name} is a runtime record and is not loaded`);
   for (const note of keptRecordNotes(wanted, merged)) draft.note(note);
 }

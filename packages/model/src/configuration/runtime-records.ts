@@ -43,7 +43,7 @@ export function isRuntimeRecord(name: string | undefined): boolean {
 }
 
 /** True if DRBD's fence handler has placed this constraint. */
-export function isDrbdFence(constraint: Constraint): constraint is LocationConstraint {
+function isDrbdFence(constraint: Constraint): constraint is LocationConstraint {
   return constraint.kind === 'location' && constraint.id.startsWith(DRBD_FENCE_PREFIX);
 }
 
@@ -207,14 +207,13 @@ export function changedPlaces(before: Configuration, after: Configuration): Reco
   );
 }
 
-/** Explains each runtime record that `wanted` states and that has another value, or none, in `result`. */
+/** Explains each marked record that `wanted` states and that has another value, or none, in `result`. */
 export function keptRecordNotes(wanted: Configuration, result: Configuration): string[] {
   const marks = recordMarks(result);
   const kept = placedValues(result);
   return [...placedValues(wanted)].flatMap(([key, { place, value }]) => {
     if (kept.get(key)?.value === value) return [];
-    if (isRuntimeRecord(place.name)) return `${key} is a runtime record and is not loaded`;
-    if (!isMarked(marks, place)) return [];
+    if (isRuntimeRecord(place.name) || !isMarked(marks, place)) return [];
     return (
       `${key} is a runtime record and is not loaded, because crm_attribute or an agent wrote it; ` +
       `to manage it from files, add "property ${MARKS_SET}: ${markName(place)}=false" to them`
@@ -222,9 +221,9 @@ export function keptRecordNotes(wanted: Configuration, result: Configuration): s
   });
 }
 
-/** Returns the values of the options and node attributes that are records, keyed by `NAME` or `NAME of NODE`. */
+/** Returns the values that are records by their name alone, keyed by `NAME` or `NAME of NODE`. */
 export function runtimeRecords(configuration: Configuration): Map<string, string | undefined> {
-  const plain = placedValues(withoutRecordValues(configuration, recordMarks(configuration)));
+  const plain = placedValues(withoutRecordValues(configuration, new Map()));
   return new Map(
     [...placedValues(configuration)].flatMap(([key, { value }]) => (plain.has(key) ? [] : [[key, value]])),
   );
