@@ -41,6 +41,13 @@ export * from './configuration/constraint.ts';
 export * from './configuration/maintenance-timers.ts';
 export { REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
+export {
+  isMark,
+  NODE_SWITCHES,
+  type RecordPlace,
+  recordMarks,
+  withMarks,
+} from './configuration/record-marks.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resolution.ts';
 export { metaValues, ResolvedResources, resourceValues } from './configuration/resolved-resources.ts';

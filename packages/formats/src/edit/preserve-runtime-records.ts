@@ -1,4 +1,4 @@
-import { diffConfigurations, runtimeRecords, withRecordsOf } from '@holdfast/model';
+import { diffConfigurations, keptRecordNotes, runtimeRecords, withRecordsOf } from '@holdfast/model';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 
 /**
@@ -15,4 +15,5 @@ export function preserveRuntimeRecords(draft: ConfigurationDraft, edit: () => vo
   const kept = runtimeRecords(merged);
   for (const [name, value] of runtimeRecords(wanted))
     if (kept.get(name) !== value) draft.note(`${name} is a runtime record and is not loaded`);
+  for (const note of keptRecordNotes(wanted, merged)) draft.note(note);
 }
