@@ -23,6 +23,7 @@ export {
   POWER_ON_LEVEL,
   type ProofRecord,
 } from './replicated/member-record.ts';
+export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export {
   objectStoreErrorOf,

@@ -14,8 +14,9 @@ export const FENCING = 'primitive power stonith:fence_test params ipport=1';
 export class CrmCluster extends InMemoryWorld {
   readonly draft = new ConfigurationDraft();
 
-  constructor(text: string, nodes: readonly string[] = NODES) {
+  constructor(text: string, nodes: readonly string[] = NODES, featureLevel?: number) {
     super();
+    if (featureLevel !== undefined) for (const name of nodes) this.featureLevels.set(name, featureLevel);
     this.policy = (input) => policyAnswer(computeTransition(input));
     bootCluster(this, nodes);
     this.load(`${nodes.map((name) => `node ${name}`).join('\n')}\n${text}`);

@@ -91,6 +91,7 @@ export class RandomLog {
       reset: () => member,
       lost: () => ({ ...member, unsafe: flag && id === 'a', atMs }),
       leaving: () => ({ ...member, demote: flag }),
+      shutdownLocks: () => ({ node, resources: [id], ...(flag && { sinceSeconds: 1 }) }),
       addresses: () => ({ node, addresses: [id], ...author }),
       vote: () => ({ node, voter: flag, ...author }),
       removeMember: () => ({ node, ...author }),

@@ -36,7 +36,8 @@ class ExecutorHarness {
     const facts = {
       name: 'n1',
       incarnation: 4,
-      startFailureIsFatal: true,
+      appliesPrivateChanges: true,
+    startFailureIsFatal: true,
       monitorRetries: () => this.retries,
       checksMigration: () => false,
       isConfigured: () => true,

@@ -30,6 +30,7 @@ import {
   withoutProbesOfRenamed,
   withRemoved,
 } from './engine-input/removed-resources.ts';
+import { withShutdownLocks } from './engine-input/shutdown-locks.ts';
 import type { StalledMembers } from './engine-input/stalled-members.ts';
 import { banWhileProbed, withoutProbeWaits } from './engine-input/unprobed-members.ts';
 import { withConstraints } from './engine-input/with-constraints.ts';
@@ -101,7 +102,7 @@ const HISTORY_STEPS: readonly Step<readonly ResourceHistory[], NodeSources>[] = 
 
 const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] = [
   // First, so that the other steps also apply to deleted resources that still run.
-  (configuration, { removed }) => withRemoved(configuration, removed),
+  (configuration, { removed, facts }) => withRemoved(configuration, removed, facts.value('stop-removed-resources')),
   (configuration, { removed, state, reports }) =>
     withoutProbesOfRenamed(configuration, removed, state, reports),
   (configuration, { fencing, unfences }) =>
@@ -123,6 +124,7 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   },
   // After the configuration steps, because a deleted resource may be unsupported too.
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
+  withShutdownLocks,
   (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
   // The bans come last, so that they name exactly the resources and nodes that the policy engine sees.
   (input, { beingProbed = [] }) => withConstraints(input, beingProbed.map(banWhileProbed)),

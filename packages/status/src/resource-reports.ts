@@ -4,6 +4,7 @@ import {
   openMigrations,
   possiblyActiveOn,
   type ReplicatedState,
+  shutdownLocks,
   whyUnusable,
 } from '@holdfast/cluster-state';
 import { bundleOfPart, type GraphAction, holdingSubject } from '@holdfast/model';
@@ -37,6 +38,10 @@ export interface ResourceFacts {
   readonly refused: ReadonlyMap<string, string>;
   /** Resources that an absent node may run under another name. @default none */
   readonly renamed?: ReadonlySet<string>;
+  /** Whether `stop-removed-resources` is false. @default false */
+  readonly keepsRemoved?: boolean;
+  /** Per resource, the node that is down and to which `shutdown-lock` reserves it. @default none */
+  readonly locked?: ReadonlyMap<string, string>;
   /** Instances whose live migration has started and is not complete. @default none */
   readonly migrating?: ReadonlySet<string>;
   /** Resources that never ran and cannot run, with the agent's reason. */
@@ -56,7 +61,7 @@ export interface ResourceFacts {
 }
 
 /** Returns the leader's report on each resource. */
-export function resourceReports({ replica }: StatusView, leadership: LeaderView): ResourceReport[] {
+export function resourceReports({ replica, wallMs }: StatusView, leadership: LeaderView): ResourceReport[] {
   const { kept, retries } = leadership.planner;
   const { resources } = replica.state.configuration.configuration;
   const renamed = blockedByFormerNames(replica.state, replica.facts, ['left', 'lost']);
@@ -71,6 +76,12 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
     unreported: unreportedInstances(replica, leadership),
     refused: new Map([...leadership.current.refused, ...renamed]),
     renamed: new Set(renamed.keys()),
+    keepsRemoved: !replica.facts.value('stop-removed-resources'),
+    locked: new Map(
+      shutdownLocks(replica.state, replica.facts, wallMs)
+        .filter(({ member }) => member.status === 'left')
+        .map(({ resource, member }) => [resource, member.name]),
+    ),
     migrating: migratingInstances(replica.state, leadership.reports),
     unusable: unusableResources(replica.state, leadership.reports),
     waits: startsThatWait(leadership.current.waits()),
@@ -105,7 +116,8 @@ function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<strin
   const found = new Map<string, string>();
   for (const [action, awaited] of waits) {
     if (action.operation !== 'start' || action.resource === undefined) continue;
-    found.set(holdingSubject(action.resource.id).resource, `waits for ${describeAction(awaited)}`);
+    const what = awaited === action ? `its start-delay on ${executingNode(action)}` : describeAction(awaited);
+    found.set(holdingSubject(action.resource.id).resource, `waits for ${what}`);
   }
   return found;
 }
@@ -179,7 +191,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
     if (!isActive) continue;
     const report = reportOf(id, [], instances);
     if (facts.bundles.some((each) => id.startsWith(`${each}-`))) reports.push(report);
-    else reports.push({ ...report, removed: true, reason: whyStillThere(report) });
+    else reports.push({ ...report, removed: true, reason: whyStillThere(report, facts) });
   }
   return reports;
 }
@@ -211,8 +223,9 @@ function missingOf(
     .map(({ id }) => ({ resource: id, ...plannedReason(id, facts) }));
 }
 
-function whyStillThere({ managed }: ResourceReport): string {
+function whyStillThere({ managed }: ResourceReport, { keepsRemoved }: ResourceFacts): string {
   if (managed) return 'it was deleted and is being stopped';
+  if (keepsRemoved) return 'it was deleted, and keeps running unmanaged because stop-removed-resources is false';
   return 'it was deleted, and will be stopped once it is managed again';
 }
 
@@ -231,7 +244,7 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
       ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
       : undefined;
   const why = (): Reason => {
-    const reason = absent ?? refused.get(id) ?? unusable;
+    const reason = absent ?? refused.get(id) ?? unusable ?? lockReason(report, facts);
     if (reason !== undefined) return { reason };
     const waits = facts.waits.get(id);
     if (waits !== undefined) return { reason: waits, reasonParts: { waiting: true } };
@@ -246,6 +259,13 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     ...(mayRunOn.length > 0 ? { mayRunOn } : {}),
     ...(role === 'Stopped' || blocked || isAway ? why() : { reason: facts.postponed.get(id) ?? null }),
   };
+}
+
+function lockReason({ id, disabled }: ResourceReport, { locked }: ResourceFacts): string | undefined {
+  const node = locked?.get(id);
+  if (node === undefined || disabled) return undefined;
+  const remedy = `start ${node}, or run: holdfast resource refresh ${id} ${node}`;
+  return `shutdown-lock reserves it for ${node}, which was shut down; ${remedy}`;
 }
 
 type Reason = Pick<LostService, 'reason' | 'reasonParts'>;

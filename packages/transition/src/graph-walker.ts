@@ -1,5 +1,6 @@
 import { type ActionGraph, type GraphAction, INFINITY_SCORE, type Synapse } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
+import type { ActionDelays } from './action-delays.ts';
 import { isProbe, RankedQueue } from './ranked-queue.ts';
 import { executingNode, type InFlightCounts, Throttle, type ThrottleLimits } from './throttle.ts';
 import { TransitionLifecycle, type TransitionPhase } from './transition-lifecycle.ts';
@@ -15,6 +16,10 @@ interface Entry {
   deadlineMs: number;
   /** Whether this action or one of its predecessors has failed. */
   afterFailure: boolean;
+  /** Whether one of its predecessors has changed the state of a resource. */
+  afterChange: boolean;
+  /** When its `start-delay` ends. Undefined until its inputs are complete. */
+  dueMs: number | undefined;
   /** Priority among the actions throttled by a node's action limit; lower ranks start first. */
   rank: number;
 }
@@ -25,6 +30,8 @@ export interface GraphWalkerOptions {
   readonly limits: ThrottleLimits;
   /** Counters shared by concurrent transitions, so that the limits apply to their sum. @default not shared */
   readonly counts?: InFlightCounts;
+  /** The waits for `start-delay`, shared by successive transitions. @default no action waits */
+  readonly delays?: ActionDelays;
   /** Allowance for the network round trip, added to each action's timeout (`cluster-delay`). Milliseconds. */
   readonly clusterDelayMs: number;
   /** Timeout for actions that do not specify one. Milliseconds. */
@@ -32,6 +39,7 @@ export interface GraphWalkerOptions {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
+const OBSERVING: ReadonlySet<string> = new Set(['monitor', 'notify', 'cancel']);
 
 /**
  * Executes a transition graph: returns the actions that can start, accepts their results, and detects when the
@@ -54,6 +62,8 @@ export class GraphWalker {
    * a thousand probes per node after every result would take all of the leader's CPU time.
    */
   readonly #parked = new Map<string, RankedQueue<Entry>>();
+  /** Ready actions that wait for their `start-delay`. They count against no limit. */
+  #delayed: Entry[] = [];
   readonly #inFlight = new Set<Entry>();
   #abortPriority = Number.NEGATIVE_INFINITY;
   /** Selects the actions that may still start after the transition was aborted. */
@@ -76,6 +86,8 @@ export class GraphWalker {
         state: 'waiting',
         deadlineMs: NEVER,
         afterFailure: false,
+        afterChange: false,
+        dueMs: undefined,
         rank: 0,
       });
     }
@@ -125,10 +137,18 @@ export class GraphWalker {
     return [...this.#inFlight].map((entry) => entry.synapse.action);
   }
 
-  /** Maps each waiting action to an in-flight action that blocks it, directly or transitively. */
+  /** Returns the actions that only wait for their `start-delay`. */
+  delayedActions(): GraphAction[] {
+    return this.#delayed.map((entry) => entry.synapse.action);
+  }
+
+  /**
+   * Maps each waiting action to an in-flight or delayed action that blocks it, directly or transitively. A delayed
+   * action is mapped to itself.
+   */
   blockedActions(): Map<GraphAction, GraphAction> {
-    const found = new Map<GraphAction, GraphAction>();
-    for (const { synapse } of this.#inFlight) {
+    const found = new Map(this.delayedActions().map((action) => [action, action]));
+    for (const { synapse } of [...this.#inFlight, ...this.#delayed]) {
       const open = [...(this.#successors.get(synapse.action.id) ?? [])];
       for (let entry = open.pop(); entry !== undefined; entry = open.pop()) {
         const { action } = entry.synapse;
@@ -143,6 +163,7 @@ export class GraphWalker {
   /** Returns the actions that can start now and marks them in flight. Each needs a call to `complete`. */
   next(nowMs: number): GraphAction[] {
     const started: GraphAction[] = [];
+    if (this.#delayed.length > 0) this.#ready = [...this.#delayed.splice(0), ...this.#ready];
     this.#startParked(nowMs, started);
     let progress = true;
     while (progress && !this.ended) {
@@ -150,6 +171,7 @@ export class GraphWalker {
       const candidates = this.#ready;
       this.#ready = [];
       for (const entry of candidates) {
+        if (this.#delay(entry, nowMs)) continue;
         if (!this.#mayStart(entry)) {
           this.#defer(entry);
         } else if (entry.synapse.action.kind === 'pseudo') {
@@ -170,6 +192,7 @@ export class GraphWalker {
     const entry = this.#entries.get(id);
     if (entry?.state !== 'inFlight') return false;
     this.#leaveFlight(entry);
+    this.#options.delays?.finished(entry.synapse.action);
     if (success) {
       this.#finish(entry);
     } else {
@@ -224,6 +247,7 @@ export class GraphWalker {
   nextDeadlineMs(): number {
     let deadlineMs = NEVER;
     for (const entry of this.#inFlight) deadlineMs = Math.min(deadlineMs, entry.deadlineMs);
+    for (const { dueMs = NEVER } of this.#delayed) deadlineMs = Math.min(deadlineMs, dueMs);
     return deadlineMs;
   }
 
@@ -251,6 +275,7 @@ export class GraphWalker {
     const ready = this.#ready;
     this.#ready = [];
     for (const entry of ready) {
+      if (this.#delay(entry, nowMs)) continue;
       const { action } = entry.synapse;
       // A node's action limit applies only to resource actions; fencing never waits and pseudo actions run on no node.
       const line = action.kind === 'resource' ? this.#parked.get(executingNode(action)) : undefined;
@@ -267,6 +292,16 @@ export class GraphWalker {
       }
       if (queue.length === 0) this.#parked.delete(node);
     }
+  }
+
+  /** Holds a ready action back, and returns true, until its `start-delay` has passed. */
+  #delay(entry: Entry, nowMs: number): boolean {
+    const { synapse, afterChange } = entry;
+    if (this.phase === 'draining' && !this.#survivesAbort(synapse)) return false;
+    entry.dueMs ??= this.#options.delays?.dueMs(synapse.action, nowMs, afterChange) ?? nowMs;
+    if (entry.dueMs <= nowMs) return false;
+    this.#delayed.push(entry);
+    return true;
   }
 
   /** Queues an action that cannot start yet, or drops it if the abort means that it never will. */
@@ -287,6 +322,7 @@ export class GraphWalker {
   #unpark(): void {
     this.#ready = [...[...this.#parked.values()].flatMap((line) => line.all()), ...this.#ready];
     this.#parked.clear();
+    this.#delayed = this.#delayed.filter(({ synapse }) => this.#survivesAbort(synapse));
   }
 
   #mayStart(entry: Entry): boolean {
@@ -346,17 +382,19 @@ export class GraphWalker {
     this.#release(entry);
   }
 
-  #release({ synapse, afterFailure }: Entry): void {
+  #release({ synapse, afterFailure, afterChange }: Entry): void {
+    const isChange = synapse.action.kind !== 'pseudo' && !OBSERVING.has(synapse.action.operation);
     for (const successor of this.#successors.get(synapse.action.id) ?? []) {
       if (afterFailure && !isPostNotification(successor.synapse)) continue;
       successor.afterFailure ||= afterFailure;
+      successor.afterChange ||= afterChange || isChange;
       successor.missing--;
       if (successor.missing === 0 && successor.state === 'waiting') this.#ready.push(successor);
     }
   }
 
   #updatePhase(): void {
-    if (this.#inFlight.size > 0 || this.ended) return;
+    if (this.#inFlight.size > 0 || this.#delayed.length > 0 || this.ended) return;
     if (this.#finished === this.#entries.size) {
       this.#lifecycle.send('finished');
     } else if (this.#parked.size === 0 && !this.#ready.some((entry) => this.#isDue(entry))) {

@@ -229,6 +229,13 @@ export type ReplicatedCommand =
   | { readonly kind: 'dlmDrop'; readonly node: string; readonly incarnation: number }
   /** Takes, advances or frees the lock of `node drain`. Void unless the drain's phase allows it. From level 7. */
   | ({ readonly kind: 'drain'; readonly by?: Author } & DrainChange)
+  /** Reserves resources for a node that shuts down or, without `sinceSeconds`, ends their locks. From level 8. */
+  | {
+      readonly kind: 'shutdownLocks';
+      readonly node: string;
+      readonly resources: readonly string[];
+      readonly sinceSeconds?: number;
+    }
   /** Records that a node has stopped its resources and left. */
   | {
       readonly kind: 'left';

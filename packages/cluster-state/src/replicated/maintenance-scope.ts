@@ -19,6 +19,8 @@ interface Reading {
   /** Resource id -> whether it is managed. */
   readonly managed: ReadonlyMap<string, boolean>;
   readonly anyManaged: boolean;
+  /** Whether deleted resources are managed, which means stopped. */
+  readonly stopsRemoved: boolean;
   /** The interval, in epoch milliseconds, in which no date rule changes this result. */
   readonly fromMs: number;
   readonly untilMs: number;
@@ -57,7 +59,8 @@ export class MaintenanceScope {
   /** True if no action may be run on this instance on this node. */
   coversInstance(instance: string, node: string): boolean {
     if (this.coversNode(node)) return true;
-    return this.#read('whole').managed.get(holdingSubject(instance).resource) === false;
+    const { managed, stopsRemoved } = this.#read('whole');
+    return !(managed.get(holdingSubject(instance).resource) ?? stopsRemoved);
   }
 
   /** When a date rule may next change a result that was returned, in epoch milliseconds. */
@@ -111,6 +114,7 @@ export class MaintenanceScope {
       nodesInMaintenance: new Set(unpacked.nodes.filter((node) => node.maintenance).map(({ name }) => name)),
       managed,
       anyManaged: [...managed.values()].includes(true),
+      stopsRemoved: unpacked.options.stopRemovedResources,
       fromMs: nowSeconds * 1000,
       untilMs: unpacked.recheckBySeconds > 0 ? unpacked.recheckBySeconds * 1000 : NEVER,
     };

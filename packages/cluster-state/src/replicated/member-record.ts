@@ -40,6 +40,8 @@ export interface MemberRecord {
   readonly sinceMs?: number;
   /** Whether the node is shutting down, so that its resources move away. */
   readonly leaving: boolean;
+  /** The resources that `shutdown-lock` reserves for the node, with the epoch second of its shutdown. From level 8. */
+  readonly locks?: readonly { readonly resource: string; readonly sinceSeconds: number }[];
   /** Whether the node gives up its vote when it leaves (rule 13); false when the whole cluster stops. */
   readonly demote: boolean;
 }

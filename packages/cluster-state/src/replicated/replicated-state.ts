@@ -31,6 +31,7 @@ import { RemovedMembers } from './removed-members.ts';
 import { ReplacedIdentities } from './replaced-identities.ts';
 import { ReplicatedAttributes } from './replicated-attributes.ts';
 import { RetiredResources } from './retired-resources.ts';
+import { setLocks } from './shutdown-locks.ts';
 import { applyTicketChange, SiteTickets } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StagedChanges } from './staged-changes.ts';
@@ -220,6 +221,9 @@ export class ReplicatedState {
         return applyProof(this, index, command);
       case 'poweredOn':
         return applyPoweredOn(this, command);
+      case 'shutdownLocks':
+        setLocks(this, command.node, command.resources, command.sinceSeconds);
+        return DONE;
       case 'audit':
         this.audits.add(auditOf(command));
         return DONE;
@@ -250,7 +254,9 @@ export class ReplicatedState {
 
   /** Updates a node's record, and drops its transient attributes if it is no longer admitted. */
   updateMember(member: MemberRecord, changes: Partial<MemberRecord>): void {
-    this.members.set(member.name, { ...member, ...changes });
+    // A node that fails has not shut down cleanly, so its resources must be recovered.
+    const hasFailed = changes.status === 'lost' || changes.status === 'fenced';
+    this.members.set(member.name, { ...member, ...changes, ...(hasFailed && member.locks && { locks: [] }) });
     if (changes.status !== undefined && changes.status !== 'admitted') this.attributes.forget(member.name);
     this.memberVersion++;
   }

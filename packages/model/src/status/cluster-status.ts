@@ -17,7 +17,11 @@ export interface ResourceHistory {
   readonly operations: readonly OperationRecord[];
   readonly extra?: Readonly<Record<string, string>>;
   /** Set if an instance was started or found on the node and is not confirmed stopped. Not part of the CIB. */
-  readonly copy?: { readonly options?: InstanceOperationOptions };
+  readonly copy?: {
+    readonly options?: InstanceOperationOptions;
+    /** Set if a changed private parameter counts like any other. Pacemaker's simulations of files ignore one. */
+    readonly privateCounts?: true;
+  };
   /** Digest of the parameters of the last attempt. Set if an operation failed and no instance is known. */
   readonly triedWith?: string;
   /** Set if the node was never granted the resource and no instance was ever found there. Not part of the CIB. */

@@ -9,6 +9,7 @@ import type {
 } from '@holdfast/protocol';
 import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
 import type { Leadership } from '../leader/leadership.ts';
+import { unlockCommands } from '../leader/members/shutdown-locks.ts';
 import {
   clearFailures,
   historyIdsOf,
@@ -267,7 +268,14 @@ export class LeaderApi {
       request,
     );
     leadership.schedule.invalidateAndRetry('failures were cleaned up', 'request');
-    respond({ ok: true, value: null });
+    const isSelected = (id: string) => targets.some((each) => each === null || each === id);
+    const unlock = request.refresh && node !== undefined ? unlockCommands(this.#context, node, isSelected) : [];
+    if (unlock.length === 0) respond({ ok: true, value: null });
+    else
+      replica.propose(unlock, (outcomes) => {
+        leadership.schedule.invalidateAndRetry('a shutdown lock was cleared', 'request');
+        respond(commitResponse(outcomes, () => null));
+      });
   }
 
   #changeTicket(leadership: Leadership, request: SiteTicketChange, respond: Respond): void {

@@ -17,6 +17,7 @@ import type { PersistedNodeState } from './persisted-node-state.ts';
 import { QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
 import type { RunIds } from './run-ids.ts';
+import { PRIVATE_CHANGES_LEVEL } from './started-instance.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 import { WatchdogController } from './watchdog-controller.ts';
 
@@ -48,6 +49,8 @@ export class LocalMember implements MemberFacts {
   #claimIndex = 0;
   /** The configuration index and probe state at the last scan for orphaned instances. */
   #orphanScanKey = '';
+  /** The configuration index with which the parameters of the instances were last compared. */
+  #confirmedIndex = -1;
   #helloAtMs = 0;
   /** Time at which the request to leave is sent again. */
   #leaveAtMs = 0;
@@ -113,6 +116,10 @@ export class LocalMember implements MemberFacts {
 
   get startFailureIsFatal(): boolean {
     return this.#context.replica.facts.value('start-failure-is-fatal');
+  }
+
+  get appliesPrivateChanges(): boolean {
+    return this.#context.replica.state.featureLevel >= PRIVATE_CHANGES_LEVEL;
   }
 
   notGranted(action: GraphAction): string | null {
@@ -236,6 +243,7 @@ export class LocalMember implements MemberFacts {
     this.#followClaims();
     this.#quorumLoss.advance();
     this.#probeOrphans();
+    this.#confirmParameters();
     this.operations.advance(nowMs, wallMs);
     // Run this again, because an operation that has just finished may have unblocked a stop for quorum loss.
     this.#quorumLoss.advance();
@@ -381,6 +389,18 @@ export class LocalMember implements MemberFacts {
     const isProbedByLeader = (id: string) =>
       primitives.has(holdingSubject(id).resource) && !notProbed.has(id);
     this.operations.probeOrphans(isProbedByLeader, wallMs);
+  }
+
+  /** Finds the instances from before an upgrade that have the configured parameters, so that later changes count. */
+  #confirmParameters(): void {
+    const { state, facts } = this.#context.replica;
+    if (this.#confirmedIndex === state.configIndex || !this.admitted || !this.appliesPrivateChanges) return;
+    this.#confirmedIndex = state.configIndex;
+    for (const slot of this.operations.slots.all()) {
+      if (slot.instance === undefined || slot.instance.privateCounts) continue;
+      const configured = facts.resolved.params(holdingSubject(slot.id).resource);
+      if (slot.confirmParameters(Object.fromEntries(configured))) this.operations.changes.changed(slot.id);
+    }
   }
 
   /** Forces a report after `unsafe-recovery` changes. The leader waits until every node reports having applied it. */

@@ -19,6 +19,7 @@ import {
 } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
 import * as check from './migration-check.ts';
+import { scheduleNextRun, standInResult } from './monitor-delay.ts';
 import { MonitorScheduler } from './monitor-scheduler.ts';
 import { operationEvent, operationEventMessage } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
@@ -26,7 +27,7 @@ import { probeOf } from './persisted-resource.ts';
 import { type Job, type ResourceSlot, STARTING } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { RunIds } from './run-ids.ts';
-import { timeoutFor } from './started-instance.ts';
+import { startedInstanceOf, timeoutFor } from './started-instance.ts';
 import { TransientAttributes } from './transient-attributes.ts';
 
 /** Operations that change a resource's state and therefore cancel its recurring operations. */
@@ -280,8 +281,9 @@ export class OperationExecutor {
       slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
       this.changes.changed(slot.id);
     }
-    if (resource.class === 'stonith') {
-      const instant = runDevice(slot, job, runId, this.#outbox);
+    const standIn = standInResult(slot, job, runId);
+    if (standIn || resource.class === 'stonith') {
+      const instant = standIn ?? runDevice(slot, job, runId, this.#outbox);
       if (instant) this.#instant.push(instant);
       return;
     }
@@ -341,7 +343,7 @@ export class OperationExecutor {
     if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
     // If the leader has sent this monitor again meanwhile, the lookup fails, so this job does not delay the new one.
     const recurring = slot.recurringOf(job);
-    if (job.intervalMs > 0 && recurring) recurring.nextAtMs = nowMs + job.intervalMs;
+    if (job.intervalMs > 0 && recurring) scheduleNextRun(recurring, nowMs);
     // A recurring operation that was cancelled or superseded says nothing about the state of the resource.
     if (job.intervalMs > 0 && (!recurring || result.opStatus === OP_STATUS.cancelled)) {
       if (!running.isRepeat) this.intake.reportJobResult(job, 'failed', result.rcCode, 'cancelled');
@@ -361,6 +363,8 @@ export class OperationExecutor {
     }
     const ended = slot.instance;
     slot.updateInstance(running, result);
+    if (job.token && job.intervalMs === 0 && this.#facts.appliesPrivateChanges)
+      slot.confirmParameters(startedInstanceOf(job.action).parameters);
     if (job.operation === 'stop' && ended && slot.instance === undefined)
       this.slots.forgetAliases(slot, ended, !this.#facts.isConfigured(slot.id));
     this.#noteActivity(slot, job, result);

@@ -15,6 +15,7 @@ import type { PersistedResource } from './persisted-resource.ts';
 import {
   attributesFor,
   CONFIGURING,
+  hasSameParameters,
   isNamedBy,
   type StartedInstance,
   startedInstanceOf,
@@ -43,6 +44,8 @@ export interface Job {
 export interface Recurring {
   readonly job: Job;
   nextAtMs: number;
+  /** When its `start-delay` ends. Undefined until the command has its result. */
+  firstAtMs?: number;
   /** Last reported result; undefined before the first. */
   reported: { readonly rcCode: number; readonly opStatus: number } | undefined;
   timeouts: number;
@@ -150,6 +153,14 @@ export class ResourceSlot {
     } else if (CONFIGURING.has(operation) && rcCode === OCF.ok) this.instance = startedInstanceOf(action);
   }
 
+  /** Records that the instance has these current parameters, if so. Returns true if that is news. */
+  confirmParameters(parameters: StartedInstance['parameters']): boolean {
+    const { instance } = this;
+    if (!instance || instance.privateCounts || !hasSameParameters(instance, { parameters })) return false;
+    this.instance = { ...instance, privateCounts: true };
+    return true;
+  }
+
   /** Returns the state to persist for a later incarnation, or undefined if there is none. */
   toPersisted(): PersistedResource | undefined {
     const remembered = this.history.toPersisted();
@@ -170,8 +181,8 @@ export class ResourceSlot {
       const { parameters } = startedInstanceOf(this.lastAction);
       return { ...history, triedWith: parameterDigest(new Map(Object.entries(parameters))) };
     }
-    const { options } = this.instance;
-    return { ...history, copy: options === undefined ? {} : { options } };
+    const { options, privateCounts } = this.instance;
+    return { ...history, copy: { ...(options && { options }), ...(privateCounts && { privateCounts }) } };
   }
 
   /**
@@ -201,10 +212,13 @@ export class ResourceSlot {
 
   /**
    * Makes the most frequent recurring operation due now, after a process of the resource has exited. This is rate
-   * limited, so that a service that exits right after its start is not restarted in a tight loop.
+   * limited, so that a service that exits right after its start is not restarted in a tight loop. An operation
+   * is never run during its `start-delay`, because the service may replace its processes while it warms up.
    */
   bringForward(nowMs: number): void {
-    const [first] = [...this.recurring.values()].sort((a, b) => a.job.intervalMs - b.job.intervalMs);
+    const [first] = [...this.recurring.values()]
+      .filter(({ firstAtMs = nowMs }) => firstAtMs <= nowMs)
+      .sort((a, b) => a.job.intervalMs - b.job.intervalMs);
     if (first === undefined) return;
     const windowMs = Math.min(first.job.intervalMs, MINUTE_MS);
     const allowedMs = (this.#broughtForward.at(-EARLY_MONITORS) ?? Number.NEGATIVE_INFINITY) + windowMs;

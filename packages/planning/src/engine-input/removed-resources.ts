@@ -26,6 +26,9 @@ import {
 /** A transition orders the stops of at most this many deleted resources. The others are stopped in any order. */
 const MAX_ORDERED = 500;
 
+const STOPPED = { 'target-role': 'Stopped', 'is-managed': 'true', maintenance: 'false' };
+const LEFT_RUNNING = { 'is-managed': 'false' };
+
 export interface ActiveRetired extends Retired {
   /** Set if the log names an owner that reports no history of the resource, so that this node must probe it. */
   readonly needsProbe?: true;
@@ -76,19 +79,23 @@ function reportsNoHistory(
  * Adds the deleted resources that still run back into the configuration, as stopped and with their old ordering. Their
  * dependents stop first and then restart under the current configuration, as if an operator had stopped the resource,
  * waited, and then deleted it. A renamed resource starts only after the old instance has stopped.
+ *
+ * @param stops the option `stop-removed-resources`; if false, the resources are added as unmanaged and unordered
  */
 export function withRemoved(
   configuration: Configuration,
   active: ReadonlyMap<string, ActiveRetired>,
+  stops = true,
 ): Configuration {
   if (active.size === 0) return configuration;
+  const values = stops ? STOPPED : LEFT_RUNNING;
   const present = new Set(configuration.resources.flatMap(idsOf));
   const added = new Map<string, Resource>();
   const orders: Constraint[] = [];
   for (const [id, { definition, top, needsProbe }] of active) {
-    if (idsOf(top).every((each) => !present.has(each) || added.has(top.id))) added.set(top.id, stopped(top));
+    if (idsOf(top).every((each) => !present.has(each) || added.has(top.id))) added.set(top.id, forced(top, values));
     else if (isPlain(top) && definition.kind === 'primitive') {
-      added.set(id, stopped(definition));
+      added.set(id, forced(definition, values));
       orders.push(...neighbours(definition, top, present));
     } else if (
       top.kind === 'clone' &&
@@ -98,7 +105,7 @@ export function withRemoved(
       // The clone still exists with other children, so the deleted child gets its own clone. The engine probes only
       // configured instances, and only those can be ordered to stop before their successors start.
       const former = { ...top, id: `${removalMarkerId(id)}-clone`, child: definition };
-      added.set(former.id, stopped(former));
+      added.set(former.id, forced(former, values));
     }
   }
   for (const id of [...added.values()].flatMap(idsOf)) present.add(id);
@@ -116,7 +123,7 @@ export function withRemoved(
     ...configuration,
     templates: withTemplates(configuration.templates, active),
     resources: [...configuration.resources, ...added.values()],
-    constraints: [...configuration.constraints, ...orders, ...renameOrders(configuration, active, present)],
+    constraints: stops ? [...configuration.constraints, ...orders, ...renameOrders(configuration, active, present)] : configuration.constraints,
   };
 }
 
@@ -248,22 +255,20 @@ function withTemplates(
   return added.length > 0 ? [...templates, ...added] : templates;
 }
 
-/** Returns the resource forced to be managed and stopped, overriding its own meta attributes. */
-function stopped<T extends Resource>(resource: T): T {
+/** Returns the resource with meta attributes that override its own. */
+function forced<T extends Resource>(resource: T, values: Readonly<Record<string, string>>): T {
   switch (resource.kind) {
     case 'primitive':
-      return { ...resource, meta: [toStop(resource.id), ...resource.meta] };
-    case 'group':
-      return { ...resource, members: resource.members.map(stopped) };
-    case 'clone':
-      return { ...resource, child: stopped(resource.child) };
     case 'bundle':
-      return { ...resource, meta: [toStop(resource.id), ...resource.meta] };
+      return { ...resource, meta: [removalMarker(resource.id, values), ...resource.meta] };
+    case 'group':
+      return { ...resource, members: resource.members.map((each) => forced(each, values)) };
+    case 'clone':
+      return { ...resource, child: forced(resource.child, values) };
   }
 }
 
-function toStop(resource: string): AttributeBlock {
-  const values = { 'target-role': 'Stopped', 'is-managed': 'true', maintenance: 'false' };
+function removalMarker(resource: string, values: Readonly<Record<string, string>>): AttributeBlock {
   const id = removalMarkerId(resource);
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));
   return { id, score: 'INFINITY', rules: [], pairs };

@@ -84,7 +84,7 @@ function foundActive(id: string, node: string, promoted: boolean): OperationReco
 
 /**
  * The configured resources that must not start because an absent node may run the same service under another name or in
- * another form, each with the reason.
+ * another form, each with the reason. With `stop-removed-resources=false`, a former name on any node counts.
  */
 export function blockedByFormerNames(
   state: OwnedState,
@@ -93,14 +93,17 @@ export function blockedByFormerNames(
 ): Map<string, string> {
   const blocked = new Map<string, string>();
   const away = [...state.members.values()].filter(({ status }) => absent.includes(status));
-  if (away.length === 0) return blocked;
+  const isKept = !facts.value('stop-removed-resources');
+  if (away.length === 0 && !isKept) return blocked;
+  const keepsRunning = (node: string) =>
+    away.some(({ name }) => name === node) || (isKept && state.members.get(node)?.status === 'admitted');
   const reason = (node: string, instance: string) =>
     `it may still be active on ${node} as ${instance.replace(promotedHolding(''), '')}`;
   // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
   // one.
   const byKey = new Map<string, Map<Retirement, Holding>>();
   for (const [{ keys, retirement }, held] of state.retired.held(state.holdings))
-    for (const holding of held.filter(({ node }) => away.some(({ name }) => name === node)))
+    for (const holding of held.filter(({ node }) => keepsRunning(node)))
       for (const key of keys) {
         const known = byKey.get(key) ?? new Map<Retirement, Holding>();
         if (!known.has(retirement) || holdingSubject(holding.instance).promotedRole)

@@ -106,7 +106,26 @@ function handleHistory(
   if (startIndex < stopIndex) return;
   const active = operations.slice(Math.max(0, startIndex));
   skipRunningRecurring(state, active);
-  for (const record of active) handleRecord(state, resource, node, record);
+  const privateCounts = history.copy?.privateCounts === true;
+  for (const record of active) handleRecord(state, resource, node, record, privateCounts);
+  if (history.copy && !privateCounts && active.some((each) => hasOldSecret(state, resource, node, each)))
+    state.warnings.push(
+      `${resource.id} on ${node.name} still uses the old value of a private parameter; ` +
+        `to apply the new one, run: holdfast resource restart ${resource.configured.id}`,
+    );
+}
+
+/** Returns whether an instance was started with parameters that differ from the current ones only in private ones. */
+function hasOldSecret(
+  state: ClusterState,
+  resource: ResourceInstance,
+  node: NodeInstance,
+  record: OperationRecord,
+): boolean {
+  if (record.intervalMs > 0 || record.opSecureDigest === undefined) return false;
+  const matches = (privateCounts: boolean) =>
+    compareDigests(state, resource, node, record, { privateCounts }) === 'match';
+  return matches(false) && !matches(true);
 }
 
 /**
@@ -133,6 +152,7 @@ function handleRecord(
   resource: ResourceInstance,
   node: NodeInstance,
   record: OperationRecord,
+  privateCounts: boolean,
 ): void {
   const { operation: task, intervalMs } = record;
   if (intervalMs > 0 && (resource.maintenance || node.maintenance)) {
@@ -144,7 +164,7 @@ function handleRecord(
     state.deferredChecks.push({ resource, node, record });
     return;
   }
-  checkDefinition(state, resource, node, record);
+  checkDefinition(state, resource, node, record, privateCounts);
 }
 
 /** Runs the digest comparisons that were deferred until resources had been assigned to nodes. */
@@ -164,8 +184,9 @@ function checkDefinition(
   resource: ResourceInstance,
   node: NodeInstance,
   record: OperationRecord,
+  privateCounts = false,
 ): void {
-  if (definitionChanged(state, resource, node, record)) {
+  if (definitionChanged(state, resource, node, record, privateCounts)) {
     if (failCount(state, resource, node, { effective: true }).count !== 0) {
       clearFailCount(state, resource, node, 'action definition changed');
     }
@@ -193,6 +214,7 @@ function definitionChanged(
   resource: ResourceInstance,
   node: NodeInstance,
   record: OperationRecord,
+  privateCounts: boolean,
 ): boolean {
   const { operation: task, intervalMs } = record;
   if (intervalMs > 0 && findOperation(resource, task, intervalMs, false) === undefined) {
@@ -200,7 +222,7 @@ function definitionChanged(
     return true;
   }
   const hasExpiredFailure = state.expiredRecurring.has(record);
-  const verdict = hasExpiredFailure ? 'changed' : compareDigests(state, resource, node, record);
+  const verdict = hasExpiredFailure ? 'changed' : compareDigests(state, resource, node, record, { privateCounts });
   switch (verdict) {
     case 'match':
       return false;

@@ -19,6 +19,7 @@ import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { RepeatedResets } from '../fencing/repeated-resets.ts';
 import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
 import { NodeLossPolicy } from './node-loss-policy.ts';
+import { lockCommands } from './shutdown-locks.ts';
 import { isPresent, VoterReconciler } from './voter-reconciler.ts';
 
 /** The leader components that `Admissions` uses. */
@@ -104,7 +105,8 @@ export class Admissions {
       return;
     }
     if (record.leaving || this.#busy.has(from)) return;
-    this.#commit(from, [{ kind: 'leaving', node: from, incarnation, demote }], () => {
+    const locks = record.status === 'admitted' ? lockCommands(this.#context, from) : [];
+    this.#commit(from, [{ kind: 'leaving', node: from, incarnation, demote }, ...locks], () => {
       this.#schedule.invalidateAndRetry(`${from} is leaving the cluster`, 'membership');
     });
   }

@@ -1,6 +1,6 @@
 import type { GraphAction } from '@holdfast/model';
 import type { CommandResult } from '@holdfast/protocol';
-import { type GraphWalker, InFlightCounts } from '@holdfast/transition';
+import { ActionDelays, type GraphWalker, InFlightCounts } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 
 /** A transition in progress, as seen by the components that handle its actions. */
@@ -22,6 +22,7 @@ export class ActiveTransitions {
   walks: readonly ActiveTransition[] = [];
   /** In-flight counts shared by all transitions, so that limits apply to their total. */
   readonly counts = new InFlightCounts();
+  readonly delays = new ActionDelays();
   /** Number of the most recently started transition. */
   number = 0;
   /** The highest number issued in this term, to a transition or a barrier. */
@@ -69,7 +70,12 @@ export class ActiveTransitions {
     return this.walks.flatMap(({ walker }) => walker.inFlightActions());
   }
 
-  /** Maps each waiting action to an action in flight that it waits for. */
+  /** Returns the actions in flight, and those that will be sent once their `start-delay` has passed. */
+  underWay(): readonly GraphAction[] {
+    return [...this.inFlight(), ...this.walks.flatMap(({ walker }) => walker.delayedActions())];
+  }
+
+  /** Maps each waiting action to an action under way that it waits for. */
   waits(): ReadonlyMap<GraphAction, GraphAction> {
     return new Map(this.walks.flatMap(({ walker }) => [...walker.blockedActions()]));
   }

@@ -15,6 +15,7 @@ import { plannedSteps } from '@holdfast/status';
 import { type NodeContext, readOnly } from '../../node-context.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
+import { ShutdownLocks } from '../members/shutdown-locks.ts';
 import { ProbeTracker } from '../ownership/probe-tracker.ts';
 import { clearFailures, sendReprobe } from './resource-cleanup.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
@@ -54,6 +55,7 @@ export class TransitionPlanner implements PlannerView {
   readonly #parts: PlannerParts;
   readonly #probes: ProbeTracker;
   readonly #awaited: AwaitedReports;
+  readonly #locks: ShutdownLocks;
   readonly #planning: Planning;
   readonly #guardedRetries: Required<TimedPart>;
   #walks: readonly TransitionWalk[] = [];
@@ -63,6 +65,8 @@ export class TransitionPlanner implements PlannerView {
   #isRemoving = false;
   /** Number of live migrations that the last transition left unmanaged until their sources are fenced. */
   #heldMigrations = 0;
+  /** Number of deleted resources that the last transition left running. */
+  #keptRemoved = 0;
 
   constructor(context: NodeContext, parts: PlannerParts) {
     this.#context = context;
@@ -83,6 +87,7 @@ export class TransitionPlanner implements PlannerView {
     });
     this.#guardedRetries = context.boundaries.around('the retry of failed starts', this.retries);
     this.#probes = new ProbeTracker(context, reports);
+    this.#locks = new ShutdownLocks(context, parts.schedule);
     this.#awaited = new AwaitedReports(context, reports);
   }
 
@@ -117,6 +122,8 @@ export class TransitionPlanner implements PlannerView {
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
     this.#noteFencedSources();
+    this.#noteReleasedNames();
+    this.#locks.advance(this.#isQuiet);
     if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
     if (this.#isQuiet) this.#guardedRetries.advance();
     if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete()) return;
@@ -205,6 +212,19 @@ export class TransitionPlanner implements PlannerView {
     this.#heldMigrations = held;
   }
 
+  /** Requests a transition once a deleted resource that was left running no longer blocks its successor. */
+  #noteReleasedNames(): void {
+    if (this.#keptRemoved === 0) return;
+    const kept = this.#countKeptRemoved();
+    if (kept < this.#keptRemoved) this.#parts.schedule.invalidateAndRetry('a deleted resource has stopped');
+    this.#keptRemoved = kept;
+  }
+
+  #countKeptRemoved(): number {
+    const { state, facts } = this.#context.replica;
+    return facts.value('stop-removed-resources') ? 0 : [...state.retired.held(state.holdings)].length;
+  }
+
   /** Applies a lookahead: fences nodes at once and starts the actions that are independent of those in flight. */
   #applyLookahead(computing: Computing, answer: PolicyAnswer): void {
     const { current, schedule, planned } = this.#parts;
@@ -214,7 +234,7 @@ export class TransitionPlanner implements PlannerView {
       !schedule.hasPendingChanges &&
       this.#walks.length < MAX_WALKS &&
       state.featureLevel >= CONCURRENT_TRANSITIONS_LEVEL;
-    const part = mayBegin && this.#planning.executable(computing.input, answer.graph, current.inFlight());
+    const part = mayBegin && this.#planning.executable(computing.input, answer.graph, current.underWay());
     if (part && part.synapses.length > 0) this.#start(computing, answer, part);
     else if (fences) this.#keep(++current.newest, computing, answer);
   }
@@ -223,6 +243,8 @@ export class TransitionPlanner implements PlannerView {
     const { current, reports, schedule } = this.#parts;
     const number = ++current.newest;
     this.#keep(number, computing, answer);
+    if (this.#walks.length === 0) current.delays.retain(graph);
+    current.delays.isUrgent = this.#hasDeadline(answer);
     // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
     const survey = this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
@@ -238,6 +260,16 @@ export class TransitionPlanner implements PlannerView {
       causeTypes: [...schedule.causes.newest.values()],
       steps: plannedSteps(graph),
     });
+  }
+
+  /** Returns true if a node is shutting down, or a resource still runs whose ticket another site may get. */
+  #hasDeadline({ instances, awaitedTickets = {} }: PolicyAnswer): boolean {
+    const { stopAll, members } = this.#context.replica.state;
+    return (
+      stopAll ||
+      [...members.values()].some(({ leaving }) => leaving) ||
+      instances.some(({ node, resource }) => node !== null && Object.hasOwn(awaitedTickets, resource))
+    );
   }
 
   #conclude(ended: TransitionWalk): void {
@@ -278,7 +310,8 @@ export class TransitionPlanner implements PlannerView {
       return;
     }
     this.#heldMigrations = sentByLostNodes(replica.state).length;
-    this.#isRemoving = activeRetired(replica.state, reports).size > 0;
+    this.#keptRemoved = this.#countKeptRemoved();
+    this.#isRemoving = this.#keptRemoved === 0 && activeRetired(replica.state, reports).size > 0;
     this.#computing = { token: this.#emit(input), input, reportsVersion: reports.version, isLookahead };
   }
 

@@ -25,6 +25,7 @@ export class TransitionWalk implements ActiveTransition {
   readonly #startedAtMs: number;
   readonly #promotesAgain: boolean;
   #progress = 0;
+  #hasWaited = false;
 
   constructor(
     context: NodeContext,
@@ -51,6 +52,7 @@ export class TransitionWalk implements ActiveTransition {
         nodeActionLimit: () => perNode,
       },
       counts: parts.current.counts,
+      delays: parts.current.delays,
       clusterDelayMs: facts.value('cluster-delay'),
       defaultTimeoutMs: 20_000,
     });
@@ -66,6 +68,7 @@ export class TransitionWalk implements ActiveTransition {
       .next(nowMs)
       .filter((action) => action.kind !== 'cluster' || !this.#clusterAction(action));
     this.#dispatcher.dispatch(walker, forMembers);
+    this.#hasWaited ||= walker.delayedActions().length > 0;
   }
 
   nextDeadlineMs(): number {
@@ -121,7 +124,9 @@ export class TransitionWalk implements ActiveTransition {
       });
     if (this.#promotesAgain && phase === 'complete')
       this.#parts.schedule.invalidate('an instance was promoted again', 'operation');
-    return { complete: phase === 'complete', hadActions: size > 0, progress: this.#progress };
+    // A transition that was aborted while it waited for a delay is no reason for a backoff.
+    const progress = this.#progress + (this.#hasWaited && failed === 0 ? 1 : 0);
+    return { complete: phase === 'complete', hadActions: size > 0, progress };
   }
 
   #expire(): void {

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+
+const METADATA = `<resource-agent name="Dummy"><parameters>
+<parameter name="at"><content type="string"/></parameter>
+<parameter name="password" private="1"><content type="string"/></parameter>
+</parameters><actions/></resource-agent>`;
+const RESTART = ['n3 stop db', 'n3 start db'];
+
+function db(password: string): string {
+  return service('db', `password=${password} op monitor interval=5s`);
+}
+
+/** Returns a cluster that runs `db` with the password `old`. */
+function cluster(featureLevel?: number): CrmCluster {
+  const world = new CrmCluster(FENCING, NODES, featureLevel);
+  world.metadata = METADATA;
+  world.load(`${db('old')}\nlocation db-n3 db 100: n3`);
+  world.takeOperations();
+  return world;
+}
+
+function upgrade(world: CrmCluster): void {
+  world.featureLevels.clear();
+  world.restartFromSnapshot(NODES);
+  expect(world.leader()?.node?.inspect().featureLevel).toBeGreaterThan(7);
+}
+
+function operationsOfDb(world: CrmCluster): string[] {
+  return world.takeOperations().filter((each) => each.endsWith(' db'));
+}
+
+test('a changed private parameter restarts the resource once', () => {
+  const world = cluster();
+  world.load(db('new'), 10_000);
+  expect(operationsOfDb(world)).toEqual(RESTART);
+  expect(world.status().warnings.join()).not.toContain('private');
+});
+
+test('an upgrade does not restart a resource whose private parameter changed before, but warns', () => {
+  const world = cluster(7);
+  world.load(db('new'));
+  upgrade(world);
+  expect(operationsOfDb(world)).toEqual([]);
+  expect(world.status().warnings.join()).toContain('run: holdfast resource restart db');
+});
+
+test('a private parameter that changes after an upgrade restarts a resource that was started before it', () => {
+  const world = cluster(7);
+  upgrade(world);
+  expect(operationsOfDb(world)).toEqual([]);
+  world.load(db('new'));
+  expect(operationsOfDb(world)).toEqual(RESTART);
+});
