@@ -3,7 +3,7 @@
  *
  *   node --conditions=source test/simulation/run-seeds.ts [--seeds N] [--first SEED] [--minutes M] [--all]
  *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--dlm] [--tolerant] [--shape pair|witness|...]
- *     [--trace LINES]
+ *     [--settings] [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
  *     [--tolerant] [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --plain-failures|--silences|--outages [--seeds N]
@@ -33,6 +33,7 @@ const { values } = parseArgs({
     silences: { type: 'boolean', default: false },
     outages: { type: 'boolean', default: false },
     tolerant: { type: 'boolean', default: false },
+    settings: { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
     workers: { type: 'string', default: String(availableParallelism()) },
@@ -116,6 +117,7 @@ function runWorker(): Promise<void> {
         silences: values.silences,
         outages: values.outages,
         tolerant: values.tolerant,
+        settings: values.settings,
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),
       });

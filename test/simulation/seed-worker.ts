@@ -20,6 +20,7 @@ parentPort?.on(
     silences: boolean;
     outages: boolean;
     tolerant: boolean;
+    settings: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {

@@ -59,6 +59,12 @@ describe('simulated clusters', () => {
   // Only `npm run test:soak` names a first seed. The fixed seeds with the DLM are in dlm.test.ts.
   if (process.env['HOLDFAST_FIRST_SEED'] === undefined) return;
 
+  it(`${WIDE_SEEDS} seeds with delays, locks and kept resources produce no finding`, {
+    timeout: 600_000,
+  }, () => {
+    runSeeds('--seeds', String(WIDE_SEEDS), '--settings', '--all', '--wide', '--changing');
+  });
+
   it(`${WIDE_SEEDS} seeds with the DLM in wide mode produce no finding`, { timeout: 600_000 }, () => {
     runSeeds('--seeds', String(WIDE_SEEDS), '--dlm', '--wide');
   });

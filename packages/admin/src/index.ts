@@ -35,7 +35,13 @@ export { redundancyWarnings } from './configuration/redundancy-warnings.ts';
 export { type Destination, refuseImpossibleMove } from './configuration/refuse-impossible-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';
 export { SHOWN_SCHEMA, selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
-export { withEverythingStopped, withoutFailures, withoutNode } from './configuration/simulated-states.ts';
+export {
+  afterShutdown,
+  withEverythingStopped,
+  withoutFailures,
+  withoutLocks,
+  withoutNode,
+} from './configuration/simulated-states.ts';
 export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';

@@ -23,7 +23,6 @@ export {
   POWER_ON_LEVEL,
   type ProofRecord,
 } from './replicated/member-record.ts';
-export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export {
   objectStoreErrorOf,
@@ -51,6 +50,7 @@ export {
   wasPeer,
 } from './replicated/retirement.ts';
 export { definitionsOf, mayBeOneService, serviceKeys, withAgentOf } from './replicated/service-identity.ts';
+export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
 export { MAX_STAGED_TOGETHER_CHARS } from './replicated/staged-changes.ts';
 export {

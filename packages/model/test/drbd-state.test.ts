@@ -79,6 +79,18 @@ exists -
     ]);
   });
 
+  test.each([
+    ['Primary', true],
+    ['Secondary', false],
+  ])('DRBD 9 without quorum and with on-no-quorum=io-error, as %s', (role, failsIo) => {
+    const states = readDrbdEvents(`
+exists resource name:a role:${role} suspended:no
+exists device name:a volume:0 minor:1 disk:UpToDate client:no quorum:no
+exists -
+`);
+    expect(states?.get('a')?.includes('no-quorum')).toBe(failsIo);
+  });
+
   test('incomplete output yields no state', () => {
     expect(readDrbdEvents(events({}).replace('exists -', ''))).toBeUndefined();
     expect(readDrbdEvents('exists resource name:r0 role:Secondary suspended:no\nexists -\n')?.size).toBe(0);

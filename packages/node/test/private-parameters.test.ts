@@ -1,4 +1,6 @@
+import { computeTransition, parameterDigest } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
+import { writeInput } from '../../observe/src/history/pack-input.ts';
 import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
 
 const METADATA = `<resource-agent name="Dummy"><parameters>
@@ -51,4 +53,27 @@ test('a private parameter that changes after an upgrade restarts a resource that
   expect(operationsOfDb(world)).toEqual([]);
   world.load(db('new'));
   expect(operationsOfDb(world)).toEqual(RESTART);
+});
+
+test('a stored input has no digest of a secret, and its replay restarts only for a visible change', () => {
+  const world = cluster();
+  const { policy } = world;
+  const texts: string[] = [];
+  world.policy = (input) => {
+    const steps = writeInput(input);
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (!step.done) continue;
+      texts.push(step.value);
+      return policy(input);
+    }
+  };
+  const verbsAfter = (change: string) => {
+    texts.length = 0;
+    world.load(change);
+    return computeTransition(JSON.parse(texts[0] ?? '')).decisions.map(({ verb }) => verb);
+  };
+  expect(verbsAfter('property other=1')).toEqual([]);
+  const digest = parameterDigest(new Map(Object.entries({ at: '/srv/db', password: 'old' })));
+  expect(texts[0]).not.toContain(digest);
+  expect(verbsAfter(db('old').replace('/srv/db', '/srv/new'))).toEqual(['Restart']);
 });

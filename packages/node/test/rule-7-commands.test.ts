@@ -37,7 +37,7 @@ class ExecutorHarness {
       name: 'n1',
       incarnation: 4,
       appliesPrivateChanges: true,
-    startFailureIsFatal: true,
+      startFailureIsFatal: true,
       monitorRetries: () => this.retries,
       checksMigration: () => false,
       isConfigured: () => true,

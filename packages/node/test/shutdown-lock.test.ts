@@ -1,4 +1,9 @@
+import { computePreview } from '@holdfast/simulate';
 import { describe, expect, test } from 'vitest';
+import {
+  afterShutdown as imagineShutdown,
+  withoutLocks,
+} from '../../admin/src/configuration/simulated-states.ts';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 
 /** Returns a cluster whose group runs on n3, although it would start on n1 if it were free to. */
@@ -54,6 +59,29 @@ describe('a shutdown lock', () => {
     world.submit({ kind: 'cleanup', resource: 'site', node: 'n3', refresh: true });
     world.run(2000);
     expect(world.where('web')).toEqual(['n1']);
+  });
+
+  test('is shown by the previews of a shutdown and of a refresh', async () => {
+    const world = running();
+    const { policy } = world;
+    const inputs: Parameters<typeof policy>[0][] = [];
+    world.policy = (input) => {
+      inputs.push(input);
+      return policy(input);
+    };
+    world.load('property other=1');
+    const now = inputs[0]!;
+    const locked = await imagineShutdown(now, 'n3');
+    expect(computePreview(now, locked).steps).toContainEqual(
+      expect.objectContaining({
+        kind: 'stop',
+        subject: 'db',
+        reason: expect.stringContaining('shutdown-lock'),
+      }),
+    );
+    expect(computePreview(locked, withoutLocks(locked, 'site', 'n3')).steps).toContainEqual(
+      expect.objectContaining({ kind: 'start', subject: 'db', to: 'n1' }),
+    );
   });
 
   test('ends when the option is turned off', () => {

@@ -2,6 +2,8 @@ import { assessResource } from '@holdfast/health';
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 
+/** The wall clock of an in-memory cluster at its start. */
+const EPOCH_MS = 1_900_000_000_000;
 const ON_N3 = 'location db-n3 db 100: n3';
 
 /** Returns a cluster with these resources, and the times of the agent calls by key, such as `monitor db`. */
@@ -67,7 +69,7 @@ describe('a delayed monitor', () => {
     const offsets = new Map<string, number[]>();
     world.slow.set('n3 monitor db', 2000);
     world.onRun = (_, { resource, intervalMs }) => {
-      const second = Math.floor((world.status().atMs % 60_000) / 1000);
+      const second = Math.floor(((EPOCH_MS + world.nowMs) % 60_000) / 1000);
       if (intervalMs > 0) offsets.set(resource, [...(offsets.get(resource) ?? []), second]);
     };
     const origin = 'op monitor interval=60s interval-origin="2020-01-01 00:00:30Z"';
@@ -76,7 +78,7 @@ describe('a delayed monitor', () => {
     // The delay is computed before the probe, which takes two seconds.
     expect(Math.abs(first - 32)).toBeLessThanOrEqual(1);
     expect(others).toEqual([first, first]);
-    expect(offsets.get('web')?.[0]).toBeLessThan(20);
+    expect(offsets.get('web')?.[0]).toBeGreaterThan(40);
   });
 });
 
@@ -88,7 +90,10 @@ describe('a delayed start', () => {
       `property node-action-limit=1 cluster-delay=1s\n${DELAYED}\n${service('web')}\nlocation w web 100: n3`,
     );
     expect(seconds('start web')).toEqual([0]);
-    expect(world.resource('db')).toMatchObject({ role: 'Stopped', reason: 'waits for its start-delay on n3' });
+    expect(world.resource('db')).toMatchObject({
+      role: 'Stopped',
+      reason: 'waits for its start-delay on n3',
+    });
     world.run(95_000);
     expect(seconds('start db')).toEqual([90]);
     expect(world.status().failures).toEqual([]);

@@ -102,7 +102,8 @@ const HISTORY_STEPS: readonly Step<readonly ResourceHistory[], NodeSources>[] = 
 
 const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] = [
   // First, so that the other steps also apply to deleted resources that still run.
-  (configuration, { removed, facts }) => withRemoved(configuration, removed, facts.value('stop-removed-resources')),
+  (configuration, { removed, facts }) =>
+    withRemoved(configuration, removed, facts.value('stop-removed-resources')),
   (configuration, { removed, state, reports }) =>
     withoutProbesOfRenamed(configuration, removed, state, reports),
   (configuration, { fencing, unfences }) =>

@@ -26,6 +26,7 @@ import { type ClusterShape, survives } from './workload/cluster-shape.ts';
 import { CounterClient } from './workload/counter-client.ts';
 import { drawExtras, NO_EXTRAS, withExtras } from './workload/extras.ts';
 import { FinalReads } from './workload/final-reads.ts';
+import { stopRemovedResources, withSettings } from './workload/settings.ts';
 import { StatusReader } from './workload/status-reader.ts';
 import { SeededRandom } from './world/random.ts';
 import { HEALTHY_AGENTS } from './world/services.ts';
@@ -57,6 +58,8 @@ export interface SeedOptions {
   readonly dlm?: boolean;
   /** Whether the cluster has a tolerance and ordered streams, and operators change its timing. Default false. */
   readonly tolerant?: boolean;
+  /** Whether operations have delays, and `shutdown-lock` and `stop-removed-resources` are drawn. Default false. */
+  readonly settings?: boolean;
   /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;
   /** Number of trace lines to keep for a failing seed. Default 0. */
@@ -94,7 +97,8 @@ export function runSeed(options: SeedOptions): SeedResult {
   const drawn = drawClusterDesign(random.fork(), options.design);
   const wide = options.wide ? drawExtras(options.seed, drawn) : undefined;
   const extras = { ...(wide?.extras ?? NO_EXTRAS), dlm: options.dlm ?? false };
-  const design = { ...withExtras(drawn, extras), ...(options.tolerant && TOLERANT) };
+  const plain = { ...withExtras(drawn, extras), ...(options.tolerant && TOLERANT) };
+  const design = options.settings ? withSettings(plain, options.seed) : plain;
   const drawnCodec = random.chance(0.1);
   const world = new World({
     random: random.fork(),
@@ -161,6 +165,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   world.queue.runUntil(endMs - QUIET_MS, halt);
   nemesis.stop();
   if (!halt()) startQuietPhase(world, target, options.seed % 2 === 0);
+  if (options.settings) stopRemovedResources(world);
   world.queue.runUntil(endMs - 20_000, halt);
   hung?.finish();
   if (dlm) dlm.isWindingDown = true;

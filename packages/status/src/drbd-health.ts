@@ -26,7 +26,7 @@ export interface DrbdHealth {
   readonly losses: ReadonlyMap<string, readonly LostService[]>;
 }
 
-type Condition = Exclude<DrbdFlag, 'current' | 'peer-current'> | 'unknown';
+type Condition = Exclude<DrbdFlag, 'current' | 'peer-current'> | 'unknown' | 'peer-missing';
 /** A warning's code, the text that follows "DRBD resource NAME", and what to do. */
 type Message = readonly [code: WarningCode, fact: string, advice?: string];
 
@@ -41,6 +41,16 @@ const MESSAGES: Readonly<Record<Condition, (nodes: string, name: string) => Mess
     'DRBD_SUSPENDED',
     `has suspended I/O on ${nodes}.`,
     `To see why, run "drbdsetup status ${name}" there.`,
+  ],
+  'no-quorum': (nodes) => [
+    'DRBD_SUSPENDED',
+    `has lost DRBD's own quorum on ${nodes}, so its I/O fails.`,
+    'Check the peers and the replication links.',
+  ],
+  'peer-missing': (nodes) => [
+    'DRBD_DISCONNECTED',
+    `is disconnected from a peer on ${nodes}, but is still connected to an up-to-date one.`,
+    'Check the missing peer and its replication link.',
   ],
   standalone: (nodes, name) => [
     'DRBD_STANDALONE',
@@ -78,11 +88,12 @@ const MESSAGES: Readonly<Record<Condition, (nodes: string, name: string) => Mess
 };
 
 /** Conditions that are reported in any case, because they block even a stop. */
-const SUSPENSIONS = ['suspended-for-fencing', 'suspended'] as const;
+const SUSPENSIONS = ['suspended-for-fencing', 'suspended', 'no-quorum'] as const;
 /** Conditions that are reported for running instances only. */
 const FAULTS = [
   'standalone',
   'disconnected',
+  'peer-missing',
   'resyncing',
   'diskless',
   'inconsistent',
@@ -113,9 +124,7 @@ export function drbdHealth(
     const running = copies.filter(({ node, role }) => states.has(node) && RUNNING.has(role));
     const nodes = running.map(({ node }) => node).sort();
     for (const fault of FAULTS) {
-      const affected = nodes.filter((node) =>
-        fault === 'unknown' ? states.get(node) === undefined : states.get(node)?.includes(fault),
-      );
+      const affected = nodes.filter((node) => hasFault(states.get(node), fault));
       if (affected.length > 0) warnings.push(drbdWarning(fault, id, name, affected));
     }
     for (const { node, role } of running) {
@@ -127,6 +136,13 @@ export function drbdHealth(
     }
   }
   return { warnings, losses };
+}
+
+/** With three or more nodes, such as two and a diskless tiebreaker, a lost peer need not end replication. */
+function hasFault(state: DrbdState | undefined, fault: (typeof FAULTS)[number]): boolean {
+  if (state === undefined || fault === 'unknown') return state === undefined && fault === 'unknown';
+  if (fault !== 'disconnected' && fault !== 'peer-missing') return state.includes(fault);
+  return state.includes('disconnected') && state.includes('peer-current') === (fault === 'peer-missing');
 }
 
 /** Flags a resource report if one of the warnings says that its I/O is suspended. */

@@ -225,7 +225,8 @@ function missingOf(
 
 function whyStillThere({ managed }: ResourceReport, { keepsRemoved }: ResourceFacts): string {
   if (managed) return 'it was deleted and is being stopped';
-  if (keepsRemoved) return 'it was deleted, and keeps running unmanaged because stop-removed-resources is false';
+  if (keepsRemoved)
+    return 'it was deleted, and keeps running unmanaged because stop-removed-resources is false';
   return 'it was deleted, and will be stopped once it is managed again';
 }
 

@@ -35,6 +35,9 @@ wait
 [ -z "$directory" ] || rm -rf -- "$directory"
 exit "$code"`;
 
+/** An ssh that forks could not be ended. OpenSSH before 8.7 lacks the option, and reads only one `IgnoreUnknown`. */
+const IN_FOREGROUND = ['-o', 'IgnoreUnknown=*', '-o', 'ForkAfterAuthentication=no'];
+
 /** A running ssh, which does not outlive this process. */
 export interface SshProcess {
   readonly child: ChildProcess;
@@ -45,7 +48,7 @@ export interface SshProcess {
 
 /** Starts the user's ssh. @param directory a directory to remove when ssh has exited */
 export function startSsh(args: readonly string[], stdio: readonly IOType[], directory = ''): SshProcess {
-  const child = spawn('/bin/sh', ['-c', SUPERVISOR, 'holdfast-ssh', directory, ...args], {
+  const child = spawn('/bin/sh', ['-c', SUPERVISOR, 'holdfast-ssh', directory, ...IN_FOREGROUND, ...args], {
     stdio: [...stdio, 'pipe'],
   });
   const exited = new Promise<number>((resolve) => {

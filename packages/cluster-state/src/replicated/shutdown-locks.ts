@@ -26,12 +26,16 @@ export function shutdownLocks(
     .flatMap((member) => (member.locks ?? []).map((each) => ({ ...each, member })))
     .filter(({ sinceSeconds }) => limit === 0 || Math.floor(wallMs / 1000) <= sinceSeconds + limit)
     .filter(({ resource }) => isLockable(facts, resource))
-    .filter(({ resource, member }) => (holders.get(resource) ?? []).every(({ node }) => node === member.name));
+    .filter(({ resource, member }) =>
+      (holders.get(resource) ?? []).every(({ node }) => node === member.name),
+    );
 }
 
 /** Returns true for a configured primitive outside clones and bundles. Pacemaker locks no others. */
 export function isLockable(facts: ConfigurationFacts, resource: string): boolean {
-  return facts.primitives.get(resource)?.parents.every((id) => facts.resolved.get(id)?.kind === 'group') ?? false;
+  return (
+    facts.primitives.get(resource)?.parents.every((id) => facts.resolved.get(id)?.kind === 'group') ?? false
+  );
 }
 
 /** Replaces the locks of these resources on a node: sets them as of `sinceSeconds`, or without it removes them. */

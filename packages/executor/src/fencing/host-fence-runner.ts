@@ -259,6 +259,9 @@ export class HostFenceRunner implements FenceRunner {
       this.#invoke(entry, file, sbdReboot(names), (second) =>
         this.#finish(entry, resultOf(second, entry.run)),
       );
+    } else if (result.rcCode !== 0 && entry.run.parameters.devices === undefined) {
+      const reason = `${describe(report, entry.run)}: set the parameter devices, because SBD_DEVICE is not passed on`;
+      this.#finish(entry, { ...result, reason });
     } else if (result.timedOut && target !== undefined) {
       const reason = `${describe(report, entry.run)}: the fencing timeout must be longer than the msgwait of the disks`;
       this.#finish(entry, { ...result, reason });

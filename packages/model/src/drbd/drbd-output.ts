@@ -46,7 +46,7 @@ export function drbdStateFingerprint(procDrbd: string): string | undefined {
 
 function stateOf(objects: readonly DrbdObject[]): DrbdState | undefined {
   const all = (kind: string) => objects.filter((each) => each.kind === kind).map(({ fields }) => fields);
-  const suspended = all('resource')[0]?.suspended;
+  const { suspended, role } = all('resource')[0] ?? {};
   const devices = all('device');
   if (suspended === undefined || devices.length === 0) return undefined;
   const peers = all('connection').map((peer) => {
@@ -70,6 +70,7 @@ function stateOf(objects: readonly DrbdObject[]): DrbdState | undefined {
   const facts: readonly (readonly [DrbdFlag, boolean])[] = [
     ['suspended-for-fencing', isFencing],
     ['suspended', suspended !== 'no' && !isFencing],
+    ['no-quorum', suspended === 'no' && role === 'Primary' && devices.some(({ quorum }) => quorum === 'no')],
     ['standalone', peers.length === 0 || peers.some(({ isStandAlone }) => isStandAlone)],
     ['disconnected', peers.some(({ isConnected, isStandAlone }) => !isConnected && !isStandAlone)],
     ['resyncing', isResyncing],

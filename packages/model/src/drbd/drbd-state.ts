@@ -5,6 +5,8 @@ const FLAGS = [
   'suspended-for-fencing',
   /** I/O is suspended by an operator, or for lack of data or of DRBD's own quorum. */
   'suspended',
+  /** A primary has lost DRBD's own quorum, and fails I/O instead of suspending it. */
+  'no-quorum',
   /** DRBD does not try to connect to a peer. */
   'standalone',
   'disconnected',

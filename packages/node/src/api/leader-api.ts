@@ -269,7 +269,8 @@ export class LeaderApi {
     );
     leadership.schedule.invalidateAndRetry('failures were cleaned up', 'request');
     const isSelected = (id: string) => targets.some((each) => each === null || each === id);
-    const unlock = request.refresh && node !== undefined ? unlockCommands(this.#context, node, isSelected) : [];
+    const unlock =
+      request.refresh && node !== undefined ? unlockCommands(this.#context, node, isSelected) : [];
     if (unlock.length === 0) respond({ ok: true, value: null });
     else
       replica.propose(unlock, (outcomes) => {

@@ -1,6 +1,7 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { type ClusterInformation, secretTest, withoutSecrets } from '@holdfast/model';
+import { noteHiddenParameters, withoutSecretDigests } from './secret-digests.ts';
 
 /** List elements serialized per step, which takes a few milliseconds. */
 const BATCH_SIZE = 50;
@@ -27,11 +28,22 @@ export function* writeInput(
     }
     texts.push(`${JSON.stringify(name)}:[${pieces.join()}]`);
   }
+  const hidden = new Map<string, readonly string[]>();
+  for (let from = 0; from < configuration.resources.length; from += BATCH_SIZE) {
+    noteHiddenParameters(
+      hidden,
+      configuration.resources.slice(from, from + BATCH_SIZE),
+      configuration,
+      isSecret,
+    );
+    yield;
+  }
   const nodes: string[] = [];
   for (const node of status.nodes) {
-    // Operation history records contain no parameter values, so only attributes need filtering.
     const transientAttributes = withoutSecrets(node.transientAttributes, isSecret);
-    nodes.push(JSON.stringify({ ...node, transientAttributes }));
+    nodes.push(
+      JSON.stringify({ ...node, transientAttributes, resources: withoutSecretDigests(node, hidden) }),
+    );
     yield;
   }
   const known = `"nodes":[${nodes.join()}],"tickets":${JSON.stringify(status.tickets)}`;

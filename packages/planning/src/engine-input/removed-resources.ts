@@ -93,7 +93,8 @@ export function withRemoved(
   const added = new Map<string, Resource>();
   const orders: Constraint[] = [];
   for (const [id, { definition, top, needsProbe }] of active) {
-    if (idsOf(top).every((each) => !present.has(each) || added.has(top.id))) added.set(top.id, forced(top, values));
+    if (idsOf(top).every((each) => !present.has(each) || added.has(top.id)))
+      added.set(top.id, forced(top, values));
     else if (isPlain(top) && definition.kind === 'primitive') {
       added.set(id, forced(definition, values));
       orders.push(...neighbours(definition, top, present));
@@ -123,7 +124,9 @@ export function withRemoved(
     ...configuration,
     templates: withTemplates(configuration.templates, active),
     resources: [...configuration.resources, ...added.values()],
-    constraints: stops ? [...configuration.constraints, ...orders, ...renameOrders(configuration, active, present)] : configuration.constraints,
+    constraints: stops
+      ? [...configuration.constraints, ...orders, ...renameOrders(configuration, active, present)]
+      : configuration.constraints,
   };
 }
 

@@ -36,5 +36,7 @@ function mayBeActive(history: ResourceHistory): boolean {
   if (history.copy !== undefined) return true;
   const newest = newestRecord(history);
   if (newest === undefined || provesStopped(history)) return false;
-  return newest.operation !== 'monitor' || !(isNotInstalled(history) || newest.opStatus === OP_STATUS.pending);
+  return (
+    newest.operation !== 'monitor' || !(isNotInstalled(history) || newest.opStatus === OP_STATUS.pending)
+  );
 }

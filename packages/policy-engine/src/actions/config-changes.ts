@@ -222,7 +222,9 @@ function definitionChanged(
     return true;
   }
   const hasExpiredFailure = state.expiredRecurring.has(record);
-  const verdict = hasExpiredFailure ? 'changed' : compareDigests(state, resource, node, record, { privateCounts });
+  const verdict = hasExpiredFailure
+    ? 'changed'
+    : compareDigests(state, resource, node, record, { privateCounts });
   switch (verdict) {
     case 'match':
       return false;

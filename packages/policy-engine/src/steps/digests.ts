@@ -154,7 +154,7 @@ export function compareDigests(
  */
 function isMaskedBySecrets(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
   const masked = [...parameters].filter(([, value]) => value.includes(HIDDEN_VALUE)).map(([name]) => name);
-  if (masked.length === 0) return false;
+  if (masked.length === 0) return record.opDigest === HIDDEN_VALUE;
   const named = new Set(record.opSecureParams?.split(/\s+/));
   return !masked.every((name) => named.has(name)) || onlyPrivateDiffers(parameters, record);
 }

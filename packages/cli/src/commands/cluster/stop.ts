@@ -1,6 +1,13 @@
-import { explainState, obstacleTo, waitForStatus, withEverythingStopped, withoutNode } from '@holdfast/admin';
+import {
+  afterShutdown,
+  explainState,
+  fetchConfiguration,
+  obstacleTo,
+  waitForStatus,
+  withEverythingStopped,
+} from '@holdfast/admin';
 import type { ControlClient, ResourceReport, StatusReport } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { ConfigurationFacts, HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
 import { type ShutdownOutcome, waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
@@ -25,19 +32,23 @@ export class ClusterStop extends PreviewableCommand {
   override async run(): Promise<unknown> {
     const { flags } = await this.parse(ClusterStop);
     const client = this.client(flags);
-    const { answeredBy, resources } = await client.status();
+    const { answeredBy, leader, resources } = await client.status();
     const unmanaged = resources.filter(
       ({ managed, blocked, nodes }) => !managed && !blocked && nodes.length > 0,
     );
     if (!flags.all) await this.warnAboutNodeLoss(flags, answeredBy, 'left');
     const proceeds = await this.previewOrConfirm(flags, (now) =>
-      flags.all ? withEverythingStopped(now) : withoutNode(now, answeredBy),
+      flags.all ? withEverythingStopped(now) : afterShutdown(now, answeredBy),
     );
     if (!proceeds) return undefined;
     if (flags.all)
       return flags.wait === 0 ? this.#stopAll(client) : this.#stopAllAndWait(client, unmanaged, flags.wait);
+    const isLocking = leader !== null && (await locksResources(client));
     const answer = await client.leave({ timeoutMs: flags.within });
-    this.printLines('moving resources off this node; the daemon will then exit');
+    const what = isLocking
+      ? 'stopping the resources of this node, which shutdown-lock keeps from moving'
+      : 'moving resources off this node';
+    this.printLines(`${what}; the daemon will then exit`);
     if (flags.wait) await this.#waitForLeave(client, answeredBy, flags.wait);
     return answer;
   }
@@ -104,4 +115,12 @@ export class ClusterStop extends PreviewableCommand {
       listening.abort();
     }
   }
+}
+
+/** Returns whether `shutdown-lock` is set. A configuration that cannot be read must not prevent the shutdown. */
+function locksResources(client: ControlClient): Promise<boolean> {
+  return fetchConfiguration(client).then(
+    ({ configuration }) => new ConfigurationFacts(configuration).value('shutdown-lock'),
+    () => false,
+  );
 }

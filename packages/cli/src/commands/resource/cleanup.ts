@@ -1,4 +1,4 @@
-import { withoutFailures } from '@holdfast/admin';
+import { withoutFailures, withoutLocks } from '@holdfast/admin';
 import { Args } from '@oclif/core';
 import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
@@ -20,7 +20,10 @@ export class ResourceCleanup extends PreviewableCommand {
     const { node } = args;
     // An empty id means all resources, so that a node can be named without a resource.
     const id = args.id || undefined;
-    if (!(await this.previewOrConfirm(flags, (now) => withoutFailures(now, id, node)))) return undefined;
+    const proceeds = await this.previewOrConfirm(flags, (now) =>
+      withoutFailures(this.refresh && node !== undefined ? withoutLocks(now, id, node) : now, id, node),
+    );
+    if (!proceeds) return undefined;
     const request = async () => {
       const answer = await this.client(flags).cleanup({
         ...(id === undefined ? {} : { resource: id }),

@@ -15,7 +15,10 @@ try {
   const errors = (error instanceof AggregateError ? error.errors : [error]) as Error[];
   const { refusal, syscall } = errors[0] as { refusal?: Refusal; syscall?: string };
   if (refusal || syscall) printRefused(refusal ?? { isUnavailable: true });
-  process.stderr.write(`${errors.map((each) => each.message).join('; ')}\n`);
+  const problem = errors.map((each) => each.message).join('; ');
+  // Node.js advises a flag of its own, although the system trust store is already in use.
+  const advice = "; add the issuer's certificate to the trust store of this host";
+  process.stderr.write(`${problem.replace(/; [^;]*--use-system-ca/g, advice)}\n`);
   process.exit(1);
 }
 
