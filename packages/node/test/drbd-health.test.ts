@@ -57,6 +57,15 @@ test.each<[string, string | null, string[], string[]]>([
   },
 );
 
+test('a lost tiebreaker is not reported as the end of replication, and a lost DRBD quorum is an outage', () => {
+  const cluster = healthyCluster();
+  publish(cluster, 'disconnected,peer-current', 'disconnected,current,peer-current');
+  expect(drbdWarnings(cluster.status())).toEqual(['DRBD_DISCONNECTED n1 n2']);
+  expect(cluster.status().warnings.join()).not.toContain('not replicated');
+  publish(cluster, 'no-quorum,disconnected', 'disconnected');
+  expect(cluster.resource('disk')?.suspended).toBe(true);
+});
+
 test('every node reports suspended I/O once, until it resumes', () => {
   const cluster = healthyCluster();
   publish(cluster, 'suspended-for-fencing', 'current');

@@ -52,11 +52,11 @@ test('option shutdown-lock-limit takes effect: the resources move when it has pa
 describe('a shutdown lock', () => {
   test('is cleared by a refresh that names its node, and by no other', () => {
     const world = afterShutdown();
-    world.submit({ kind: 'cleanup', resource: 'site', refresh: true });
-    world.submit({ kind: 'cleanup', resource: 'site', node: 'n3' });
+    world.submit({ kind: 'cleanup', origin: 'test', resource: 'site', refresh: true });
+    world.submit({ kind: 'cleanup', origin: 'test', resource: 'site', node: 'n3' });
     world.run(2000);
     expect(world.where('db')).toEqual([]);
-    world.submit({ kind: 'cleanup', resource: 'site', node: 'n3', refresh: true });
+    world.submit({ kind: 'cleanup', origin: 'test', resource: 'site', node: 'n3', refresh: true });
     world.run(2000);
     expect(world.where('web')).toEqual(['n1']);
   });

@@ -38,6 +38,7 @@ Match LocalPort ${strictPort}
   Port ${strictPort}
 Host behind
   ProxyJump node
+  ForkAfterAuthentication yes
 Host stranger
   IdentityFile ${at('other')}
 Host * !stranger

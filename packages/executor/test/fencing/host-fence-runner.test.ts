@@ -78,6 +78,12 @@ describe('fence_sbd', () => {
     expect(result.reason).toMatch(/^sbd /);
   });
 
+  test('names the missing parameter if it fails without devices', async () => {
+    agent('fence_sbd', ['plug'], 'exit 1');
+    const result = await run({ agent: 'fence_sbd', action: 'monitor', parameters: {} });
+    expect(result.reason).toContain('set the parameter devices');
+  });
+
   test('does not confirm fencing by a pill that was already in the slot', async () => {
     agent(
       'fence_sbd',

@@ -131,7 +131,8 @@ describe('a server with a certificate from a private CA', () => {
     const port = await listen(createSecureServer(company.pair, (_, response) => response.end()));
     const url = `https://127.0.0.1:${port}/`;
     expect(await run('webhook', url, {}, { SSL_CERT_FILE: company.file })).toEqual({ code: 0, said: '' });
-    expect(await run('webhook', url, {})).toEqual({ code: 1, said: expect.stringMatching(/certificate/) });
+    const said = expect.stringMatching(/certificate; add .* trust store of this host\s*$/);
+    expect(await run('webhook', url, {})).toEqual({ code: 1, said });
   });
 
   test('is reached through a tunnel of the proxy, and cannot redirect a webhook to http://', async () => {

@@ -50,7 +50,7 @@ const history = lenient({
   provider: optional(text),
   type: text,
   operations: list(operation, 1000),
-  copy: optional(lenient({ options: optional(copyOptions) })),
+  copy: optional(lenient({ options: optional(copyOptions), privateCounts: optional(flag) })),
   triedWith: optional(text),
 });
 
