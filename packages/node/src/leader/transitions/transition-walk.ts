@@ -15,6 +15,12 @@ export interface WalkParts extends DispatchParts {
 /** Probe exit codes that give a definite state: running, not running, promoted. */
 const CONCLUSIVE_CODES: ReadonlySet<number> = new Set([0, 7, 8]);
 
+/**
+ * Actions that are not progress, because every transition may repeat them: a cancelled monitor keeps its failure
+ * record, and a resource keeps its history while an operation of it hangs.
+ */
+const REPEATABLE: ReadonlySet<string> = new Set(['cancel', 'delete']);
+
 /** Executes one transition: sends each action to its node as soon as it may run, and records the results. */
 export class TransitionWalk implements ActiveTransition {
   readonly number: number;
@@ -89,8 +95,7 @@ export class TransitionWalk implements ActiveTransition {
     const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
     const isConclusiveProbe =
       isProbe(action) && result.outcome !== 'refused' && CONCLUSIVE_CODES.has(result.rcCode);
-    // Cancelling a monitor is not progress: its failure record stays, so every transition cancels it again.
-    if ((done && action.operation !== 'cancel') || isConclusiveProbe) this.#progress++;
+    if ((done && !REPEATABLE.has(action.operation)) || isConclusiveProbe) this.#progress++;
     walker.complete(result.action, done);
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
