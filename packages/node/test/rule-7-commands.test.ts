@@ -36,6 +36,7 @@ class ExecutorHarness {
     const facts = {
       name: 'n1',
       incarnation: 4,
+      appliesPrivateChanges: true,
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
       checksMigration: () => false,

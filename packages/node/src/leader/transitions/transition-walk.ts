@@ -15,6 +15,12 @@ export interface WalkParts extends DispatchParts {
 /** Probe exit codes that give a definite state: running, not running, promoted. */
 const CONCLUSIVE_CODES: ReadonlySet<number> = new Set([0, 7, 8]);
 
+/**
+ * Actions that are not progress, because every transition may repeat them: a cancelled monitor keeps its failure
+ * record, a resource keeps its history while an operation of it hangs, and a notification precedes every attempt.
+ */
+const REPEATABLE: ReadonlySet<string> = new Set(['cancel', 'notify', 'delete']);
+
 /** Executes one transition: sends each action to its node as soon as it may run, and records the results. */
 export class TransitionWalk implements ActiveTransition {
   readonly number: number;
@@ -25,6 +31,7 @@ export class TransitionWalk implements ActiveTransition {
   readonly #startedAtMs: number;
   readonly #promotesAgain: boolean;
   #progress = 0;
+  #hasWaited = false;
 
   constructor(
     context: NodeContext,
@@ -51,6 +58,7 @@ export class TransitionWalk implements ActiveTransition {
         nodeActionLimit: () => perNode,
       },
       counts: parts.current.counts,
+      delays: parts.current.delays,
       clusterDelayMs: facts.value('cluster-delay'),
       defaultTimeoutMs: 20_000,
     });
@@ -66,6 +74,7 @@ export class TransitionWalk implements ActiveTransition {
       .next(nowMs)
       .filter((action) => action.kind !== 'cluster' || !this.#clusterAction(action));
     this.#dispatcher.dispatch(walker, forMembers);
+    this.#hasWaited ||= walker.delayedActions().length > 0;
   }
 
   nextDeadlineMs(): number {
@@ -86,10 +95,7 @@ export class TransitionWalk implements ActiveTransition {
     const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
     const isConclusiveProbe =
       isProbe(action) && result.outcome !== 'refused' && CONCLUSIVE_CODES.has(result.rcCode);
-    // These are not progress, because the next transition repeats them: a cancelled monitor keeps its failure record,
-    // and a notification precedes every attempt at the action that it announces.
-    const recurs = action.operation === 'cancel' || action.operation === 'notify';
-    if ((done && !recurs) || isConclusiveProbe) this.#progress++;
+    if ((done && !REPEATABLE.has(action.operation)) || isConclusiveProbe) this.#progress++;
     walker.complete(result.action, done);
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
@@ -123,7 +129,9 @@ export class TransitionWalk implements ActiveTransition {
       });
     if (this.#promotesAgain && phase === 'complete')
       this.#parts.schedule.invalidate('an instance was promoted again', 'operation');
-    return { complete: phase === 'complete', hadActions: size > 0, progress: this.#progress };
+    // A transition that was aborted while it waited for a delay is no reason for a backoff.
+    const progress = this.#progress + (this.#hasWaited && failed === 0 ? 1 : 0);
+    return { complete: phase === 'complete', hadActions: size > 0, progress };
   }
 
   #expire(): void {
