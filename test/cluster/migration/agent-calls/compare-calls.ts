@@ -70,7 +70,11 @@ export function compareEnvironments(holdfast: readonly Call[], pacemaker: readon
   const peers = last(pacemaker);
   return [...last(holdfast)].flatMap(([label, ours]) => {
     const theirs = peers.get(label) ?? ours;
+    // Each cluster receives and evaluates an `interval-origin` at its own moment. The step checks the result.
+    const isTimed = (name: string) =>
+      'OCF_RESKEY_CRM_meta_interval_origin' in ours && /_(interval_origin|start_delay)$/.test(name);
     return Object.keys({ ...ours, ...theirs })
+      .filter((name) => !isTimed(name))
       .filter((name) => !isSame(name.replace('OCF_RESKEY_', ''), ours[name], theirs[name]))
       .map(
         (name) => `${label}: ${name} is ${JSON.stringify(ours[name])}, not ${JSON.stringify(theirs[name])}`,

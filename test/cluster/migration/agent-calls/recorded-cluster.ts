@@ -12,6 +12,7 @@ import type { Step } from './scenario.ts';
 const OPTIONS = { 'dc-deadtime': '3s', 'load-threshold': '10000%', 'node-action-limit': '100' };
 /** Milliseconds without a call after which an idle cluster has finished. */
 const QUIET_MS = 700;
+const ORIGIN_MS = 16_000;
 
 /** What a cluster did in one step. */
 export interface Outcome {
@@ -57,8 +58,8 @@ export class RecordedCluster {
     const eventMs = Date.now();
     for (const [name, script] of Object.entries(step.run ?? {}))
       await cluster.runTools(cluster.machine(name), script);
-    if (step.configure !== undefined)
-      await this.#configure(typeof step.configure === 'string' ? step.configure : step.configure());
+    const origin = `${new Date(eventMs + ORIGIN_MS).toISOString().slice(0, 19).replace('T', ' ')}Z`;
+    if (step.configure !== undefined) await this.#configure(step.configure.replace('ORIGIN', origin));
     if (step.shutDown) await cluster.stop(cluster.machine(step.shutDown));
     if (step.powerOff) await cluster.powerOff(cluster.machine(step.powerOff));
     if (step.rejoin) await this.#rejoin(step.rejoin);

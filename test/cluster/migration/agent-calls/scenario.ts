@@ -1,7 +1,7 @@
 /** An event, and the calls that follow from it. */
 export interface Step {
-  /** Replaces the scenario's resources, constraints and options. In crm syntax. */
-  readonly configure?: string | (() => string);
+  /** Replaces the scenario's resources, constraints and options. In crm syntax; `ORIGIN` is a time 16 s ahead. */
+  readonly configure?: string;
   /** Shell scripts by host, in order. They can use Pacemaker's tools, and run before `configure`. */
   readonly run?: Readonly<Record<string, string>>;
   /** Stops the cluster software of a host cleanly. */

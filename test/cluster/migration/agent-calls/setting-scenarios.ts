@@ -1,8 +1,5 @@
 import { failNext, preferences, type Scenario, service } from './scenario.ts';
 
-const inSeconds = (seconds: number) =>
-  `${new Date(Date.now() + seconds * 1000).toISOString().slice(0, 19).replace('T', ' ')}Z`;
-
 const GROUP = `
 primitive disk ocf:test:recorder params fixed="two words" op monitor interval=2s timeout=15s op start timeout=25s
 primitive app ocf:test:recorder meta migration-threshold=5 owner=shop op monitor interval=3s timeout=20s
@@ -60,7 +57,7 @@ export const SETTING_SCENARIOS: readonly Scenario[] = [
     name: 'interval-origin aligns the first monitor',
     steps: [
       {
-        configure: () => service('aligned', '', `op monitor interval=60s interval-origin="${inSeconds(16)}"`),
+        configure: service('aligned', '', 'op monitor interval=60s interval-origin="ORIGIN"'),
         calls: ['start aligned@m1'],
         waits: [['event', 'monitor/60s aligned@m1', 15]],
       },
