@@ -27,6 +27,14 @@ interface Regression {
 /** Seeds that once exposed a bug, with a description of the bug. They are kept permanently. */
 const REGRESSIONS: readonly Regression[] = [
   {
+    seed: 10100047,
+    allFaults: true,
+    wide: true,
+    changing: true,
+    minutes: 5,
+    bug: 'a live migration from a node with a full disk was refused and planned again without a backoff',
+  },
+  {
     seed: 80,
     allFaults: false,
     bug: 'a hello from the previous host with the same name was attributed to its successor',

@@ -10,8 +10,8 @@ const ATTEMPTS = 5;
 const ATTEMPT_MS = 5000;
 
 /**
- * Returns the design with delayed operations, shutdown locks, and deleted resources that keep running. They are drawn
- * from a separate random stream, so that the rest of the seed is unaffected.
+ * Returns the design with delayed operations, notifications, shutdown locks, and deleted resources that keep running.
+ * They are drawn from a separate random stream, so that the rest of the seed is unaffected.
  */
 export function withSettings(design: ClusterDesign, seed: number): ClusterDesign {
   const random = new SeededRandom(seed ^ STREAM);
@@ -26,7 +26,10 @@ export function withSettings(design: ClusterDesign, seed: number): ClusterDesign
   const ofPrimitive = (each: Primitive): Primitive => ({ ...each, operations: each.operations.map(delayed) });
   const ofResource = (each: Resource): Resource => {
     if (each.kind === 'group') return { ...each, members: each.members.map(ofPrimitive) };
-    if (each.kind === 'clone') return { ...each, child: ofResource(each.child) as typeof each.child };
+    if (each.kind === 'clone') {
+      const meta = [...each.meta, block(`${each.id}-${BLOCK}`, { notify: String(seed % 2 === 0) })];
+      return { ...each, meta, child: ofResource(each.child) as typeof each.child };
+    }
     return each.kind === 'primitive' ? ofPrimitive(each) : each;
   };
   const options = block(BLOCK, {

@@ -1,4 +1,9 @@
-import type { Holding, ReplicatedCommand, ReportRegistry } from '@holdfast/cluster-state';
+import {
+  type Holding,
+  isDiskStalled,
+  type ReplicatedCommand,
+  type ReportRegistry,
+} from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { TransitionSchedule } from '@holdfast/planning';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
@@ -117,6 +122,8 @@ export class ActionDispatcher {
     if (record?.status !== 'admitted' || !this.#reports.current(node, record.incarnation))
       return 'impossible';
     const { incarnation } = record;
+    // A source that cannot write never learns of the target's grant, and refuses. Each such grant would cost a probe.
+    if (action.operation === 'migrate_to' && isDiskStalled(this.#context, node)) return 'impossible';
     if (STOPPING.has(action.operation) && !this.#mayStop()) return 'wait';
     if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
     // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded. An aborted transition
