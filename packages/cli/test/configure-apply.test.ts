@@ -40,6 +40,13 @@ function configure(text: string, counter = 1): void {
   server.state = revisionedConfiguration(readConfiguration(text), counter);
 }
 
+test('a value that is not applied because it is a runtime record is named even if nothing changes', async () => {
+  configure('property hooks: state=SFAIL\nproperty holdfast-records: runtime-option-state=true');
+  const { out } = await run(ConfigureApply, write('1.crm', 'property hooks: state=SOK'), '--check');
+  expect(out).toContain('note: state is a runtime record and is not loaded');
+  expect(out).toContain('nothing to change');
+});
+
 test('a directory is checked, shown, applied in one transaction, and then in sync', async () => {
   configure('primitive old Dummy\nrsc_defaults resource-stickiness=1 monitor-retries=1');
   write('2.crm', '\uFEFFprimitive b Dummy\r\nrsc_defaults monitor-retries=2\r\n');

@@ -124,6 +124,8 @@ test('the warnings depend on where a setting is written', async () => {
     expect(report).toContain('enabled=false has no effect');
   for (const report of await reportsOf(withOperation('record-pending="false">')))
     expect(report).toContain('record-pending=false has no effect');
+  for (const report of await reportsOf(withOperation('interval-origin="yesterday">')))
+    expect(report).toContain('interval-origin=yesterday has no effect');
   const rule = '<rule id="r" score="0"><date_expression id="d" operation="gt" start="2020-01-01"/></rule>';
   for (const report of await reportsOf(
     withOptions([['enable-acl', 'true']]).replace('<nvpair', `${rule}<nvpair`),

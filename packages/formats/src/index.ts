@@ -21,7 +21,7 @@ export { formatCib, formatEntity } from './cib-xml/format-cib.ts';
 export { escapeAttribute, escapeText, formatXml, type XmlOutput, xml } from './cib-xml/format-xml.ts';
 export { parseCib } from './cib-xml/parse-cib.ts';
 export { readEntities } from './cib-xml/read-entity.ts';
-export { MOVED_OPTIONS } from './cib-xml/upgrade/upgrade-legacy-options.ts';
+export { dashedOptionName, MOVED_OPTIONS } from './cib-xml/upgrade/upgrade-legacy-options.ts';
 export { readXml, type XmlElement } from './cib-xml/xml-element.ts';
 export type { XmlEvents } from './cib-xml/xml-scanner.ts';
 export { canonicalStatement } from './crm-syntax/canonical-statement.ts';

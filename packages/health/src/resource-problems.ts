@@ -234,7 +234,7 @@ function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
             subjects: [id],
             text: `was left running on ${name} and is not monitored`,
             manyText: `were left running on ${name} and are not monitored`,
-            cause: `the daemon on ${name} was stopped in maintenance mode`,
+            cause: `the daemon on ${name} was stopped in maintenance mode, or with unmanaged resources`,
             ...remedied({
               precondition: `start the daemon on ${name}; if the host is powered off`,
               arguments: ['node', 'confirm', name, '--help'],

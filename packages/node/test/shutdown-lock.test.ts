@@ -32,7 +32,7 @@ test('option shutdown-lock takes effect: resources stay stopped until their node
   world.run(60_000);
   expect([world.where('db'), world.where('web')]).toEqual([[], []]);
   expect(world.resource('db')?.reason).toBe(
-    'shutdown-lock reserves it for n3, which was shut down; start n3, or run: holdfast resource refresh db n3',
+    'shutdown-lock reserves it for n3, which was shut down; start n3, or run: holdfast resource refresh site n3',
   );
   world.boot('n3');
   world.run(6000);

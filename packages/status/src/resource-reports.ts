@@ -262,10 +262,14 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   };
 }
 
-function lockReason({ id, disabled }: ResourceReport, { locked }: ResourceFacts): string | undefined {
+function lockReason(
+  { id, disabled }: ResourceReport,
+  { locked, primitives }: ResourceFacts,
+): string | undefined {
   const node = locked?.get(id);
   if (node === undefined || disabled) return undefined;
-  const remedy = `start ${node}, or run: holdfast resource refresh ${id} ${node}`;
+  const [top = id] = primitives.get(id)?.parents ?? [];
+  const remedy = `start ${node}, or run: holdfast resource refresh ${top} ${node}`;
   return `shutdown-lock reserves it for ${node}, which was shut down; ${remedy}`;
 }
 

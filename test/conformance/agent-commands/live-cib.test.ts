@@ -45,6 +45,21 @@ describe('a patch', () => {
       ...(await output('crm_mon --as-xml')).matchAll(/<ban id="drbd-rule" resource="db-clone" node="(\w+)"/g),
     ].map(([, node]) => node);
 
+  test.each([
+    ['as it is queried', /^$/],
+    ['as 0.10.0 printed it, without a schema', / validate-with="[^"]*"/],
+  ])('leaves properties with underscores unchanged, and so does the CIB %s', async (_, omitted) => {
+    for (const name of ['hana_ab1_site_srHook_EAST', 'p_mysql_REPL_INFO'])
+      await on('n1', `crm_attribute -t crm_config -s hooks -n ${name} -v SFAIL`);
+    const properties = await output('cibadmin -Q -o crm_config');
+    expect(properties).toContain('name="hana_ab1_site_srHook_EAST"');
+    expect(await send(viewOf(world, 'n3'), await fencePatch(['n3']))).toMatchObject({ code: 0 });
+    const cib = await output('cibadmin -Q');
+    expect(cib).toContain('validate-with="pacemaker-3.9"');
+    expect(await on('n1', 'cibadmin --replace -X', cib.replace(omitted, ''))).toMatchObject({ code: 0 });
+    expect(await output('cibadmin -Q -o crm_config')).toBe(properties);
+  });
+
   test('places and narrows a constraint, whose bans crm_mon lists under the id of the rule', async () => {
     expect(await send(viewOf(world, 'n3'), await fencePatch(['n2', 'n3']))).toMatchObject({ code: 0 });
     expect(await banned()).toEqual(['n1']);

@@ -44,9 +44,13 @@ export class ConfigurationFiles {
     const present = base.configuration;
     const hasLevels = this.#statements.some(({ statement }) => statement.kind === 'fencing-topology');
     const members = hasLevels ? (await client.status()).nodes.map(({ name }) => name) : [];
-    const { configuration: wanted, notes } = declaredConfiguration(present, this.#statements, members);
+    const {
+      configuration: wanted,
+      notes,
+      recordNotes,
+    } = declaredConfiguration(present, this.#statements, members);
     if (diffConfigurations(present, wanted).operations.length === 0)
-      return { base, wanted, difference: [], notes: [] };
+      return { base, wanted, difference: [], notes: recordNotes };
     const lines = configurationDifference(present, wanted, await secretParameters(client, present, wanted));
     const difference = lines.length > 0 ? lines : ['  (the order or the ids of attribute sets differ)'];
     return { base, wanted, difference, notes: [...notes, ...removedInitialDefaults(present, wanted)] };

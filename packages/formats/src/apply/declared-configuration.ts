@@ -17,6 +17,8 @@ export interface DeclaredConfiguration {
   readonly configuration: Configuration;
   /** Effects that the statements do not show. */
   readonly notes: readonly string[];
+  /** Those of the notes that name a stated value which is not applied. They hold even if nothing changes. */
+  readonly recordNotes: readonly string[];
 }
 
 /**
@@ -43,8 +45,9 @@ export function declaredConfiguration(
   const written = { ...draft.configuration(), ...(namesNodes ? {} : { nodes: [] }) };
   const wanted = withOperationalState(present, withAlertDefaults(present, written));
   const configuration = withLeastChange(present, wanted);
-  const effects = [...liftedSwitches(present, configuration), ...keptRecordNotes(written, configuration)];
-  return { configuration, notes: [...draft.notes, ...effects] };
+  const recordNotes = keptRecordNotes(written, configuration);
+  const notes = [...draft.notes, ...liftedSwitches(present, configuration), ...recordNotes];
+  return { configuration, notes, recordNotes };
 }
 
 /** Returns a configuration with the meaning of `wanted` that shares as much as possible with `present`. */

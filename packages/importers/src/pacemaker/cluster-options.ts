@@ -1,4 +1,4 @@
-import { findInBlocks, MOVED_OPTIONS, setInBlocks } from '@holdfast/formats';
+import { dashedOptionName, findInBlocks, MOVED_OPTIONS, setInBlocks } from '@holdfast/formats';
 import {
   type AttributeBlock,
   CLUSTER_OPTIONS,
@@ -151,7 +151,7 @@ export function differingDefaults(cluster: ImportedCluster): [name: string, reas
 /** Returns the import outcome of a cluster option. */
 export function optionOutcome({ element, isConditional }: SourceObject, cluster: ImportedCluster): Outcome {
   const { name: written = '', value } = element.attributes;
-  const name = currentOptionName(cluster.isOld ? written.replaceAll('_', '-') : written);
+  const name = currentOptionName(cluster.isOld ? dashedOptionName(written) : written);
   const moved = cluster.isOld && Object.hasOwn(MOVED_OPTIONS, name) ? MOVED_OPTIONS[name] : undefined;
   if (moved) return ['changed', `converted to ${moved.name} in ${moved.section}`];
   const reason = reasonToDrop(name, value);

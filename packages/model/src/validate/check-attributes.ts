@@ -1,7 +1,7 @@
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Rule, RuleExpression } from '../configuration/rule.ts';
+import { isRuntimeRecord } from '../configuration/runtime-records.ts';
 import { LIMITS } from '../limits.ts';
-import { isReplicationRecord } from '../replication/replication-record.ts';
 import type { Report } from './finding.ts';
 import { type NameTable, ROLE_VALUES } from './known-names.ts';
 import { valueProblem } from './value-syntax.ts';
@@ -50,7 +50,7 @@ function checkNamed(
 ): void {
   const type = table.get(rename?.(name) ?? name);
   if (type === undefined) {
-    if (!isReplicationRecord(name)) report('warning', owner, `${owner}: ${name} is not a known ${noun}`);
+    if (!isRuntimeRecord(name)) report('warning', owner, `${owner}: ${name} is not a known ${noun}`);
     return;
   }
   // An empty meta attribute counts as unset, but a cluster option may be empty only if it is a string.

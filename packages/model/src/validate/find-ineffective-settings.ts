@@ -4,7 +4,9 @@ import { OPTIONS_WITHOUT_DATE_RULES } from '../configuration/cluster-options.ts'
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 import { primitivesOf, resourceParts } from '../configuration/primitives-of.ts';
-import type { Resource, Template } from '../configuration/resource.ts';
+import type { OperationDefinition, Resource, Template } from '../configuration/resource.ts';
+import { parseTime } from '../rules/parse-time.ts';
+import { parseDurationMs } from '../values/duration.ts';
 import type { Finding } from './finding.ts';
 import { noEffectWarning, SETTINGS, type SettingKind } from './settings.ts';
 
@@ -67,6 +69,7 @@ function ofResource(resource: Resource | Template, facts: ConfigurationFacts): s
       ([name, value]) => noEffectWarning('op', name, value) ?? [],
     ),
     ...warningsOf('op-block', pairsOf(operation.meta, facts)),
+    ...originWarnings(operation),
   ]);
   const parameters = isDevice ? pairsOf(resource.params, facts) : [];
   const unknown = parameters.filter(
@@ -78,6 +81,17 @@ function ofResource(resource: Resource | Template, facts: ConfigurationFacts): s
     ...warningsOf('device', parameters),
     ...unknown.map(({ name }) => `${name} has no effect: correct or remove it (docs/fencing.md)`),
   ];
+}
+
+function originWarnings({
+  attributes: { 'interval-origin': origin, interval = '0' },
+}: OperationDefinition): string[] {
+  if (origin === undefined) return [];
+  if (parseTime(origin) === undefined)
+    return [`interval-origin=${origin} has no effect: write a time such as "2026-01-01 02:00"`];
+  return parseDurationMs(interval)
+    ? []
+    : ['interval-origin has no effect without an interval: use start-delay'];
 }
 
 function pairsOf(blocks: readonly AttributeBlock[], { resolved }: ConfigurationFacts): NameValue[] {

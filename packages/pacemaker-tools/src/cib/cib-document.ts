@@ -4,12 +4,12 @@ import type { PreviewAnswer } from '@holdfast/protocol';
 import { type Cluster, sendRequest } from '../cluster.ts';
 import { currentState } from '../last-known-state.ts';
 import { LEADER_TIMEOUT_MS, type LeaderWait } from '../leader-wait.ts';
-import { shownConfiguration, shownInformation } from './shown-cib.ts';
+import { SHOWN_SCHEMA, shownConfiguration, shownInformation } from './shown-cib.ts';
 
 /** Returns this node's configuration as a CIB with an empty status section. */
 export function configurationDocument(cluster: Cluster): XmlElement {
   const configuration = shownConfiguration(cluster);
-  const header = { 'validate-with': 'pacemaker-3.9' };
+  const header = { 'validate-with': SHOWN_SCHEMA };
   return readXml(formatCib({ header, configuration, status: { nodes: [], tickets: [] } }));
 }
 

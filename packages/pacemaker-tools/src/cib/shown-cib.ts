@@ -13,6 +13,9 @@ import { type Cluster, nodeNumber } from '../cluster.ts';
  * names that they contain.
  */
 
+/** The value of `validate-with`. Without one, readers take the CIB for one of the oldest schema. */
+export const SHOWN_SCHEMA = 'pacemaker-3.9';
+
 /** Returns the local configuration as the CIB shows it. */
 export function shownConfiguration(cluster: Cluster): Configuration {
   const { configuration } = cluster.configuration();
@@ -38,6 +41,7 @@ export function shownInformation(cluster: Cluster, information: ClusterInformati
   const leader = information.header['dc-uuid'];
   const leaderName = information.status.nodes.find(({ id }) => id === leader)?.name ?? leader;
   const header = {
+    'validate-with': SHOWN_SCHEMA,
     ...information.header,
     ...(leaderName === undefined ? {} : { 'dc-uuid': nodeNumber(cluster, leaderName) }),
     // The version must be that of the configuration shown, or a patch could be based on older content than it claims.

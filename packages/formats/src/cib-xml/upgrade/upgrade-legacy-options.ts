@@ -1,3 +1,4 @@
+import { CLUSTER_OPTIONS, currentOptionName } from '@holdfast/model';
 import { childOf, childrenOf } from '../element-reader.ts';
 import { makeElement, type XmlElement } from '../xml-element.ts';
 import { pairBlock } from './pair-block.ts';
@@ -38,13 +39,19 @@ const FENCE_PARAMETERS: Readonly<Record<string, string>> = {
   pcmk_poweroff_action: 'pcmk_off_action',
 };
 
+/** Replaces the underscores in the old name of a cluster option. Agents look up other properties as they are. */
+export function dashedOptionName(name: string): string {
+  const dashed = name.replaceAll('_', '-');
+  return CLUSTER_OPTIONS.has(currentOptionName(dashed)) ? dashed : name;
+}
+
 /** Renames and moves the options of schemas before pacemaker-3.0. */
 export function upgradeLegacyOptions(configuration: XmlElement): void {
   const options = childOf(configuration, 'crm_config');
   for (const set of options ? childrenOf(options, 'cluster_property_set') : []) {
     for (const pair of childrenOf(set, 'nvpair')) {
       const name = pair.attributes['name'];
-      if (name !== undefined && !name.startsWith('#')) pair.attributes['name'] = name.replaceAll('_', '-');
+      if (name !== undefined) pair.attributes['name'] = dashedOptionName(name);
     }
     set.children = set.children.filter((pair) => !moveOption(configuration, pair));
   }
