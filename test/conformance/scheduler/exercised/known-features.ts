@@ -43,7 +43,6 @@ const CIB_FEATURES: Readonly<Record<string, Names>> = {
     'storage-mapping source-dir': [],
     'storage-mapping source-dir-root': [],
     'storage-mapping options': [],
-    'meta collocated': [],
     tag: [],
     utilization: [],
     'parameter reconnect_interval': [],
