@@ -80,6 +80,7 @@ export function sizesOf(tier, seed) {
     HOLDFAST_FIRST_SEED: `${seed}`,
     HOLDFAST_FUZZ_COUNT: '5000',
     HOLDFAST_FUZZ_SEED: `${seed}`,
+    HOLDFAST_PROPERTY_COUNT: '1000',
     HOLDFAST_LINK_CUTS: '1000',
     HOLDFAST_KILLS: '100',
     HOLDFAST_NODES: '17',

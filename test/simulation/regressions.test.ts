@@ -259,7 +259,7 @@ describe('regression seeds', () => {
   } of REGRESSIONS) {
     // The seeds without `changing` were recorded with `namesPolicy` always true, so it is fixed for them.
     const design: FixedDesign = changing ? {} : { namesPolicy: true, ...more.design };
-    it(`${seed}: ${bug}`, () => {
+    it(`${seed}: ${bug}`, { tags: minutes < 10 ? [] : ['soak'] }, () => {
       expect(
         runSeed({ seed, allFaults, wide, byHand, changing, aimed, minutes, design, computePolicy }).findings,
       ).toEqual([]);

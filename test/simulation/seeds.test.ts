@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 const HERE = dirname(fileURLToPath(import.meta.url));
-const SEEDS = process.env['HOLDFAST_SEEDS'] ?? '30';
+const SEEDS = process.env['HOLDFAST_SEEDS'] ?? '10';
 const FIRST = process.env['HOLDFAST_FIRST_SEED'] ?? '1';
 // A seed with an operator takes about a fifth of the time of a plain one.
 const PLAIN_SEEDS = Math.ceil(Number(SEEDS) * 0.4);

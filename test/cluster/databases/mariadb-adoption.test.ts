@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag slow
 
 import { EXAMPLE_GROUPS, testExampleGroup } from './example-suite.ts';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag scalable
 
 import { execFile } from 'node:child_process';

@@ -1,4 +1,5 @@
 // @module-tag system
+// @module-tag scalable
 // @module-tag slow
 // @module-tag recorded
 
@@ -13,7 +14,7 @@ import { missingPacemaker, PacemakerSimulator } from './fuzz/pacemaker-simulator
 import { ownViolations } from './pacemaker-violations.ts';
 import { ALWAYS, UNLESS_PACEMAKER } from './properties.ts';
 
-const SEEDS = Number(process.env['HOLDFAST_PROPERTY_COUNT'] ?? 300);
+const SEEDS = Number(process.env['HOLDFAST_PROPERTY_COUNT'] ?? 150);
 
 /**
  * The orders of g0773 form a loop through a template. Pacemaker ignores that order because a cloned resource uses the
