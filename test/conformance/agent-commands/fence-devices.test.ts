@@ -41,7 +41,7 @@ beforeAll(async () => {
   const configuration = { ...EMPTY_REVISIONED_CONFIGURATION, configuration: draft.configuration() };
   cluster = {
     self: 'n1',
-    nodes: () => [{ name: 'n1' }, { name: 'n2' }],
+    nodes: () => [{ name: 'n1', online: true }],
     configuration: () => configuration,
     queryFenceAgent: (question) => fences.query(question),
   } as Partial<Cluster> as Cluster;
