@@ -60,8 +60,8 @@ const PHASES = [
     takes: (file) => !isCluster(file) && !isExclusive(file),
     workers: 3,
   },
-  // Cluster tests mostly wait, so several of them fit on two cores.
-  { name: 'clusters in parallel', takes: (file) => !isExclusive(file), workers: 4 },
+  // Cluster tests mostly wait, but on two slow cores more than three of them starve their daemons.
+  { name: 'clusters in parallel', takes: (file) => !isExclusive(file), workers: 3 },
   { name: 'clusters one at a time', takes: isExclusive, workers: 1 },
 ];
 

@@ -1,4 +1,6 @@
 // @module-tag system
+// @module-tag exclusive
+// `cluster check` gives the other nodes three seconds to answer.
 
 import { createHash } from 'node:crypto';
 import {
