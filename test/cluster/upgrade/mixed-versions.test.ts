@@ -1,5 +1,6 @@
 // @module-tag system
-// @module-tag slow
+// @module-tag exclusive
+// It builds a release.
 
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
