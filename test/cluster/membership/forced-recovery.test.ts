@@ -1,4 +1,5 @@
 // @module-tag system
+// @module-tag exclusive
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 // @module-tag system
 // @module-tag exclusive
-// `cluster check` gives the other nodes three seconds to answer.
+// On a starved host, the daemons' reads of secrets time out.
 
 import { createHash } from 'node:crypto';
 import {
