@@ -11,6 +11,7 @@ import { agentResultOf, runDevice } from './device-operations.ts';
 import {
   awaitsFirstResult,
   failIfStartStuck,
+  hasReportedFailure,
   hasResultChanged,
   isProbe,
   reportsStopped,
@@ -388,7 +389,7 @@ export class OperationExecutor {
     slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
     this.changes.changed(slot.id);
     this.#logOperation(slot, job, result);
-    if (failed) this.#countFailure(slot, job, result, wallSeconds);
+    if (failed && !hasReportedFailure(recurring)) this.#countFailure(slot, job, result, wallSeconds);
     if (job.token && !recurring?.reported) {
       this.intake.reportJobResult(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
     } else {
