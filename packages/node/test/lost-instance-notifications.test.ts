@@ -48,3 +48,67 @@ describe('the loss of a node with an instance of a clone', () => {
     expect(notified).toEqual(plain);
   });
 });
+
+describe('the loser of a tie between two nodes', () => {
+  const DEPARTURE = ['pre-demote', 'post-demote', 'pre-stop', 'post-stop'];
+
+  function pair(primary: string, survivor: string) {
+    const cluster = new CrmCluster(
+      `${FENCING}
+primitive db ocf:test:Dummy
+clone top db meta promotable=true notify=true
+location primary top rule role=Promoted 100: #uname eq ${primary}
+location successor top rule role=Promoted 50: #uname eq ${survivor}`,
+      ['n1', 'n2'],
+    );
+    cluster.run(5000);
+    const notices: string[] = [];
+    cluster.onRun = (host, { operation, attributes }) => {
+      if (host === survivor && operation === 'notify')
+        notices.push(`${attributes.CRM_meta_notify_type}-${attributes.CRM_meta_notify_operation}`);
+    };
+    return { cluster, notices };
+  }
+
+  test.each([
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+  ])('is announced once, and fenced once, if it is %s', (primary, survivor) => {
+    const { cluster, notices } = pair(primary, survivor);
+    cluster.kill(primary, true);
+    cluster.run(120_000, () => notices.includes('post-promote'));
+    expect(notices).toEqual([...DEPARTURE, 'pre-promote', 'post-promote']);
+    cluster.load('primitive other ocf:test:Dummy');
+    expect(notices.slice(6).filter((each) => /demote|stop/.test(each))).toEqual([]);
+    expect(cluster.status().fencing.history).toHaveLength(1);
+  });
+
+  test.each([...DEPARTURE, 'pre-promote', 'post-promote'])(
+    'is announced before the promotion, and never after it, if a change aborts the transition at %s',
+    (last) => {
+      const { cluster, notices } = pair('n1', 'n2');
+      cluster.slow.set('n2 notify db', 500);
+      cluster.kill('n1', true);
+      expect(cluster.run(120_000, () => notices.includes(last))).toBe(true);
+      cluster.load('primitive other ocf:test:Dummy', 10_000);
+      const promotion = notices.indexOf('pre-promote');
+      expect(notices.slice(promotion - 4, promotion)).toEqual(DEPARTURE);
+      expect(notices.slice(promotion).filter((each) => DEPARTURE.includes(each))).toEqual([]);
+      expect(cluster.holdings()).toContain('db#promoted@n2');
+      expect(cluster.status().fencing.history).toHaveLength(1);
+    },
+  );
+
+  test('is not announced if it rejoins first', () => {
+    const { cluster, notices } = pair('n1', 'n2');
+    cluster.slow.set('n2 notify db', 20_000);
+    cluster.kill('n1', true);
+    expect(cluster.run(120_000, () => notices.length > 0)).toBe(true);
+    cluster.slow.clear();
+    if (cluster.host('n1').node === null) cluster.boot('n1');
+    cluster.run(40_000);
+    expect(notices).not.toContain('post-demote');
+    expect(cluster.status().fencing.history).toHaveLength(1);
+    expect(cluster.status().nodes.map(({ state }) => state)).toEqual(['online', 'online']);
+  });
+});

@@ -13,6 +13,7 @@ import {
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import { FailedProbes } from './engine-input/failed-probes.ts';
+import { TieLoser } from './engine-input/lost-instances.ts';
 import { StalledMembers } from './engine-input/stalled-members.ts';
 import { TrackedInstances } from './engine-input/tracked-instances.ts';
 import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
@@ -35,6 +36,7 @@ export class Planning {
   readonly failedProbes: FailedProbes;
   readonly crashLoops: CrashLoops;
   readonly stalled: StalledMembers;
+  readonly tieLoser: TieLoser;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
   beingProbed: readonly string[] = [];
   readonly #context: ReadOnlyNode;
@@ -49,16 +51,19 @@ export class Planning {
     this.failedProbes = new FailedProbes(context, leader.reports, this.#tracked);
     this.crashLoops = new CrashLoops(context, leader.reports);
     this.stalled = new StalledMembers(context);
+    this.tieLoser = new TieLoser(context);
   }
 
   /** Starts the computation of a transition, and returns its input. */
-  begin(): ClusterInformation {
+  begin(isLookahead: boolean): ClusterInformation {
     this.#tracked.scan();
     this.failedProbes.scan();
     this.crashLoops.scan();
     this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
-    this.migrations.begin();
-    return engineInput({ ...this.#placementSources(), migrations: this.migrations, isExecuted: true });
+    const { migrations, tieLoser } = this;
+    migrations.begin();
+    tieLoser.begin(isLookahead);
+    return engineInput({ ...this.#placementSources(), migrations, tieLoser, isExecuted: true });
   }
 
   /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
@@ -74,11 +79,20 @@ export class Planning {
   executable(input: ClusterInformation, graph: ActionGraph, underWay?: readonly GraphAction[]): ActionGraph {
     const { state, facts } = this.#context.replica;
     const { reports } = this.#leader;
-    const { migrations } = this;
+    const { migrations, tieLoser } = this;
     const isNonBlocking = (action: GraphAction) =>
       isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports }, action) ||
       this.failedProbes.isRetry(action);
-    return executableGraph(graph, { state, facts, reports, migrations, isNonBlocking, input, underWay });
+    return executableGraph(graph, {
+      state,
+      facts,
+      reports,
+      migrations,
+      tieLoser,
+      isNonBlocking,
+      input,
+      underWay,
+    });
   }
 
   /** Returns the current input, without the nodes that cannot take resources at present. */

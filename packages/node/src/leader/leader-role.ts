@@ -46,7 +46,10 @@ export class LeaderRole {
     if (!replica.isLeader || this.#leadership) return;
     this.#leadership = new Leadership(this.#context, this.#leases, this.#newest.report);
     const proof = this.#tieBreak.takeProof();
-    if (proof) this.#leadership.fencing.record(proof);
+    if (proof) {
+      this.#leadership.planner.tieLoser.remember(proof.target, proof.targetIncarnation);
+      this.#leadership.fencing.record(proof);
+    }
     this.extendLease();
     dirtyFlags.dirty = true;
   }

@@ -49,6 +49,7 @@ export class TransitionPlanner implements PlannerView {
   readonly retries: StartRetries;
   readonly crashLoops: CrashLoops;
   readonly migrations: MigrationHolds;
+  readonly tieLoser: Planning['tieLoser'];
   readonly view: PlannerView['view'];
   readonly viewWithout: PlannerView['viewWithout'];
   readonly #context: NodeContext;
@@ -77,6 +78,7 @@ export class TransitionPlanner implements PlannerView {
     this.#planning = planning;
     this.crashLoops = planning.crashLoops;
     this.migrations = planning.migrations;
+    this.tieLoser = planning.tieLoser;
     this.view = planning.view.bind(planning);
     this.viewWithout = planning.viewWithout.bind(planning);
     this.retries = new StartRetries(readOnly(context), {
@@ -248,6 +250,7 @@ export class TransitionPlanner implements PlannerView {
     // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
     const survey = this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
+    this.tieLoser.started(graph, walk.walker);
     current.number = number;
     this.#setWalks([...this.#walks, walk]);
     if (graph.synapses.length === 0) return;
@@ -304,7 +307,7 @@ export class TransitionPlanner implements PlannerView {
     const { replica } = this.#context;
     let input: ClusterInformation;
     try {
-      input = this.#planning.begin();
+      input = this.#planning.begin(isLookahead);
     } catch (error) {
       this.#failed(error instanceof Error ? error.message : String(error));
       return;
