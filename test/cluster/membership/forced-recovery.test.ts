@@ -1,5 +1,4 @@
 // @module-tag system
-// @module-tag exclusive
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';

@@ -72,7 +72,8 @@ export class LogFile implements DestinationStream {
   /** Writes buffered lines synchronously before the process exits. Any that cannot be written are lost. */
   flush(): void {
     // Skip data that is already being written, or it would appear twice.
-    let text = this.#isWriting ? Buffer.from(this.#lines.join('')) : this.#take();
+    let text = this.#take(this.#isWriting ? NOTHING : this.#unwritten);
+    if (!this.#isWriting) this.#unwritten = NOTHING;
     try {
       const descriptor = this.#open();
       while (text.length > 0) text = text.subarray(writeSync(descriptor, text));
@@ -97,7 +98,7 @@ export class LogFile implements DestinationStream {
       this.#onWriteError(error as NodeJS.ErrnoException);
       return;
     }
-    this.#unwritten = this.#take();
+    this.#unwritten = this.#take(this.#unwritten);
     if (this.#unwritten.length === 0) return;
     this.#isWriting = true;
     write(descriptor, this.#unwritten, (error, written = 0) => {
@@ -112,8 +113,9 @@ export class LogFile implements DestinationStream {
     });
   }
 
-  #take(): Buffer<ArrayBuffer> {
-    const text = Buffer.concat([this.#unwritten, Buffer.from(this.#lines.join(''))]);
+  /** Empties the buffer, and returns its lines after `earlier`. */
+  #take(earlier: Buffer): Buffer<ArrayBuffer> {
+    const text = Buffer.concat([earlier, Buffer.from(this.#lines.join(''))]);
     this.#lines = [];
     this.#chars = 0;
     return text;
