@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { moduleTagsOf } from './scripts/test-tiers.mjs';
+import { listTestFiles, moduleTagsOf } from './scripts/test-tiers.mjs';
+import { ROOT } from './test/harness/paths.ts';
 import { scaled } from './test/harness/timing.ts';
 
 const manifest = readFileSync(new URL('package.json', import.meta.url), 'utf8');
@@ -26,13 +27,36 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const INCLUDED = ['packages/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'];
+const MOCKING = listTestFiles(ROOT).flatMap(({ path, hasMocks }) => (hasMocks ? [path] : []));
+
+/**
+ * Node loads these sources itself. They run a quarter faster than after vitest's transformation, which turns each use of
+ * an import into a call. Only mocks and the dashboard's JSX need that transformation.
+ */
+const NATIVE_SOURCES = /\/packages\/(?!dashboard\/)[^/]+\/src\//;
+
 // Tests import the packages' sources, so that no build is needed before a test run.
 // biome-ignore lint/style/noDefaultExport: vitest reads its configuration from the default export.
 export default defineConfig({
   resolve: { conditions: ['source'] },
   ssr: { resolve: { conditions: ['source'], externalConditions: ['source'] } },
   test: {
-    include: ['packages/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'],
+    // A shared server would apply the list of native sources to both projects.
+    sharedViteServer: false,
+    projects: [
+      {
+        extends: true,
+        test: {
+          name: 'native',
+          include: INCLUDED,
+          exclude: MOCKING,
+          execArgv: ['--conditions=source'],
+          server: { deps: { external: [NATIVE_SOURCES] } },
+        },
+      },
+      { extends: true, test: { name: 'mocked', include: MOCKING } },
+    ],
     // Generous: many tests start real processes, and a busy machine makes those slow, not wrong.
     testTimeout: scaled(180_000),
     hookTimeout: scaled(300_000),
