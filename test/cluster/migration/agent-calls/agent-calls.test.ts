@@ -42,9 +42,12 @@ describe.skipIf(reason)('agents receive the same calls from Holdfast and Pacemak
   }
 
   /** Returns the differences. Scenarios share the clusters, because forming them takes longer than most scenarios. */
-  async function run({ steps }: Scenario): Promise<string[]> {
+  async function run({ steps, nodes }: Scenario): Promise<string[]> {
+    if (nodes !== undefined) await close();
     if (clusters.length === 0) {
-      clusters = [new RecordedCluster('holdfast'), new RecordedCluster('pacemaker')];
+      clusters = (['holdfast', 'pacemaker'] as const).map(
+        (product) => new RecordedCluster(product, nodes ?? 3),
+      );
       await Promise.all(clusters.map((cluster) => cluster.open()));
     }
     const problems: string[] = [];

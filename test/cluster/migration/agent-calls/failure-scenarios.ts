@@ -2,6 +2,7 @@ import { failNext, type Scenario, service } from './scenario.ts';
 
 const crash = (id: string) => ({ m1: `rm /run/recorder.${id}` });
 const monitor = (onFail: string) => `op monitor interval=2s timeout=20s on-fail=${onFail}`;
+const FAILED_TWICE = ['monitor/2s twice@m1=1', 'stop slow@m1, monitor/2s twice@m1=7', 'stop twice@m1'];
 
 /** Scenarios in which an action of a primitive fails. */
 export const FAILURE_SCENARIOS: readonly Scenario[] = [
@@ -17,6 +18,23 @@ export const FAILURE_SCENARIOS: readonly Scenario[] = [
         run: { m1: failNext('weak', 'monitor') },
         calls: ['monitor/2s weak@m1=1', 'stop weak@m1', 'start weak@m2', 'stop weak@m2', 'start weak@m1'],
         waits: [['monitor/2s weak@m1=1', 'stop weak@m2', 20]],
+      },
+    ],
+  },
+  {
+    name: 'a crash fails two monitors in different ways before the recovery',
+    steps: [
+      {
+        configure: `${service('twice', 'meta migration-threshold=2')}${service('slow')}order o inf: twice slow`,
+        calls: ['start twice@m1', 'start slow@m1'],
+      },
+      {
+        run: { m1: `echo 6 > /srv/slow.stop.sleep; ${failNext('twice', 'monitor')}; ${crash('twice').m1}` },
+        calls: [...FAILED_TWICE, 'start twice@m2', 'start slow@m1'],
+        holdfast: {
+          calls: [...FAILED_TWICE, 'start twice@m1', 'start slow@m1'],
+          difference: 'A monitor that fails again with another code',
+        },
       },
     ],
   },

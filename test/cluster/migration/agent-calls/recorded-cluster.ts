@@ -21,15 +21,15 @@ export interface Outcome {
   readonly calls: readonly Call[];
 }
 
-/** Three nodes of either product, which receive the same XML and the same commands. */
+/** A cluster of either product. Both receive the same XML and the same commands. */
 export class RecordedCluster {
   readonly product: 'holdfast' | 'pacemaker';
   readonly #cluster: ResourceCluster;
 
-  constructor(product: 'holdfast' | 'pacemaker') {
+  constructor(product: 'holdfast' | 'pacemaker', nodes: number) {
     this.product = product;
     this.#cluster = new PRODUCTS[product]({
-      nodes: 3,
+      nodes,
       detectionMs: GENEROUS_TIMING.detectionTimeoutMs,
       vip: 'none',
       dummies: 0,

@@ -65,6 +65,34 @@ export const ROLE_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
+    name: 'the winner of a tie is notified of the loss of the promoted instance',
+    nodes: 2,
+    leavesDamage: true,
+    steps: [
+      {
+        configure: pair('tied', 'notify=true').replace(/location .*/, ''),
+        calls: [onBoth('start tied'), onBoth('post-start tied')],
+      },
+      {
+        run: { m1: score('tied', 20) },
+        calls: [onBoth('pre-promote tied'), 'promote tied@m1', onBoth('post-promote tied')],
+      },
+      { run: { m2: score('tied', 10) }, calls: [] },
+      {
+        powerOff: 'm1',
+        calls: [
+          'pre-demote tied@m2',
+          'post-demote tied@m2',
+          'pre-stop tied@m2',
+          'post-stop tied@m2',
+          'pre-promote tied@m2',
+          'promote tied@m2',
+          'post-promote tied@m2',
+        ],
+      },
+    ],
+  },
+  {
     name: 'a failed promotion restarts the instance',
     steps: [
       { configure: pair('shy'), calls: [onBoth('start shy')] },

@@ -28,6 +28,8 @@ export interface Scenario {
   readonly isInCi?: true;
   /** Whether the clusters are unfit for another scenario afterwards. */
   readonly leavesDamage?: true;
+  /** The number of nodes, if not three. Such a scenario must set `leavesDamage`. */
+  readonly nodes?: 2;
   readonly steps: readonly Step[];
 }
 
