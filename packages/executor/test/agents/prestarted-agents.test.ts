@@ -7,6 +7,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AgentResult } from '@holdfast/ports';
+import { buildSync } from 'esbuild';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { listProcesses } from '../../src/spawner/marked-processes.ts';
 import { TestExecutor } from './test-executor.ts';
@@ -33,6 +34,16 @@ const texts = { name: 'p', version: '1', shortText: 'p', longText: 'p' };
 await runAgent(defineAgent({ ...texts, parameters: {}, prestarted: true, monitor, start, stop, notify, ...roles }));
 `;
 
+/** The tests start the agent many times, and loading the SDK's sources would take a second each time. */
+const [BUNDLE] = buildSync({
+  stdin: { contents: PROGRAM, resolveDir: import.meta.dirname },
+  bundle: true,
+  write: false,
+  platform: 'node',
+  format: 'esm',
+  conditions: ['source'],
+}).outputFiles;
+
 interface Run {
   readonly pid: number;
   readonly child: number;
@@ -44,7 +55,7 @@ interface Run {
 let directory = '';
 let host: TestExecutor;
 const launcher = () => join(directory, 'ocf', 'test', 'p');
-const command = () => `${process.execPath} --conditions=source ${directory}/agent.mjs`;
+const command = () => `${process.execPath} ${directory}/agent.mjs`;
 const waiting = () => host.processes(`${command()} prestart`);
 const isAlive = (pid: number) => listProcesses()?.some((each) => each.pid === pid);
 const options = () => ({
@@ -56,7 +67,7 @@ const options = () => ({
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'prestarted-'));
   mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
-  writeFileSync(join(directory, 'agent.mjs'), PROGRAM);
+  writeFileSync(join(directory, 'agent.mjs'), BUNDLE!.text);
   const defers = '[ "$OCF_RESKEY_defer" != yes ] || exit "$HOLDFAST_BACKGROUND_EXIT"';
   writeFileSync(launcher(), `#!/bin/sh\n${defers}\nexec ${command()} "$@"\n`, { mode: 0o755 });
   host = new TestExecutor({ ...options(), journalDirectory: join(directory, 'notes') });
