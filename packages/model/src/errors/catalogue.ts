@@ -56,7 +56,7 @@ export const CATALOGUE = {
     why: 'its agent tracks the running resource by name, so renaming it requires a restart',
     action:
       'run holdfast resource stop {id}, configure rename {id} {to} and resource start {to}; or use --force, ' +
-      'which restarts the resource',
+      'which restarts it unless stop-removed-resources is false',
     exitCode: EXIT.exists,
   },
   AGENT_RUNS: {
