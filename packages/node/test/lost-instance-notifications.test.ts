@@ -34,6 +34,20 @@ describe('the loss of a node with an instance of a clone', () => {
     ]);
   });
 
+  test('notifies the survivors once an operator has confirmed that the node is off', () => {
+    const { cluster, notices } = promotedOn('n3', true);
+    cluster.fenceWorks = false;
+    cluster.kill('n3', true);
+    cluster.run(8000);
+    cluster.submit({ kind: 'confirmFenced', node: 'n3', operator: 'ann', reason: 'no power' });
+    cluster.run(3000);
+    expect(notices.filter((each) => each.startsWith('post-'))).toEqual([
+      'post-demote n3',
+      'post-stop n3',
+      'post-promote n2',
+    ]);
+  });
+
   test.each([0, 200])('announces nothing as done until it is fenced, beside %i other resources', (others) => {
     const [notified, plain] = [true, false].map((notify) => {
       const { cluster, notices } = promotedOn('n3', notify, others);
@@ -98,6 +112,42 @@ location successor top rule role=Promoted 50: #uname eq ${survivor}`,
       expect(cluster.status().fencing.history).toHaveLength(1);
     },
   );
+
+  test('is announced once an operator has confirmed that it is off', () => {
+    const { cluster, notices } = pair('n1', 'n2');
+    cluster.fenceWorks = false;
+    cluster.kill('n1', true);
+    cluster.run(30_000);
+    cluster.request('n2', { kind: 'confirmFenced', node: 'n1', operator: 'ann', reason: 'no power' });
+    cluster.run(5000);
+    const promotion = notices.indexOf('pre-promote');
+    expect(notices.slice(promotion - 4)).toEqual([...DEPARTURE, 'pre-promote', 'post-promote']);
+  });
+
+  test('is announced only after a slow device has reset it', () => {
+    const { cluster, notices } = pair('n1', 'n2');
+    cluster.fenceMs = { power: 15_000, answer: 0 };
+    cluster.cut('n1', 'n2');
+    cluster.kill('n1', true);
+    expect(cluster.run(200_000, () => cluster.fenceRuns.length > 0)).toBe(true);
+    cluster.run(14_000);
+    expect(notices).toEqual([]);
+    cluster.run(5000);
+    expect(notices).toEqual([...DEPARTURE, 'pre-promote', 'post-promote']);
+  });
+
+  test('is replaced after maintenance if an operator fenced it meanwhile', () => {
+    const { cluster, notices } = pair('n1', 'n2');
+    cluster.maintenance(true);
+    cluster.cut('n1', 'n2');
+    cluster.run(10_000);
+    cluster.request('n2', { kind: 'fence', node: 'n1', action: 'reboot', origin: 'ann' });
+    cluster.run(20_000);
+    expect(notices).toEqual([]);
+    cluster.maintenance(false);
+    expect(cluster.holdings()).toEqual(['db#promoted@n2', 'db@n2']);
+    expect(cluster.fenceRuns).toHaveLength(1);
+  });
 
   test('is not announced if it rejoins first', () => {
     const { cluster, notices } = pair('n1', 'n2');

@@ -24,7 +24,7 @@ import {
   withoutLiveMigration,
 } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
-import { type TieLoser, withLostInstances } from './engine-input/lost-instances.ts';
+import { type UnannouncedLosses, withLostInstances } from './engine-input/lost-instances.ts';
 import {
   type ActiveRetired,
   activeRetired,
@@ -58,7 +58,7 @@ export interface InputSources extends ClusterViewOptions {
   readonly stalled?: Pick<StalledMembers, 'bans'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
   readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
-  readonly tieLoser?: Pick<TieLoser, 'show'>;
+  readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   /** Whether the input is for a transition, as opposed to a status or forecast. */
   readonly isExecuted?: boolean;
 }
@@ -77,7 +77,7 @@ export interface GraphSources {
   readonly facts: ConfigurationFacts;
   readonly reports: ReportRegistry;
   readonly migrations: Pick<MigrationHolds, 'protect'>;
-  readonly tieLoser: Pick<TieLoser, 'withoutFencing'>;
+  readonly unannounced: Pick<UnannouncedLosses, 'withoutFencing'>;
   /** Returns true for a probe that no action on another node needs to wait for. */
   readonly isNonBlocking: (action: GraphAction) => boolean;
   /** The input from which the graph was computed. */
@@ -131,7 +131,7 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   // After the configuration steps, because a deleted resource may be unsupported too.
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
   (input, sources) => (sources.isExecuted ? withLostInstances(input, sources) : input),
-  (input, { fencing, tieLoser }) => (fencing && tieLoser ? tieLoser.show(input) : input),
+  (input, { fencing, unannounced }) => (fencing && unannounced ? unannounced.show(input) : input),
   withShutdownLocks,
   (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
   // The bans come last, so that they name exactly the resources and nodes that the policy engine sees.
@@ -148,7 +148,7 @@ const REVISION_STEPS: readonly Step<ClusterInformation, Revision>[] = [
 const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
   // First, because it drops whatever waits for a stop, and needs all edges to find that.
   (graph, { migrations }) => migrations.protect(graph),
-  (graph, { tieLoser }) => tieLoser.withoutFencing(graph),
+  (graph, { unannounced }) => unannounced.withoutFencing(graph),
   // Before the independent part is chosen, which would otherwise exclude all that waits for these probes.
   (graph, { isNonBlocking }) => withoutProbeWaits(graph, isNonBlocking),
   (graph, { state, input, underWay, isNonBlocking }) => {

@@ -13,7 +13,7 @@ import {
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import { FailedProbes } from './engine-input/failed-probes.ts';
-import { TieLoser } from './engine-input/lost-instances.ts';
+import { UnannouncedLosses } from './engine-input/lost-instances.ts';
 import { StalledMembers } from './engine-input/stalled-members.ts';
 import { TrackedInstances } from './engine-input/tracked-instances.ts';
 import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
@@ -36,7 +36,7 @@ export class Planning {
   readonly failedProbes: FailedProbes;
   readonly crashLoops: CrashLoops;
   readonly stalled: StalledMembers;
-  readonly tieLoser: TieLoser;
+  readonly unannounced: UnannouncedLosses;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
   beingProbed: readonly string[] = [];
   readonly #context: ReadOnlyNode;
@@ -51,7 +51,7 @@ export class Planning {
     this.failedProbes = new FailedProbes(context, leader.reports, this.#tracked);
     this.crashLoops = new CrashLoops(context, leader.reports);
     this.stalled = new StalledMembers(context);
-    this.tieLoser = new TieLoser(context);
+    this.unannounced = new UnannouncedLosses(context);
   }
 
   /** Starts the computation of a transition, and returns its input. */
@@ -60,10 +60,10 @@ export class Planning {
     this.failedProbes.scan();
     this.crashLoops.scan();
     this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
-    const { migrations, tieLoser } = this;
+    const { migrations, unannounced } = this;
     migrations.begin();
-    tieLoser.begin(isLookahead);
-    return engineInput({ ...this.#placementSources(), migrations, tieLoser, isExecuted: true });
+    unannounced.begin(isLookahead);
+    return engineInput({ ...this.#placementSources(), migrations, unannounced, isExecuted: true });
   }
 
   /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
@@ -79,7 +79,7 @@ export class Planning {
   executable(input: ClusterInformation, graph: ActionGraph, underWay?: readonly GraphAction[]): ActionGraph {
     const { state, facts } = this.#context.replica;
     const { reports } = this.#leader;
-    const { migrations, tieLoser } = this;
+    const { migrations, unannounced } = this;
     const isNonBlocking = (action: GraphAction) =>
       isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports }, action) ||
       this.failedProbes.isRetry(action);
@@ -88,7 +88,7 @@ export class Planning {
       facts,
       reports,
       migrations,
-      tieLoser,
+      unannounced,
       isNonBlocking,
       input,
       underWay,

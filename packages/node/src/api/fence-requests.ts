@@ -97,6 +97,7 @@ export function confirmFenced(
       atMs: wallMs,
     },
   ];
+  leadership.planner.unannounced.remember(node, record.incarnation);
   replica.propose(commands, (outcomes) => {
     leadership.fencing.confirmed(node);
     leadership.schedule.invalidateAndRetry(`${operator} confirmed that ${node} is off`);

@@ -47,7 +47,7 @@ export class LeaderRole {
     this.#leadership = new Leadership(this.#context, this.#leases, this.#newest.report);
     const proof = this.#tieBreak.takeProof();
     if (proof) {
-      this.#leadership.planner.tieLoser.remember(proof.target, proof.targetIncarnation);
+      this.#leadership.planner.unannounced.remember(proof.target, proof.targetIncarnation);
       this.#leadership.fencing.record(proof);
     }
     this.extendLease();

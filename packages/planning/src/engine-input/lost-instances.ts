@@ -2,7 +2,6 @@ import type { ReadOnlyNode } from '@holdfast/cluster-state';
 import {
   type ActionGraph,
   type ClusterInformation,
-  type GraphAction,
   holdingSubject,
   isTrue,
   type NodeState,
@@ -13,6 +12,7 @@ import type { ClusterViewOptions } from './cluster-view.ts';
 import { unattendedHistories } from './unattended-instances.ts';
 
 type Sources = Pick<ClusterViewOptions, 'state' | 'facts'>;
+type Walker = Pick<GraphWalker, 'stateOf'>;
 
 /**
  * Adds the instances of clones with `notify=true` that lost nodes own, whose reports the leader has discarded. The
@@ -33,18 +33,18 @@ export function withLostInstances(
 }
 
 /**
- * The instances of clones with `notify=true` on the node that lost a tie of two voters. That node is fenced before any
- * transition, so the policy engine is shown it as still lost until the other instances have been notified.
+ * The instances of clones with `notify=true` on nodes that were fenced outside a transition: in a tie of two voters, or
+ * by an operator's confirmation. The policy engine is shown such a node as still lost, until the other instances have
+ * been notified.
  */
-export class TieLoser {
+export class UnannouncedLosses {
   readonly #context: ReadOnlyNode;
-  #node = '';
-  #incarnation = 0;
-  #instances: readonly ResourceHistory[] = [];
-  /** Whether the newest input shows the node as lost. */
-  #isShown = false;
+  readonly #losses = new Map<string, { readonly incarnation: number; instances: ResourceHistory[] }>();
+  /** The nodes that the newest input shows as lost. */
+  #shown: readonly string[] = [];
+  /** The transition that announces the losses of `nodes`. */
   #walk:
-    | { readonly notices: readonly GraphAction[]; readonly walker: Pick<GraphWalker, 'stateOf'> }
+    | { readonly nodes: readonly string[]; readonly graph: ActionGraph; readonly walker: Walker }
     | undefined;
 
   constructor(context: ReadOnlyNode) {
@@ -53,37 +53,41 @@ export class TieLoser {
 
   /** Must be called before the fencing confirmation is applied, which releases the node's ownership records. */
   remember(node: string, incarnation: number): void {
-    this.#node = node;
-    this.#incarnation = incarnation;
-    this.#instances = notifyingInstances(this.#context.replica, node);
+    const instances = notifyingInstances(this.#context.replica, node);
+    if (instances.length > 0) this.#losses.set(node, { incarnation, instances });
   }
 
-  /** Prepares the next input. A lookahead omits the instances, because it would try to fence their node again. */
+  /** Prepares the next input. A lookahead omits the instances, because it would try to fence their nodes again. */
   begin(isLookahead: boolean): void {
-    const member = this.#context.replica.state.members.get(this.#node);
-    if (member === undefined || member.incarnation > this.#incarnation) this.#instances = [];
-    if (this.#walk && !isLookahead) {
+    this.#shown = [];
+    if (isLookahead) return;
+    const { members } = this.#context.replica.state;
+    for (const [node, loss] of this.#losses) {
       // Repeat only what an abort has cut short. A notification that follows the promotion would mislead the agent.
-      const { notices, walker } = this.#walk;
-      const unsent = notices.filter(({ id }) => walker.stateOf(id) !== 'done');
-      const resources = new Set(unsent.map(({ resource }) => holdingSubject(resource?.id ?? '').resource));
-      this.#instances = this.#instances.filter(({ id }) => resources.has(holdingSubject(id).resource));
-      this.#walk = undefined;
+      if (this.#walk?.nodes.includes(node)) {
+        const unsent = unsentAbout(node, this.#walk.graph, this.#walk.walker);
+        loss.instances = loss.instances.filter(({ id }) => unsent.has(holdingSubject(id).resource));
+      }
+      if (loss.instances.length === 0 || (members.get(node)?.incarnation ?? Infinity) > loss.incarnation)
+        this.#losses.delete(node);
     }
-    this.#isShown = !isLookahead && this.#instances.length > 0 && member?.status === 'fenced';
+    this.#walk = undefined;
+    this.#shown = [...this.#losses.keys()].filter((node) => members.get(node)?.status === 'fenced');
   }
 
   show(input: ClusterInformation): ClusterInformation {
-    if (!this.#isShown) return input;
-    const lost = { join: 'member', expected: 'member', hasHistory: true, resources: this.#instances };
-    return mapNodes(input, (node) => (node.id === this.#node ? { ...node, ...lost } : node));
+    if (this.#shown.length === 0) return input;
+    return mapNodes(input, (node) => {
+      const resources = this.#shown.includes(node.id) && this.#losses.get(node.id)?.instances;
+      return resources ? { ...node, join: 'member', expected: 'member', hasHistory: true, resources } : node;
+    });
   }
 
-  /** Turns the node's fencing into a pseudo-action, so that it cannot be reset a second time. */
+  /** Turns the fencing of the nodes into pseudo-actions, so that none can be reset a second time. */
   withoutFencing(graph: ActionGraph): ActionGraph {
-    if (!this.#isShown) return graph;
+    if (this.#shown.length === 0) return graph;
     const synapses = graph.synapses.map((synapse) =>
-      synapse.action.operation === 'stonith' && synapse.action.onNode === this.#node
+      synapse.action.operation === 'stonith' && this.#shown.includes(synapse.action.onNode ?? '')
         ? { ...synapse, action: { ...synapse.action, kind: 'pseudo' as const } }
         : synapse,
     );
@@ -91,15 +95,20 @@ export class TieLoser {
   }
 
   /** Records the transition that was computed from the newest input. */
-  started(graph: ActionGraph, walker: Pick<GraphWalker, 'stateOf'>): void {
-    if (!this.#isShown) return;
-    const isAboutNode = ({ operation, attributes }: GraphAction) =>
-      operation === 'notify' &&
-      attributes[`CRM_meta_notify_${attributes.CRM_meta_notify_operation}_uname`]
-        ?.split(' ')
-        .includes(this.#node);
-    this.#walk = { notices: graph.synapses.map(({ action }) => action).filter(isAboutNode), walker };
+  started(graph: ActionGraph, walker: Walker): void {
+    if (this.#shown.length > 0) this.#walk = { nodes: this.#shown, graph, walker };
   }
+}
+
+/** Returns the resources with a notification about a node that a transition has not delivered. */
+function unsentAbout(node: string, { synapses }: ActionGraph, walker: Walker): Set<string> {
+  const resources = new Set<string>();
+  for (const { id, operation, attributes, resource } of synapses.map(({ action }) => action)) {
+    if (operation !== 'notify' || resource === undefined || walker.stateOf(id) === 'done') continue;
+    const subjects = attributes[`CRM_meta_notify_${attributes.CRM_meta_notify_operation}_uname`];
+    if (subjects?.split(' ').includes(node)) resources.add(holdingSubject(resource.id).resource);
+  }
+  return resources;
 }
 
 function notifyingInstances({ state, facts }: Sources, node: string): ResourceHistory[] {

@@ -49,7 +49,7 @@ export class TransitionPlanner implements PlannerView {
   readonly retries: StartRetries;
   readonly crashLoops: CrashLoops;
   readonly migrations: MigrationHolds;
-  readonly tieLoser: Planning['tieLoser'];
+  readonly unannounced: Planning['unannounced'];
   readonly view: PlannerView['view'];
   readonly viewWithout: PlannerView['viewWithout'];
   readonly #context: NodeContext;
@@ -78,7 +78,7 @@ export class TransitionPlanner implements PlannerView {
     this.#planning = planning;
     this.crashLoops = planning.crashLoops;
     this.migrations = planning.migrations;
-    this.tieLoser = planning.tieLoser;
+    this.unannounced = planning.unannounced;
     this.view = planning.view.bind(planning);
     this.viewWithout = planning.viewWithout.bind(planning);
     this.retries = new StartRetries(readOnly(context), {
@@ -250,7 +250,7 @@ export class TransitionPlanner implements PlannerView {
     // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
     const survey = this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
-    this.tieLoser.started(graph, walk.walker);
+    this.unannounced.started(graph, walk.walker);
     current.number = number;
     this.#setWalks([...this.#walks, walk]);
     if (graph.synapses.length === 0) return;
