@@ -48,6 +48,18 @@ describe('the loss of a node with an instance of a clone', () => {
     ]);
   });
 
+  test('is not announced after a promotion that has overtaken a slow, unrelated action', () => {
+    const { cluster, notices } = promotedOn('n3', true);
+    cluster.slow.set('n1 start other', 18_000);
+    cluster.load('primitive other ocf:test:Dummy\nlocation pinned other inf: n1');
+    cluster.fenceWorks = false;
+    cluster.kill('n3', true);
+    cluster.run(5000);
+    cluster.submit({ kind: 'confirmFenced', node: 'n3', operator: 'ann', reason: 'no power' });
+    cluster.run(30_000);
+    expect(notices.slice(notices.indexOf('pre-promote n2'))).toEqual(['pre-promote n2', 'post-promote n2']);
+  });
+
   test.each([0, 200])('announces nothing as done until it is fenced, beside %i other resources', (others) => {
     const [notified, plain] = [true, false].map((notify) => {
       const { cluster, notices } = promotedOn('n3', notify, others);

@@ -97,6 +97,19 @@ export class UnannouncedLosses {
   /** Records the transition that was computed from the newest input. */
   started(graph: ActionGraph, walker: Walker): void {
     if (this.#shown.length > 0) this.#walk = { nodes: this.#shown, graph, walker };
+    else if (this.#losses.size > 0) this.#forgetRecovered(graph);
+  }
+
+  /** Forgets the instances that a concurrent transition replaces, because their notifications would come too late. */
+  #forgetRecovered({ synapses }: ActionGraph): void {
+    const recovered = new Set(
+      synapses
+        .filter(({ action }) => action.operation === 'promote' || action.operation === 'start')
+        .map(({ action }) => holdingSubject(action.resource?.id ?? '').resource),
+    );
+    for (const [node, loss] of this.#losses)
+      if (this.#context.replica.state.members.get(node)?.status === 'fenced')
+        loss.instances = loss.instances.filter(({ id }) => !recovered.has(holdingSubject(id).resource));
   }
 }
 
