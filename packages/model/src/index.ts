@@ -34,10 +34,10 @@ export {
   ConfigurationFacts,
   type Definition,
   holdingSubject,
-  plainValue,
   promotedHolding,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
+export { AVAILABILITY_LEVEL, GUARANTEE, type Guarantee } from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
 export { REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
@@ -57,6 +57,7 @@ export * from './configuration/runtime-records.ts';
 export { inWrittenOrder, writtenOrder } from './configuration/section-order.ts';
 export {
   type BlockById,
+  plainValue,
   resourceBlocks,
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';

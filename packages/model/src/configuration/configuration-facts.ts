@@ -3,6 +3,7 @@ import { resourceIdOf } from '../values/instance-id.ts';
 import type { AttributeBlock } from './attributes.ts';
 import { type OptionName, type OptionValue, optionValue } from './cluster-options.ts';
 import type { Configuration } from './configuration.ts';
+import { prefersAvailability } from './guarantee.ts';
 import { primitivesOf } from './primitives-of.ts';
 import { mergeTemplate, type ResolutionContext, resolveClone, resolveOptions } from './resolution.ts';
 import { ResolvedResources } from './resolved-resources.ts';
@@ -33,6 +34,8 @@ export interface PlacedPrimitive {
   readonly max: number;
   /** How many instances may be promoted; 0 if it is not promotable. */
   readonly promotedMax: number;
+  /** Whether it has `guarantee=availability`. Its `max` is then Infinity, because nothing limits it in a partition. */
+  readonly prefersAvailability: boolean;
 }
 
 /** Options that replace fencing. All nodes must agree on them whatever their clocks show, so no rule sets them. */
@@ -170,6 +173,11 @@ export class ConfigurationFacts {
     return this.limitOf(holding) === 1;
   }
 
+  /** Returns true if the resource of this instance fails over without fencing and without quorum (rule 30). */
+  prefersAvailability(holding: string): boolean {
+    return this.primitives.get(holdingSubject(holding).resource)?.prefersAvailability === true;
+  }
+
   /** Returns the ownership name of an instance's promoted role, or undefined if it is not promotable. */
   promotedRole(instance: string): string | undefined {
     const { resource } = holdingSubject(instance);
@@ -183,8 +191,8 @@ function isLiteral({ idRef, rules, pairs }: AttributeBlock): boolean {
 
 type Limits = Omit<PlacedPrimitive, 'primitive' | 'parents'>;
 
-const PLAIN: Limits = { exclusive: true, unique: false, max: 1, promotedMax: 0 };
-const UNLIMITED: Limits = { exclusive: false, unique: false, max: Number.POSITIVE_INFINITY, promotedMax: 0 };
+const PLAIN: Limits = { exclusive: true, unique: false, max: 1, promotedMax: 0, prefersAvailability: false };
+const UNLIMITED: Limits = { ...PLAIN, exclusive: false, max: Number.POSITIVE_INFINITY };
 
 function place(placed: Map<string, PlacedPrimitive>, top: Resource, context: ResolutionContext): void {
   const limits = limitsOf(top, context);
@@ -200,16 +208,9 @@ function place(placed: Map<string, PlacedPrimitive>, top: Resource, context: Res
 function limitsOf(top: Resource, context: ResolutionContext): Limits {
   // A primitive inside a bundle is never started (rule 24).
   if (top.kind === 'bundle') return UNLIMITED;
+  if (prefersAvailability(top, context))
+    return { ...UNLIMITED, exclusive: top.kind !== 'clone', prefersAvailability: true };
   if (top.kind !== 'clone') return PLAIN;
   const { unique, max = UNLIMITED.max, promotedMax } = resolveClone(top, undefined, context);
-  return { exclusive: false, unique, max: unique ? 1 : max, promotedMax };
-}
-
-/** Returns an attribute's unconditional value, ignoring the blocks that have rules. */
-export function plainValue(blocks: readonly AttributeBlock[], name: string): string | undefined {
-  for (const block of unconditionalBlocks(blocks)) {
-    const pair = block.pairs.find((each) => each.name === name);
-    if (pair?.value !== undefined) return pair.value;
-  }
-  return undefined;
+  return { ...UNLIMITED, unique, max: unique ? 1 : max, promotedMax };
 }

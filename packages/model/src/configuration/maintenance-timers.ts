@@ -1,8 +1,8 @@
 import { isTrue } from '../values/boolean.ts';
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
-import { plainValue } from './configuration-facts.ts';
 import type { Resource } from './resource.ts';
+import { plainValue } from './unconditional-blocks.ts';
 
 /**
  * The cluster option, node attribute or meta attribute that holds the time, in ISO 8601 format, at which the leader

@@ -61,3 +61,12 @@ function withParts(resource: Resource): Resource[] {
       return resource.child ? [resource, resource.child] : [resource];
   }
 }
+
+/** Returns an attribute's unconditional value, ignoring the blocks that have rules. */
+export function plainValue(blocks: readonly AttributeBlock[], name: string): string | undefined {
+  for (const block of unconditionalBlocks(blocks)) {
+    const pair = block.pairs.find((each) => each.name === name);
+    if (pair?.value !== undefined) return pair.value;
+  }
+  return undefined;
+}

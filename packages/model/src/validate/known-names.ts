@@ -1,3 +1,4 @@
+import { GUARANTEE, GUARANTEES } from '../configuration/guarantee.ts';
 import { type NoEffect, type NoEffects, REMOTE_ALTERNATIVE } from '../configuration/no-effect.ts';
 import type { ValueType } from './value-syntax.ts';
 
@@ -75,6 +76,7 @@ const CLONE_META: Readonly<Record<string, ValueType>> = {
 export const PROPOSAL_CHECKED_META: Readonly<Record<string, ValueType>> = {
   /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',
+  [GUARANTEE]: GUARANTEES,
 };
 
 /** Resource meta attributes and their value types (Pacemaker Explained, "Resource Meta-Attributes"). */
