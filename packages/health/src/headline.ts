@@ -2,7 +2,7 @@ import type { ResourceReport, StatusReport } from '@holdfast/protocol';
 import { assess, isUnheard } from './assess.ts';
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
-import { isService, type ResourceHealth } from './resource-health.ts';
+import { instancesOf, isService, isServing, type ResourceHealth } from './resource-health.ts';
 import { standbySentence } from './ticket-text.ts';
 
 /** Counts of services by state. Fence devices are not counted. */
@@ -52,34 +52,60 @@ export function headlineOf(status: StatusReport): string {
 
 /** Names the services whose last known nodes are all unreachable, and which may therefore be down. */
 function outOfReach(status: StatusReport): string {
-  const ids = servicesOutOfReach(status);
-  return ids.length === 0 ? '' : ` The state of ${listed(ids)} is unknown.`;
+  const { fencing, votes, nodes, answeredBy } = status;
+  const services = servicesOutOfReach(status);
+  if (services.length === 0) return '';
+  const unknown = ` The state of ${listed(services.map(({ id }) => id))} is unknown.`;
+  const stuck = services.filter(({ guarantee }) => guarantee === 'exclusivity').map(({ id }) => id);
+  const [peer, third] = nodes.filter(({ name }) => name !== answeredBy);
+  if (fencing.configured || votes.object !== undefined || !peer || third || stuck.length === 0)
+    return unknown;
+  const effect = stuck.length > 1 ? 'are down and do' : 'is down and does';
+  return `${unknown} If ${peer.name} has failed, ${listed(stuck)} ${effect} not fail over.`;
 }
 
 /** Returns the services that a node without quorum last saw only on nodes that it no longer reaches. */
-function servicesOutOfReach({ resources, nodes }: StatusReport): string[] {
+function servicesOutOfReach({ resources, nodes, ageMs, answeredBy }: StatusReport): ResourceReport[] {
   const reached = new Set(nodes.filter(({ state }) => state === 'online').map(({ name }) => name));
-  const isOutOfReach = ({ nodes: active, lastSeen = [] }: ResourceReport) => {
+  const hasBootedAlone =
+    ageMs === null && nodes.length > 1 && [...reached].every((name) => name === answeredBy);
+  const isOutOfReach = ({ nodes: active, lastSeen = [], guarantee, disabled }: ResourceReport) => {
+    if (hasBootedAlone) return guarantee !== undefined && !disabled && active.length === 0;
     const promoted = lastSeen.filter(({ role }) => role === 'Promoted');
     const needed = promoted.length > 0 ? promoted : active.length > 0 ? [] : lastSeen;
     return needed.length > 0 && needed.every(({ node }) => !reached.has(node));
   };
-  return resources.filter((each) => isService(each) && isOutOfReach(each)).map(({ id }) => id);
+  return resources.filter((each) => isService(each) && isOutOfReach(each));
+}
+
+/** Says what a node without quorum runs and may start. */
+function localSentences({ resources, answeredBy, fencing }: StatusReport): string {
+  const available = resources.filter(({ guarantee }) => guarantee === 'availability');
+  const others = resources.filter(({ guarantee }) => guarantee !== 'availability');
+  const running = others.filter((each) => isService(each) && each.nodes.includes(answeredBy)).length;
+  const unprobed = others.filter(({ mayRunOn }) => mayRunOn?.includes(answeredBy)).length;
+  const noun = available.length > 0 ? 'exclusive resource' : 'resource';
+  const left =
+    unprobed > 0
+      ? `${count(running + unprobed, noun)} may still be`
+      : running === 0
+        ? `no ${noun}s are`
+        : `${count(running, noun)} ${running > 1 ? 'are' : 'is'} still`;
+  const exclusive = `${answeredBy} cannot start ${noun}s; ${left} running on it.`;
+  if (available.length === 0) return exclusive;
+  const here = available.filter((each) => instancesOf(each).some((instance) => isServing(instance, each)));
+  const runs =
+    here.length > 0
+      ? `${answeredBy} runs ${listed(here.map(({ id }) => id))} without quorum (guarantee=availability).`
+      : `${answeredBy} runs none of the resources with guarantee=availability.`;
+  return fencing.unneeded ? runs : `${runs} ${exclusive}`;
 }
 
 function stateSentence(status: StatusReport): string {
   const { quorate, votes, answeredBy, leader, resources, ageMs } = status;
   if (!quorate) {
     if (leader === null && votes.present >= votes.needed) return 'A leader is being elected.';
-    const running = resources.filter((each) => isService(each) && each.nodes.includes(answeredBy)).length;
-    const unprobed = resources.filter(({ mayRunOn }) => mayRunOn?.includes(answeredBy)).length;
-    if (unprobed > 0)
-      return `NO QUORUM: ${answeredBy} cannot start resources; ${count(running + unprobed, 'resource')} may still be running on it.`;
-    const left =
-      running === 0
-        ? 'no resources are'
-        : `${count(running, 'resource')} ${running > 1 ? 'are' : 'is'} still`;
-    return `NO QUORUM: ${answeredBy} cannot start resources; ${left} running on it.`;
+    return `NO QUORUM: ${localSentences(status)}`;
   }
   if (isUnheard(status) && ageMs !== null)
     return `This status is out of date: ${answeredBy} has received no recent update from the leader.`;

@@ -1,4 +1,4 @@
-import { isHarmful, type LossForecast } from '@holdfast/protocol';
+import { costsNeededQuorum, isHarmful, type LossForecast } from '@holdfast/protocol';
 import { listed } from './listed.ts';
 
 /**
@@ -13,19 +13,21 @@ export function lossSentence(forecast: readonly LossForecast[], isWhole = true):
   if (worst === undefined && !isWhole)
     return `The other resources would survive the failure of any 1 of ${machines} nodes.`;
   if (worst === undefined) return `The cluster can survive the failure of any 1 of ${machines} nodes.`;
-  if (bad.length === machines && bad.every(({ quorum }) => !quorum))
-    return 'No redundancy: one more node failure loses quorum.';
+  if (bad.length === machines && bad.every(costsNeededQuorum))
+    return `No redundancy: one more node failure loses quorum${exceptionOf(worst)}.`;
   const rest = bad.slice(1);
   const others = `${rest.length > 1 ? 'any of ' : ''}${listed(rest.map(({ member }) => member))}`;
   const affected = [...new Set(rest.flatMap(({ stops }) => stops.map(({ resource }) => resource)))];
-  const effect = rest.every(({ quorum }) => quorum) ? `an outage of ${listed(affected)}` : 'an outage';
+  const effect = rest.some(costsNeededQuorum) ? 'an outage' : `an outage of ${listed(affected)}`;
   const more = rest.length > 0 ? ` A failure of ${others} would also cause ${effect}.` : '';
   return `${lossOf(worst)}${more}`;
 }
 
 /** Describes in one sentence the consequences of losing one node. */
-export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
-  if (!quorum) return `A failure of ${member} would leave the other nodes without quorum.`;
+export function lossOf(loss: LossForecast): string {
+  const { member, proof, stops, availability } = loss;
+  if (costsNeededQuorum(loss))
+    return `A failure of ${member} would leave the other nodes without quorum${exceptionOf(loss)}.`;
   if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
   const stopped = stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource);
   const demoted = stops.filter(({ unpromoted }) => unpromoted).map(({ resource }) => resource);
@@ -33,7 +35,12 @@ export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
     ...(stopped.length > 0 ? [`stop ${listed(stopped)}`] : []),
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
   ];
-  return `A failure of ${member} would ${effects.join(' and ')}${proof ? causeOf(stops) : `: ${member} cannot be fenced`}.`;
+  const cause = proof || availability === 'all' ? causeOf(stops) : `: ${member} cannot be fenced`;
+  return `A failure of ${member} would ${effects.join(' and ')}${cause}.`;
+}
+
+function exceptionOf({ availability }: LossForecast): string {
+  return availability ? ', and only resources with guarantee=availability can then fail over' : '';
 }
 
 /** Returns the reason that the first resource stops. The others depend on it or have their own reasons. */
@@ -46,6 +53,6 @@ function causeOf([first, ...others]: LossForecast['stops']): string {
   return reason.includes(': ') ? ` (${reason})` : `: ${reason}`;
 }
 
-function weight({ quorum, stops }: LossForecast): number {
-  return quorum ? stops.length : Number.MAX_SAFE_INTEGER;
+function weight(loss: LossForecast): number {
+  return costsNeededQuorum(loss) ? Number.MAX_SAFE_INTEGER : loss.stops.length;
 }

@@ -43,6 +43,11 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
   return found;
 }
 
+/** Returns whether a node is lost, and either resources or a fence device wait for its fencing. */
+export function awaitsFencing({ state, witness }: NodeReport, { fencing }: StatusReport): boolean {
+  return state === 'unclean' && !witness && (fencing.configured || !fencing.unneeded);
+}
+
 function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
   const { name, state, sinceMs, witness } = node;
   const about = { subjects: [name], ...(sinceMs === undefined ? {} : { sinceMs }) };
@@ -52,10 +57,18 @@ function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
     case 'unclean': {
       const text = 'is lost (witness, runs no resources)';
       if (witness) return [{ ...down, text, manyText: 'are lost (witnesses, run no resources)' }];
+      if (!awaitsFencing(node, status)) {
+        const cause =
+          'its resources fail over without fencing or confirmation, and may still be running there';
+        return [{ ...down, ...being('lost'), cause }];
+      }
+      const blocked = status.resources.some(({ guarantee }) => guarantee === 'availability')
+        ? 'exclusive ones '
+        : '';
       const cause =
         failure && failure.action !== 'on'
           ? `fencing failed: ${failure.error}`
-          : 'resources may still be running there, and stay blocked until fencing is confirmed';
+          : `resources may still be running there, and ${blocked}stay blocked until fencing is confirmed`;
       const remedy = command('node', 'confirm', name, '--help');
       return [
         { code: 'NODE_LOST', level: 'critical', ...about, ...being('lost and not fenced'), cause, ...remedy },

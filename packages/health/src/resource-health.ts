@@ -15,7 +15,7 @@ const SERVICE_IN = {
   running: 'up',
   /** It serves, while one of several instances starts, stops or changes its role, or while it migrates. */
   changing: 'up',
-  /** It serves, but an instance has failed or cannot run. */
+  /** It serves, but an instance has failed or cannot run, or it runs twice. */
   degraded: 'up',
   starting: 'down',
   stopping: 'down',
@@ -98,7 +98,7 @@ function stateOf(report: ResourceReport, nodes: readonly NodeReport[]): Resource
     return instances.length > 0 ? 'stop-pending' : report.disabled ? 'disabled' : 'awaiting-ticket';
   if (report.role === 'Unknown' || (!isUp && serves(report, intact))) return 'unknown';
   if (!isUp) return outageOf(report, instances);
-  if (report.lacking) return 'degraded';
+  if (report.lacking || report.overlapping) return 'degraded';
   return instances.every(isSteady) ? 'running' : 'changing';
 }
 

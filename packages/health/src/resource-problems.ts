@@ -98,6 +98,7 @@ function predicateOf(
     case 'failed':
     case 'degraded':
       if (report.failed) return { text: `has failed${bad}`, manyText: `have failed${bad}` };
+      if (report.overlapping) return being(`active more than once,${on(instances)}`);
       return (
         partialBundle(report) ??
         being(`running only ${instances.length} of ${instances.length + (report.lacking ?? 0)} instances`)
@@ -151,7 +152,8 @@ function isInProgress(
 
 /** A stopped resource with no reason of its own is waiting for the lost nodes to be fenced. */
 function awaitedFencing({ report }: ResourceHealth, { nodes }: StatusReport): string | undefined {
-  const lost = report.nodes.length > 0 ? [] : nodes.filter(({ state }) => state === 'unclean');
+  const waits = report.nodes.length === 0 && report.guarantee !== 'availability';
+  const lost = !waits ? [] : nodes.filter(({ state }) => state === 'unclean');
   return lost.length === 0 ? undefined : `waiting for ${listed(lost.map(({ name }) => name))} to be fenced`;
 }
 

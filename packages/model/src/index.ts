@@ -16,6 +16,7 @@ export { parseInSlices, readConfigurationInSlices } from './change/read-in-slice
 export * from './change/revisioned-configuration.ts';
 export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export { StreamableConfiguration } from './change/streamable-configuration.ts';
+export { withdrawnAvailability } from './change/withdrawn-availability.ts';
 export * from './clock-skew.ts';
 export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
@@ -37,9 +38,15 @@ export {
   promotedHolding,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
-export { AVAILABILITY_LEVEL, GUARANTEE, type Guarantee } from './configuration/guarantee.ts';
+export {
+  AVAILABILITY_LEVEL,
+  GUARANTEE,
+  type Guarantee,
+  type GuaranteeSplit,
+  namedExclusive,
+} from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
-export { REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
+export { FAILOVER_ALTERNATIVES, REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export {
   isMark,
@@ -118,6 +125,7 @@ export * from './status/ticket-lapse.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';
+export { findGuaranteeErrors, mentionsGuarantee } from './validate/find-guarantee-errors.ts';
 export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ineffective-settings.ts';
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';

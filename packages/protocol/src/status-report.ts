@@ -39,6 +39,8 @@ export interface StatusReport {
   readonly fencing: {
     readonly configured: boolean;
     readonly unsafe: boolean;
+    /** Set if every service has `guarantee=availability`, so that none waits for fencing or quorum. */
+    readonly unneeded?: true;
     readonly pending: readonly FenceReport[];
     readonly history: readonly FenceReport[];
     /** Fence devices that a node may need to use but cannot reach; absent if none are known. */
@@ -99,10 +101,12 @@ export function lacksMajority({ leader, votes }: Pick<StatusReport, 'leader' | '
 /** A forecast of the steady state that would result if one node failed now. */
 export interface LossForecast {
   readonly member: string;
-  /** Whether the other nodes would keep quorum. If not, no resource would be recovered. */
+  /** Whether the other nodes would keep quorum. If not, no exclusive resource would be recovered. */
   readonly quorum: boolean;
   /** Whether the node could be fenced. If not, its exclusive resources would stay blocked. */
   readonly proof: boolean;
+  /** How many services have `guarantee=availability`, and need neither quorum nor fencing; absent if none. */
+  readonly availability?: 'some' | 'all';
   /** The running resources that would stay down. */
   readonly stops: readonly LostService[];
   /** Nodes whose loss is tolerated now, but would cost quorum while `member` is down; absent if none. */
@@ -114,9 +118,14 @@ export interface LossForecast {
   };
 }
 
-/** Returns whether losing the node would stop a resource or cost quorum. */
-export function isHarmful({ quorum, stops }: LossForecast): boolean {
-  return !quorum || stops.length > 0;
+/** Returns whether losing the node would stop a resource or cost a quorum that resources need. */
+export function isHarmful(loss: LossForecast): boolean {
+  return costsNeededQuorum(loss) || loss.stops.length > 0;
+}
+
+/** Returns whether losing the node would cost quorum, and some resource does not fail over without it. */
+export function costsNeededQuorum({ quorum, availability }: LossForecast): boolean {
+  return !quorum && availability !== 'all';
 }
 
 /** A resource that would not run anywhere, or would have no promoted instance. */
@@ -202,6 +211,10 @@ export interface ResourceReport {
   readonly disabled: boolean;
   readonly failed: boolean;
   readonly blocked: boolean;
+  /** What it keeps when nodes lose contact (rule 30). Absent for fence devices, orphans, and before version 0.11.0. */
+  readonly guarantee?: 'exclusivity' | 'availability';
+  /** Set if it has `guarantee=availability`, is not cloned, and is reported active on several nodes. */
+  readonly overlapping?: true;
   /** Whether the resource is in maintenance, and so neither managed nor monitored. */
   readonly maintenance?: boolean;
   /** The individual instances; absent in reports from older versions. */

@@ -9,6 +9,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { PlannerView } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { LossForecast, LostService } from '@holdfast/protocol';
+import { availabilityShare } from './guarantees.ts';
 import {
   afterFencing,
   afterLeave,
@@ -39,6 +40,8 @@ interface Round {
   /** Resources that run nowhere even without a loss; undefined until the first simulation has finished. */
   baseline: ReadonlySet<string> | undefined;
   readonly losses: LossForecast[];
+  /** The exclusive resources that the next node's loss stops, while the others are simulated as if it were fenced. */
+  blocked: readonly LostService[] | undefined;
   /** Token of the simulation in flight. A simulation that never returns is not retried until something changes. */
   pendingToken: number | undefined;
 }
@@ -87,6 +90,7 @@ export class LossForecaster {
         members,
         baseline: undefined,
         losses: [],
+        blocked: undefined,
         pendingToken: undefined,
       };
     }
@@ -109,8 +113,22 @@ export class LossForecaster {
     else {
       const { baseline } = round;
       const stops = idle.filter((each) => !baseline.has(keyOf(each)) && !baseline.has(each.resource));
-      round.losses.push({ ...this.#recoverability(round), stops });
+      this.#record(round, stops);
     }
+  }
+
+  /** No mandatory constraint ties the two guarantees together (rule 30), so each can come from its own simulation. */
+  #record(round: Round, stops: readonly LostService[]): void {
+    const { facts } = this.#context.replica;
+    const isAvailable = ({ resource }: LostService) => facts.prefersAvailability(resource);
+    const loss = this.#recoverability(round);
+    const { blocked } = round;
+    if (blocked === undefined && loss.availability === 'some' && !(loss.quorum && loss.proof)) {
+      round.blocked = stops.filter((each) => !isAvailable(each));
+      return;
+    }
+    round.blocked = undefined;
+    round.losses.push({ ...loss, stops: blocked ? [...blocked, ...stops.filter(isAvailable)] : stops });
   }
 
   #simulateNext(round: Round): void {
@@ -119,8 +137,9 @@ export class LossForecaster {
     const { planner } = this.#sources;
     const token = ++this.#token;
     const lost = baseline === undefined ? null : (members[losses.length] ?? null);
-    const { quorum, proof } = this.#recoverability(round);
-    const input = lost === null ? planner.view() : planner.viewWithout(lost, proof && quorum);
+    const { quorum, proof, availability } = this.#recoverability(round);
+    const recovers = (proof && quorum) || availability === 'all' || round.blocked !== undefined;
+    const input = lost === null ? planner.view() : planner.viewWithout(lost, recovers);
     round.pendingToken = token;
     this.#sources.foresee({ token, input, lost });
   }
@@ -135,8 +154,10 @@ export class LossForecaster {
     const isTimed = watched !== null || replica.facts.value('unsafe-recovery');
     const left = criticalVotersAfter(now, afterLeave(now, member));
     const fenced = criticalVotersAfter(now, afterFencing(now, member));
+    const availability = availabilityShare(this.#context);
     return {
       member,
+      ...(availability && { availability }),
       quorum: survivesLossOf(now, member),
       proof: this.#isFenceable(member, others) || (isTimed && keepsQuorumWithout(now, member)),
       ...(left.length + fenced.length === 0 ? {} : { binds: { left, fenced } }),
@@ -187,7 +208,13 @@ export class LossForecaster {
   #fingerprint(): string {
     const { state } = this.#context.replica;
     const { reports, hosts } = this.#sources;
-    const versions = [state.configIndex, state.memberVersion, reports.planVersion, hosts.health.version];
+    const versions = [
+      state.configIndex,
+      state.featureLevel,
+      state.memberVersion,
+      reports.planVersion,
+      hosts.health.version,
+    ];
     return [...versions, ...this.#inContact(), '', ...this.#writing(), ...this.#reachingStore()].join(' ');
   }
 

@@ -3,6 +3,7 @@ import { holdingSubject } from '@holdfast/model';
 import { ownView, partOf } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
 import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
+import { withGuarantees } from './guarantees.ts';
 import { joinBundles } from './joined-bundles.ts';
 import { reportResources } from './resource-reports.ts';
 import { byResource } from './resource-state-cache.ts';
@@ -33,11 +34,18 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     reasons: {},
     postponed: new Map(),
   });
-  return joinBundles(context, reports.map(unknownUnlessActive)).map(unknownUnlessActive);
+  return withGuarantees(context, joinBundles(context, reports.map(unknownUnlessActive))).map(
+    unknownUnlessActive,
+  );
 }
 
 function unknownUnlessActive(report: ResourceReport): ResourceReport {
-  return report.nodes.length > 0 ? report : { ...report, role: 'Unknown', reason: 'this node has no quorum' };
+  if (report.nodes.length > 0) return report;
+  const reason =
+    report.guarantee === 'availability'
+      ? 'it is not active here, and other nodes may run it'
+      : 'this node has no quorum';
+  return { ...report, role: 'Unknown', reason };
 }
 
 /** Adds the instances of the last leader report that are on other nodes, unless those nodes are known to be down. */

@@ -26,6 +26,7 @@ import { databaseHealth, withMissingPrimary, withReplicationLosses } from './dat
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
+import { availabilityShare, withGuarantees } from './guarantees.ts';
 import { joinBundles } from './joined-bundles.ts';
 import { laggardsOf } from './laggards.ts';
 import type { LeaderView } from './leader-view.ts';
@@ -109,6 +110,7 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
     fencing: {
       configured: context.fenceSetup.enabled,
       unsafe: replica.facts.value('unsafe-recovery'),
+      ...(availabilityShare(context) === 'all' && { unneeded: true }),
       pending: [],
       history: [],
     },
@@ -209,7 +211,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       : {}),
   };
   if (!leadership) return report;
-  const joined = { ...report, resources: joinBundles(context, report.resources) };
+  const joined = { ...report, resources: withGuarantees(context, joinBundles(context, report.resources)) };
   return leadership.degradedSince.stamp(joined, context.wallMs);
 }
 
@@ -279,6 +281,12 @@ function stateWithStaleLog(context: StatusView, name: string): 'unknown' | 'pend
 /** How long a multiply-active incident stays in the status, so that an operator sees it the next morning. */
 const TWICE_SHOWN_MS = 24 * 3_600_000;
 
+const LOSS_EFFECTS = {
+  none: 'its resources stay blocked',
+  some: 'its exclusive resources stay blocked',
+  all: 'its resources fail over anyway (guarantee=availability), and may still be running there',
+};
+
 function warnings(context: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
   const { replica, nowMs, wallMs } = context;
   const found: StatusWarning[] = [];
@@ -317,9 +325,13 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         { nodes: [name], advice: 'Wipe its state directory and join it to the cluster again.' },
       );
     if (status === 'lost' && !witness)
-      warn('NODE_LOST', `${name} is lost and has not been fenced: its resources stay blocked.`, {
-        nodes: [name],
-      });
+      warn(
+        'NODE_LOST',
+        `${name} is lost and has not been fenced: ${LOSS_EFFECTS[availabilityShare(context) ?? 'none']}.`,
+        {
+          nodes: [name],
+        },
+      );
   }
   found.push(...dlmWarnings(context), ...timingWarnings(context), ...clockWarnings(context));
   for (const name of state.members.keys()) {
@@ -411,15 +423,19 @@ function timingWarnings({ replica }: StatusView): StatusWarning[] {
 }
 
 /** Returns recommendations for a cluster that has no current fault. */
-function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
+function adviceOf(context: StatusView, leadership: LeaderView | undefined): StatusWarning[] {
+  const { replica, fenceSetup } = context;
   const found: StatusWarning[] = [];
   const { voters, object } = replica.consensus.members.members;
-  if (voters.length === 2 && object === undefined)
+  if (voters.length === 2 && object === undefined && availabilityShare(context) !== 'all')
     found.push(
       statusWarning(
         'TWO_VOTERS',
-        'The cluster has only two voters: if one is lost, the other must fence it to continue. ' +
-          'Join a third host as a witness (holdfast cluster token --witness).',
+        fenceSetup.enabled
+          ? 'The cluster has only two voters: if one is lost, the other must fence it to continue. ' +
+              'Join a third host as a witness (holdfast cluster token --witness).'
+          : 'The cluster has only two voters: if one is lost, the other has no quorum. ' +
+              'A witness keeps the quorum, but gives no failover without a fence device or watchdogs.',
       ),
     );
   const laggards = laggardsOf(replica);

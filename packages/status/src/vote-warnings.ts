@@ -1,6 +1,8 @@
 import { isVotePresent } from '@holdfast/cluster-state';
 import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
+import { FAILOVER_ALTERNATIVES, namedExclusive } from '@holdfast/model';
 import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { availabilityShare, guaranteesOf } from './guarantees.ts';
 import type { StatusView } from './status-view.ts';
 import { claimText } from './witness-object-warnings.ts';
 
@@ -10,6 +12,9 @@ const LEADERLESS_DETECTIONS = 10;
 const STALLED_STATUS_MS = 15_000;
 /** More nodes than these are counted instead of named. */
 const MAX_NAMED = 8;
+const WAYS_OUT = { advice: `To fail over, ${FAILOVER_ALTERNATIVES}.` };
+const NO_CONFIRMATION =
+  ' Resources with guarantee=availability fail over without quorum, and do not need holdfast node confirm.';
 const CHECK_MTU = 'Check that the MTU is the same along the whole path.';
 
 /**
@@ -50,8 +55,9 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
     ];
   }
   const since = sinceText(context);
+  const share = availabilityShare(context);
   const noQuorum = (fact: string, next?: Pick<StatusWarning, 'advice' | 'remedy'>) =>
-    statusWarning('NO_QUORUM', fact, { nodes: missing, ...next });
+    statusWarning('NO_QUORUM', `${fact}${share ? NO_CONFIRMATION : ''}`, { nodes: missing, ...next });
   const action = resourceActionText(context);
   if (voters.length > 2)
     return [
@@ -65,6 +71,13 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   if (claimed !== undefined) {
     const remedy = { precondition: 'Only if it is destroyed', arguments: ['cluster', 'recover', ...flags] };
     return [noQuorum(`${votes}, no quorum${since}: ${action}. ${claimed}`, { advice, remedy })];
+  }
+  if (context.tie.mayGoOn && share === 'all' && !context.fenceSetup.enabled) {
+    const precondition = `Only to restore quorum without ${names}, if you have verified that it is powered off`;
+    const remedy = { precondition, arguments: confirmation(names) };
+    return [
+      noQuorum(`${votes}, no quorum${since}: no contact with ${names}, so ${action}.`, { advice, remedy }),
+    ];
   }
   if (context.tie.mayGoOn)
     return [
@@ -155,13 +168,15 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   if (!isConfigured) {
+    if (availabilityShare(context) === 'all') return [];
     if (!facts.value('unsafe-recovery')) return watchdogWarnings(context);
     return voters.length === 2 && object === undefined
       ? [
           statusWarning(
             'NO_FENCING',
             'No fencing is configured, and unsafe-recovery has no effect with two voters: ' +
-              'no failover is possible. Add a witness.',
+              `${exclusiveText(context)} are not recovered from a lost node.`,
+            WAYS_OUT,
           ),
         ]
       : [
@@ -194,7 +209,8 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
  * Returns warnings for a cluster without fence devices. Only an armed watchdog can then fence a node (rule 11), and in
  * a tie only together with a witness object (rule 19).
  */
-function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarning[] {
+function watchdogWarnings(context: StatusView): StatusWarning[] {
+  const { replica, maintenanceScope } = context;
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   const hosts = [...state.members.values()].filter(
@@ -211,7 +227,8 @@ function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarn
     return [
       statusWarning(
         'NO_FENCING',
-        'No fencing is configured: exclusive resources are not recovered from a lost node.',
+        `No fencing is configured: ${exclusiveText(context)} are not recovered from a lost node.`,
+        WAYS_OUT,
       ),
     ];
   if (unarmed.length === 0) return [];
@@ -220,10 +237,15 @@ function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarn
     statusWarning(
       'NO_FENCING',
       `No fencing is configured, and no watchdog is armed on ${names}: ` +
-        'exclusive resources there are not recovered after a node failure.',
+        `${exclusiveText(context)} there are not recovered after a node failure.`,
       { nodes: unarmed },
     ),
   ];
+}
+
+function exclusiveText(context: StatusView): string {
+  const named = namedExclusive(guaranteesOf(context));
+  return named ? `exclusive resources (${named})` : 'exclusive resources';
 }
 
 /** Returns this node's failed attempts to fence its peer in a tie, in the form that a leader would report. */
@@ -259,9 +281,16 @@ function turnText({ tie: { fencesAtMs, holdsBack }, options, wallMs }: StatusVie
   return ` Unless ${name} responds first, ${options.name} will fence it at ${at}.`;
 }
 
-function resourceActionText({ replica, tie: { resourceAction } }: StatusView): string {
-  if (resourceAction === undefined) return 'this node starts no resources';
-  if (resourceAction === 'keep') return 'this node keeps its resources running but starts no others';
+function resourceActionText(context: StatusView): string {
+  const {
+    replica,
+    tie: { resourceAction },
+  } = context;
+  const share = availabilityShare(context);
+  if (share === 'all') return 'the configuration cannot be changed';
+  const resources = share ? 'exclusive resources' : 'resources';
+  if (resourceAction === undefined) return `this node starts no ${resources}`;
+  if (resourceAction === 'keep') return `this node keeps its ${resources} running but starts no others`;
   const policy = replica.facts.value('no-quorum-policy');
   const cause =
     policy === undefined || policy === 'ignore' || policy === 'freeze'
@@ -281,7 +310,11 @@ function unconfirmedWarning({ tie: { problem }, autonomy }: StatusView, nodes: s
     nodes,
     remedy: {
       precondition: `If you have verified that ${name} is powered off`,
-      arguments: ['node', 'confirm', name, '--powered-off', '--reason', 'TEXT'],
+      arguments: confirmation(name),
     },
   });
+}
+
+function confirmation(name: string): string[] {
+  return ['node', 'confirm', name, '--powered-off', '--reason', 'TEXT'];
 }

@@ -6,6 +6,7 @@ import {
   listed,
   type Problem,
   problemsOf,
+  type ResourceReport,
   type StatusReport,
   sentenceOf,
   ticketStateText,
@@ -105,9 +106,13 @@ function formatPlacement(status: StatusReport, { width }: BriefFormat): string[]
     return JSON.stringify([...new Set(places)]);
   });
   const lines = [...byPlacement].map(
-    ([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${placesText(JSON.parse(places))}`,
+    ([places, all]) => `${all.map(markedId).join(', ')} on ${placesText(JSON.parse(places))}`,
   );
   return [...lines.flatMap((line) => wrapText(line, width, '  ')), ''];
+}
+
+function markedId({ id, guarantee }: ResourceReport): string {
+  return guarantee === 'availability' ? `${id} (availability)` : id;
 }
 
 function placesText(places: readonly string[]): string {

@@ -42,6 +42,8 @@ function formatResource(resource: ResourceReport, indent: string, paint: Paint):
   const flags = [
     resource.removed ? paint.warn('removed from the configuration') : '',
     resource.disabled ? 'disabled' : '',
+    resource.guarantee === 'availability' ? 'guarantee=availability' : '',
+    resource.overlapping ? paint.warn('active more than once') : '',
     resource.blocked ? paint.bad('blocked') : '',
     resource.maintenance ? paint.warn('maintenance') : resource.managed ? '' : paint.warn('unmanaged'),
   ].filter(Boolean);

@@ -34,7 +34,9 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
     ...formatNodeList(status, format.paint),
     '',
     format.paint.bold(isAlone ? `Resources on ${status.answeredBy}:` : 'Full List of Resources:'),
-    ...(status.ageMs === null
+    // A node that has booted alone may run resources that need no leader.
+    ...(status.ageMs === null &&
+    !known.some(({ guarantee, nodes }) => guarantee === 'availability' && nodes.length > 0)
       ? [
           `  * ${format.paint.warn('unknown')}: ${status.answeredBy} has no status ` +
             `from a leader of term ${status.term} yet`,
@@ -180,11 +182,16 @@ const SHOWN_FENCINGS = 5;
 function formatFencing(status: StatusReport, format: StatusFormat): string[] {
   const { paint } = format;
   const { fencing } = status;
+  const isMixed = status.resources.some(({ guarantee }) => guarantee === 'availability');
   const state = fencing.unsafe
     ? paint.bad('UNSAFE: lost nodes are assumed to be down without fencing')
     : fencing.configured
       ? 'configured'
-      : paint.warn('NOT CONFIGURED: resources of a lost node are not recovered');
+      : fencing.unneeded
+        ? 'not needed: all resources have guarantee=availability'
+        : paint.warn(
+            `NOT CONFIGURED: ${isMixed ? 'exclusive ' : ''}resources of a lost node are not recovered`,
+          );
   return [
     `  * State: ${state}`,
     ...fencing.pending.map((each) => formatFence(each, format)),

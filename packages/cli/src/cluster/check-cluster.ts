@@ -2,12 +2,14 @@ import { enabledUnits } from '@holdfast/admin';
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
 import {
   clockSkews,
+  FAILOVER_ALTERNATIVES,
   FENCE_SBD,
   formatDuration,
   ipv4Network,
   isFenceAgent,
   MAX_CLOCK_SKEW_MS,
   mayMissPoisonPill,
+  namedExclusive,
   SILENCE_TOLERANCE_MS,
 } from '@holdfast/model';
 import { checkLossyLinks } from './check-lossy-links.ts';
@@ -255,8 +257,10 @@ function checkUnits({ machines }: CheckInput): Finding[] {
 
 function checkFencing({ status }: CheckInput): Finding[] {
   const subject = 'fencing';
-  const { configured, unsafe } = status.fencing;
+  const { configured, unsafe, unneeded } = status.fencing;
   const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
+  if (!configured && unneeded)
+    return [{ level: 'good', subject, text: 'not needed: all resources have guarantee=availability' }];
   if (!configured && !unsafe && hasWatchdogFencing(status)) {
     const text =
       'by watchdog only (armed on every node): the resources of a lost node fail over after the watchdog timeout';
@@ -264,13 +268,17 @@ function checkFencing({ status }: CheckInput): Finding[] {
   }
   if (!configured) {
     const what = devices.length > 0 ? 'disabled (fencing-enabled)' : 'not configured';
+    const having = (wanted: string) =>
+      status.resources.filter(({ guarantee }) => guarantee === wanted).map(({ id }) => id);
+    const named = namedExclusive({ available: having('availability'), exclusive: having('exclusivity') });
+    const resources = named ? `the exclusive resources (${named})` : 'the resources';
     const text = unsafe
       ? `${what}, and "unsafe-recovery" is on: a network partition can run a resource twice (split brain)`
-      : `${what}: the resources of a lost node do not fail over until an operator confirms that it is powered off`;
+      : `${what}: ${resources} of a lost node do not fail over until an operator confirms that it is powered off`;
     const action =
       devices.length > 0
         ? 'holdfast configure property fencing-enabled=true'
-        : 'configure a fence device: see the example in /usr/share/doc/holdfast/first-cluster.md';
+        : `${FAILOVER_ALTERNATIVES}; see /usr/share/doc/holdfast/two-machines.md`;
     return [{ level: 'problem', subject, text, action }];
   }
   const unknown = devices
@@ -324,7 +332,11 @@ function fencingOf(
 ): Finding {
   const subject = 'fencing';
   // Skip this check in a single-node cluster, where there is no other node to do the fencing.
-  if (forecast.length > 1 && forecast.some(({ member, proof }) => member === name && !proof)) {
+  if (
+    !fencing.unneeded &&
+    forecast.length > 1 &&
+    forecast.some(({ member, proof }) => member === name && !proof)
+  ) {
     const text =
       `of ${name} is not possible with any device reachable from the other nodes, ` +
       'so its resources would not fail over';
@@ -372,7 +384,7 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
   const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
   if (without.length === 0) return [good(subject, 'device present on every node', unheard)];
   // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.
-  if (status.fencing.configured && without.length === machines.length) return [];
+  if ((status.fencing.configured || status.fencing.unneeded) && without.length === machines.length) return [];
   const text = `not configured on ${listOf(without)}`;
   const action =
     'set "watchdog": "/dev/watchdog" in /etc/holdfast/holdfast.json to reset a node whose daemon hangs';

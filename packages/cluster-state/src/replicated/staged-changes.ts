@@ -30,6 +30,11 @@ export class StagedChanges {
     return this.#changes.get(id)?.parts.length ?? 0;
   }
 
+  /** Returns true if the JSON of a change contains the text, without parsing it. */
+  includes(id: string, text: string): boolean {
+    return this.#changes.get(id)?.parts.some((part) => part.includes(text)) ?? false;
+  }
+
   /** Yields each staged change with its number of parts. */
   *progress(): Generator<readonly [id: string, parts: number]> {
     for (const [id, { parts }] of this.#changes) yield [id, parts.length];

@@ -81,7 +81,10 @@ function ResourceState({ name, view }: StateProps) {
       </p>
       <p class="quiet">
         {isPrimitive
-          ? [first.agent, ...first.parents.toReversed()].join(', in ')
+          ? [
+              `${first.agent}${first.prefersAvailability ? ' with guarantee=availability' : ''}`,
+              ...first.parents.toReversed(),
+            ].join(', in ')
           : `Contains ${parts.map(({ id }) => id).join(', ')}`}
       </p>
       {isPrimitive && first.reason !== undefined && <p class="state">{first.reason}</p>}

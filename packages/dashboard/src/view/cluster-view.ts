@@ -80,6 +80,8 @@ export interface ResourceView {
   /** The enclosing groups and clones, outermost first. */
   readonly parents: readonly string[];
   readonly agent: string;
+  /** Set if the resource has `guarantee=availability`. */
+  readonly prefersAvailability?: true;
   readonly level: ProblemLevel | 'well';
   /** The resource's state for display, such as `runs` or `failed`. */
   readonly state: string;

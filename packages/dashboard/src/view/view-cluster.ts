@@ -115,6 +115,7 @@ function viewResource(
     id,
     parents,
     agent,
+    ...(resource.guarantee === 'availability' && { prefersAvailability: true }),
     level,
     state,
     ...(reason === null || (!status.quorate && nodes.length === 0) ? {} : { reason }),

@@ -31,8 +31,13 @@ function summaryOf(
   if (failures.length > 0) return ['Fencing has problems: a lost node might not be fenced.', 'warning'];
   if (fencing.unsafe)
     return ['UNSAFE: a lost node is assumed to be off without fencing, which risks split brain.', 'warning'];
+  if (!fencing.configured && fencing.unneeded)
+    return ['Not needed: all resources have guarantee=availability.', 'well'];
   if (!fencing.configured)
-    return ['Not configured: the resources of a lost node are not started on another node.', 'warning'];
+    return [
+      'Not configured: the exclusive resources of a lost node are not started on another node.',
+      'warning',
+    ];
   if (!quorate) return ['Unknown: the state of the fence devices is not available without quorum.', 'note'];
   return ['Configured: a lost node is fenced before its resources start on another node.', 'well'];
 }

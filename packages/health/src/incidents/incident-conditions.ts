@@ -15,7 +15,7 @@ import {
 import { assess } from '../assess.ts';
 import { headlineOf } from '../headline.ts';
 import { lossSentence } from '../loss-sentence.ts';
-import { nodeProblems } from '../node-problems.ts';
+import { awaitsFencing, nodeProblems } from '../node-problems.ts';
 import { command, type Problem, warningProblem } from '../problem.ts';
 import type { ResourceHealth } from '../resource-health.ts';
 import { resourceProblems } from '../resource-problems.ts';
@@ -128,8 +128,10 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
   const { wanted } = assess(status);
   const down = wanted.filter(({ service }) => service === 'down').map(({ report }) => report);
   const failing = failingResources(status);
-  const isFencingDue = status.nodes.some(isUnfenced);
-  const blocked = isFencingDue ? down.filter(({ id }) => !failing.has(id)) : [];
+  const isFencingDue = status.nodes.some((node) => awaitsFencing(node, status));
+  const blocked = isFencingDue
+    ? down.filter(({ id, guarantee }) => !failing.has(id) && guarantee !== 'availability')
+    : [];
   const blockedIds = new Set(blocked.map(({ id }) => id));
   const failed = new Set(status.failures.map(({ resource }) => reportedId(status.resources, resource)));
   // The resource that has failed, or on which an action runs, explains why those that depend on it are stopped.
@@ -145,7 +147,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
       const wait = blockedIds.has(id) ? 'never' : outageWait(each, own, failing.has(id), context);
       return [
         ...(wait === undefined ? [] : [outageCondition(each, own[0] ?? problemsOf(id)[0], wait, context)]),
-        ...degradedConditions(each, failed.has(id) ? own[0] : undefined, context),
+        ...degradedConditions(each, failed.has(id) || each.report.overlapping ? own[0] : undefined, context),
       ].map((condition) => ({ ...condition, isUnknown: each.service === 'unknown' && !isFencingDue }));
     });
   const affected = new Set(resources.flatMap((each) => (each.problems.length > 0 ? each.resources : [])));
@@ -153,7 +155,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
   const blockedProblems = blocked.flatMap(({ id }) => problemsOf(id).slice(0, 1));
   const conditions = [
     ...status.nodes.flatMap((node) =>
-      isUnfenced(node)
+      awaitsFencing(node, status)
         ? unfencedConditions(node, status, [...blockedIds], blockedProblems)
         : nodeConditions(node, status, context),
     ),
@@ -174,7 +176,7 @@ export function quorumCondition(status: StatusReport, wait: Wait): Condition {
   // The summary lasts, so it must not promise an election that may never succeed.
   const text = lacksMajority(status)
     ? headlineOf(status)
-    : `NO QUORUM: ${status.answeredBy} has no leader and cannot start resources.`;
+    : `NO QUORUM: ${status.answeredBy} has no leader${status.fencing.unneeded ? '' : ' and cannot start resources'}.`;
   const advised = details.findLast(({ remedy }) => remedy !== undefined) ?? details.at(-1);
   const problem: Problem = {
     ...advised,
@@ -194,10 +196,6 @@ export function quorumCondition(status: StatusReport, wait: Wait): Condition {
 /** Returns the key of the condition that a resource is down. */
 export function resourceKey(id: string): string {
   return `RESOURCE_DOWN ${id}`;
-}
-
-function isUnfenced({ state, witness }: NodeReport): boolean {
-  return state === 'unclean' && !witness;
 }
 
 /** Returns the resources whose present outage includes a failed operation. */
@@ -304,7 +302,8 @@ function absence(name: string): Condition[] {
 function nodeConditions(node: NodeReport, status: StatusReport, context: ConditionContext): Condition[] {
   const { name, state, sinceMs } = node;
   if (state === 'online') return linkConditions(node, status);
-  const isNews = (state === 'fenced' || node.watchdogExpired) && !context.reportedNodes.has(name);
+  const hasFailed = state === 'fenced' || node.watchdogExpired || (state === 'unclean' && !node.witness);
+  const isNews = hasFailed && !context.reportedNodes.has(name);
   const problems = nodeProblems(node, status)
     .slice(0, 1)
     .map((each) => ({ ...command('history', '--node', name), ...each }));
@@ -382,7 +381,7 @@ function warningConditions(
   if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
   const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
   const isExplained =
-    (resources.length > 0 && status.nodes.some(isUnfenced)) ||
+    (resources.length > 0 && status.nodes.some((node) => awaitsFencing(node, status))) ||
     (wait === 'warning' && (isAboutAbsent || resources.some((id) => affected.has(id))));
   return [
     {

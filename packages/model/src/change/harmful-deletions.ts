@@ -1,7 +1,7 @@
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts, type Definition } from '../configuration/configuration-facts.ts';
 import type { ChangeOperation } from './configuration-change.ts';
-import { ENTITY_LISTS, type Entity, entityId } from './entity.ts';
+import { ENTITY_KINDS, ENTITY_LISTS, type Entity, entityId } from './entity.ts';
 
 /** The cluster option that makes harmful deletions need consent. */
 export const DELETION_PROTECTION = 'deletion-protection';
@@ -82,9 +82,9 @@ function isDevice(definition: Definition): boolean {
 }
 
 /** Ignores positions, revisions and validity. `applyChange` checks those, which is slow for a large change. */
-function roughlyApplied(before: Configuration, operations: readonly ChangeOperation[]): Configuration {
+export function roughlyApplied(before: Configuration, operations: readonly ChangeOperation[]): Configuration {
   let after = before;
-  for (const kind of ['options', 'template', 'resource', 'alert'] as const) {
+  for (const kind of ENTITY_KINDS) {
     const own = operations.filter(
       (each) => (each.kind === 'put' ? each.entity.kind : each.entityKind) === kind,
     );

@@ -2,7 +2,7 @@ import type { ValueType } from '../validate/value-syntax.ts';
 import { parseBoolean } from '../values/boolean.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import { integerOr, scoreOr } from '../values/score.ts';
-import { type NoEffect, type NoEffects, REMOTE_ALTERNATIVE } from './no-effect.ts';
+import { FAILOVER_ALTERNATIVES, type NoEffect, type NoEffects, REMOTE_ALTERNATIVE } from './no-effect.ts';
 
 /** The type of an option's value, its default (null: none, or it depends on the cluster), and what it controls. */
 type Definition = readonly [
@@ -192,8 +192,7 @@ export const INEFFECTIVE_OPTIONS: NoEffects = {
   'have-watchdog': INFORMATION,
   'no-quorum-policy': {
     only: ['ignore'],
-    advice:
-      'nothing starts without quorum; give two nodes a fence device or a witness (docs/two-machines.md)',
+    advice: `nothing starts without quorum by default; to fail over, ${FAILOVER_ALTERNATIVES}`,
   },
   'startup-fencing': {
     implied: 'true',

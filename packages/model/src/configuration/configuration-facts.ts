@@ -3,7 +3,7 @@ import { resourceIdOf } from '../values/instance-id.ts';
 import type { AttributeBlock } from './attributes.ts';
 import { type OptionName, type OptionValue, optionValue } from './cluster-options.ts';
 import type { Configuration } from './configuration.ts';
-import { prefersAvailability } from './guarantee.ts';
+import { type GuaranteeSplit, prefersAvailability } from './guarantee.ts';
 import { primitivesOf } from './primitives-of.ts';
 import { mergeTemplate, type ResolutionContext, resolveClone, resolveOptions } from './resolution.ts';
 import { ResolvedResources } from './resolved-resources.ts';
@@ -69,6 +69,7 @@ export class ConfigurationFacts {
   /** Whether `#placed` depends on no rule and no reference. */
   #isPlacedLiteral = false;
   #bundleById: ReadonlyMap<string, Bundle> | undefined;
+  #guarantees: GuaranteeSplit | undefined;
   #named: ReadonlyMap<string, string> | undefined;
   /** Cache of parsed options, because some of them are read very often. */
   #values = new Map<OptionName, unknown>();
@@ -176,6 +177,19 @@ export class ConfigurationFacts {
   /** Returns true if the resource of this instance fails over without fencing and without quorum (rule 30). */
   prefersAvailability(holding: string): boolean {
     return this.primitives.get(holdingSubject(holding).resource)?.prefersAvailability === true;
+  }
+
+  get guarantees(): GuaranteeSplit {
+    if (this.#guarantees === undefined) {
+      const ids = [...this.definitions()].flatMap((each) =>
+        each.kind === 'primitive' && each.class === 'stonith' ? [] : each.id,
+      );
+      this.#guarantees = {
+        available: ids.filter((id) => this.prefersAvailability(id)),
+        exclusive: ids.filter((id) => !this.prefersAvailability(id)),
+      };
+    }
+    return this.#guarantees;
   }
 
   /** Returns the ownership name of an instance's promoted role, or undefined if it is not promotable. */

@@ -1,6 +1,9 @@
+import { isTrue } from '../values/boolean.ts';
+import type { AttributeBlock } from './attributes.ts';
 import { primitivesOf } from './primitives-of.ts';
 import { mergeTemplate, type ResolutionContext, resolveClone } from './resolution.ts';
-import type { Primitive, Resource } from './resource.ts';
+import type { Clone, OperationDefinition, Primitive, Resource } from './resource.ts';
+import { statefulKind } from './stateful-agents.ts';
 import { plainValue } from './unconditional-blocks.ts';
 
 /** The meta attribute with which a resource chooses what it keeps when nodes lose contact (rule 30). */
@@ -12,6 +15,21 @@ export type Guarantee = (typeof GUARANTEES)[number];
 
 /** Lowest feature level at which every node knows `guarantee=availability`. */
 export const AVAILABILITY_LEVEL = 8;
+
+const MAX_NAMED = 5;
+
+/** The ids of the primitives and bundles, except fence devices, by their guarantee. */
+export interface GuaranteeSplit {
+  readonly available: readonly string[];
+  readonly exclusive: readonly string[];
+}
+
+/** Names the exclusive resources for a warning, if there are others too. Otherwise the warning is about all. */
+export function namedExclusive({ available, exclusive }: GuaranteeSplit): string | undefined {
+  if (available.length === 0) return undefined;
+  const more = exclusive.length > MAX_NAMED ? ` and ${exclusive.length - MAX_NAMED} more` : '';
+  return `${exclusive.slice(0, MAX_NAMED).join(', ')}${more}`;
+}
 
 /**
  * Returns true if a top-level resource has chosen availability for all its primitives, and may have it. A choice that
@@ -39,11 +57,44 @@ export function chosenGuarantee(top: Resource, primitive: Primitive, context: Re
 /** Returns why a top-level resource must never run twice, or undefined if it may choose availability. */
 export function availabilityObstacle(top: Resource, context: ResolutionContext): string | undefined {
   if (top.kind === 'bundle') return 'it is a bundle';
-  if (top.kind === 'clone') {
-    const { promotedMax, unique, max } = resolveClone(top, undefined, context);
-    if (promotedMax > 0) return 'it is a promotable clone';
-    if (unique || max !== undefined) return 'its instances are counted';
+  const ofClone = top.kind === 'clone' ? cloneObstacle(top, context) : undefined;
+  if (ofClone !== undefined) return ofClone;
+  for (const written of primitivesOf(top)) {
+    const primitive = mergeTemplate(written, context);
+    const subject = written === top ? 'it' : written.id;
+    const kind = primitive.class === 'stonith' ? 'a fence device' : statefulKind(primitive);
+    if (kind !== undefined) return `${subject} is ${kind}`;
+    const fences = ({ attributes, meta }: OperationDefinition) =>
+      attributes['on-fail']?.trim().toLowerCase() === 'fence' || fencesOnFailure(meta, context);
+    if (context.references.operations(primitive).some(fences)) return `${subject} has on-fail=fence`;
   }
-  const agents = primitivesOf(top).map((each) => mergeTemplate(each, context));
-  return agents.some((each) => each.class === 'stonith') ? 'it is a fence device' : undefined;
+  return undefined;
+}
+
+/** Returns true if one of the blocks sets `on-fail=fence`, whatever its rules say. */
+export function fencesOnFailure(
+  blocks: readonly AttributeBlock[],
+  { references }: ResolutionContext,
+): boolean {
+  return blocks
+    .flatMap((block) => references.block(block)?.pairs ?? [])
+    .map((pair) => references.pair(pair))
+    .some((pair) => pair?.name === 'on-fail' && pair.value?.trim().toLowerCase() === 'fence');
+}
+
+/** Also reads each block with a rule as if it applied, so that the result does not depend on the time. */
+function cloneObstacle(clone: Clone, context: ResolutionContext): string | undefined {
+  const timeless = { ...context, baseRule: { ...context.baseRule, nowSeconds: Number.NaN } };
+  const ruled = [...clone.meta, ...context.resourceDefaults]
+    .flatMap((block) => context.references.block(block) ?? [])
+    .filter(({ rules }) => rules.length > 0)
+    .map((block) => ({ ...clone, meta: [{ ...block, rules: [] }] }));
+  for (const variant of [clone, ...ruled]) {
+    const { promotable, unique, max, min, meta } = resolveClone(variant, undefined, timeless);
+    if (promotable) return 'it is a promotable clone';
+    if (unique || max !== undefined || min > 0)
+      return 'its instances are counted (globally-unique, clone-max or clone-min)';
+    if (isTrue(meta.get('notify'))) return 'its instances depend on notifications (notify=true)';
+  }
+  return undefined;
 }

@@ -16,3 +16,8 @@ export type NoEffects = Readonly<Record<string, NoEffect>>;
 /** The alternative to remote nodes and guest nodes. */
 export const REMOTE_ALTERNATIVE =
   'install Holdfast on that host and join it as a non-voting node (holdfast cluster token --no-vote)';
+
+/** The three ways to make a cluster without fencing fail over, as an imperative clause. */
+export const FAILOVER_ALTERNATIVES =
+  'set guarantee=availability on addresses and stateless services, add a fence device, ' +
+  'or use watchdogs (two nodes also need a tiebreaker: a witness or S3)';

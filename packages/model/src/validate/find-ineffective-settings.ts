@@ -59,10 +59,12 @@ function ofResource(resource: Resource | Template, facts: ConfigurationFacts): s
   const isDevice = primitives.some(
     (each) => (each.class ?? facts.primitives.get(each.id)?.primitive.class) === 'stonith',
   );
-  // Neither a fence device nor a clone that runs on every node waits for fencing.
+  // Fence devices, clones that run on every node, and resources that prefer availability do not wait for fencing.
   const isImplied = ({ name, value }: NameValue) =>
     name === 'requires' &&
-    (isDevice || (value === 'quorum' && primitives.every(({ id }) => facts.runsEverywhere(id))));
+    (isDevice ||
+      primitives.every(({ id }) => facts.prefersAvailability(id)) ||
+      (value === 'quorum' && primitives.every(({ id }) => facts.runsEverywhere(id))));
   const meta = pairsOf(resource.meta, facts).filter((pair) => !isImplied(pair));
   const ofOperations = ('operations' in resource ? resource.operations : []).flatMap((operation) => [
     ...Object.entries(operation.attributes).flatMap(

@@ -107,7 +107,7 @@ export const INEFFECTIVE_META: NoEffects = {
     only: ['nothing', 'quorum'],
     advice:
       'nothing starts without quorum, and a resource that must not run twice also waits for fencing; use ' +
-      'requires=fencing, or clone the resource',
+      'requires=fencing, clone the resource, or set guarantee=availability on an address or stateless service',
   },
   'container-attribute-target': { advice: 'agents always run on the host and use its attributes; remove it' },
   'remote-node': GUEST,

@@ -1,6 +1,8 @@
 import { type Entity, entitiesOf, entityKey } from '../change/entity.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
+import { namedExclusive } from '../configuration/guarantee.ts';
+import { FAILOVER_ALTERNATIVES } from '../configuration/no-effect.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive } from '../configuration/resource.ts';
 import { LIMITS } from '../limits.ts';
@@ -8,6 +10,7 @@ import { parseDurationMs } from '../values/duration.ts';
 import { matchNodeName } from '../values/member-name.ts';
 import { checkEntity } from './check-entity.ts';
 import { EMPTY_INDEX, updateIndex } from './configuration-index.ts';
+import { findGuaranteeErrors } from './find-guarantee-errors.ts';
 import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findIneffectiveSettings } from './find-ineffective-settings.ts';
 import { findLoops } from './find-loops.ts';
@@ -49,6 +52,7 @@ export function validateConfiguration(
     ...fencingWarnings(configuration),
     ...findSharedAddresses(configuration),
     ...findProposalErrors(entities),
+    ...findGuaranteeErrors(configuration),
     ...findHiddenCharacters(entities),
     ...findIneffectiveSettings(configuration),
   ];
@@ -103,12 +107,19 @@ function hasRecurringMonitor({ operations, operationsContainer }: Primitive): bo
 }
 
 function fencingWarnings(configuration: Configuration): Finding[] {
-  if (new ConfigurationFacts(configuration).value('fencing-watchdog-timeout') > 0) return [];
+  const facts = new ConfigurationFacts(configuration);
+  if (facts.value('fencing-watchdog-timeout') > 0) return [];
   const { resources, templates } = configuration;
   const classOf = (each: Primitive): string | undefined =>
     each.class ?? templates.find(({ id }) => id === each.template)?.class;
   if (resources.length === 0 || resources.flatMap(primitivesOf).some((each) => classOf(each) === 'stonith'))
     return [];
+  if (facts.guarantees.exclusive.length === 0) return [];
+  const named = namedExclusive(facts.guarantees);
+  const effect = named
+    ? `${named} will not be recovered from a lost node`
+    : 'the resources of a lost node will not be recovered';
+  const despite = facts.value('fencing-enabled') ? '' : ', even with fencing-enabled=false';
   return [
     {
       level: 'warning',
@@ -117,7 +128,7 @@ function fencingWarnings(configuration: Configuration): Finding[] {
         value: resources[0] as Extract<Entity, { kind: 'resource' }>['value'],
       }),
       id: 'fencing',
-      problem: 'no fence device is configured: the resources of a lost node will not be recovered',
+      problem: `no fence device is configured: ${effect}${despite}; to fail over, ${FAILOVER_ALTERNATIVES}`,
     },
   ];
 }

@@ -23,6 +23,7 @@ import { dashboardTokenCommand } from './dashboard-token-changes.ts';
 import { dlmCommand } from './dlm-requests.ts';
 import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
+import { guaranteeError } from './guarantee-error.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
@@ -196,6 +197,7 @@ export class LeaderApi {
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
       secretReferenceError(request, configuration.configuration, featureLevel) ??
+      guaranteeError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,

@@ -1,6 +1,4 @@
 import {
-  type ChangeOperation,
-  changeFromJson,
   DELETION_PROTECTION,
   deletionsBy,
   describeHarm,
@@ -9,6 +7,7 @@ import {
 } from '@holdfast/model';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
+import { decodedOperations } from './staged-requests.ts';
 
 /**
  * Refuses a change that deletes what `deletion-protection` protects, unless it carries the consent. Every change from
@@ -22,24 +21,10 @@ export function protectedDeletionError(
   if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
   if (request.allowDeletion === true || !replica.facts.value(DELETION_PROTECTION)) return undefined;
   const { configuration, staged } = replica.state;
-  let operations: readonly ChangeOperation[];
-  try {
-    const json =
-      request.kind === 'change' ? request.change : resultOf(staged.read(request.id, request.parts));
-    operations = changeFromJson(json).operations;
-  } catch (error) {
-    // A change that cannot be read here is not let through unchecked.
-    if (error instanceof HoldfastError) return error;
-    throw error;
-  }
+  const operations = decodedOperations(staged, request);
+  // A change that cannot be read here is not let through unchecked.
+  if (operations instanceof HoldfastError) return operations;
   const deletions = deletionsBy(configuration.configuration, operations);
   const problem = describeHarm(deletions, deletions.services.length > 0 ? resources() : []);
   return problem === undefined ? undefined : new HoldfastError('CONFIG_PROTECTED', { problem });
-}
-
-function resultOf<T>(slices: Generator<void, T>): T {
-  for (;;) {
-    const step = slices.next();
-    if (step.done) return step.value;
-  }
 }

@@ -1,5 +1,5 @@
-import type { ReplicatedCommand } from '@holdfast/cluster-state';
-import { LIMITS } from '@holdfast/model';
+import type { ReplicatedCommand, ReplicatedState } from '@holdfast/cluster-state';
+import { type ChangeOperation, changeFromJson, HoldfastError, LIMITS } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
 import type { Authorship } from './request-author.ts';
 
@@ -25,4 +25,26 @@ export function stagedCommand(
 
 function isCount(value: unknown): boolean {
   return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+/** Decodes all operations of a change, whether it is sent whole or in parts. This is slow for a large change. */
+export function decodedOperations(
+  staged: ReplicatedState['staged'],
+  request: Extract<ApiRequest, { kind: 'change' | 'changeStaged' }>,
+): readonly ChangeOperation[] | HoldfastError {
+  try {
+    const json =
+      request.kind === 'change' ? request.change : resultOf(staged.read(request.id, request.parts));
+    return changeFromJson(json).operations;
+  } catch (error) {
+    if (error instanceof HoldfastError) return error;
+    throw error;
+  }
+}
+
+function resultOf<T>(slices: Generator<void, T>): T {
+  for (;;) {
+    const step = slices.next();
+    if (step.done) return step.value;
+  }
 }

@@ -1,0 +1,74 @@
+import {
+  AVAILABILITY_LEVEL,
+  type ChangeOperation,
+  ConfigurationFacts,
+  findGuaranteeErrors,
+  findingsError,
+  GUARANTEE,
+  HoldfastError,
+  mentionsGuarantee,
+  roughlyApplied,
+  withdrawnAvailability,
+} from '@holdfast/model';
+import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
+import type { NodeContext } from '../node-context.ts';
+import { decodedOperations } from './staged-requests.ts';
+
+/** Refuses a change that rule 30 forbids. What an earlier version has stored may stay, so that it can be edited. */
+export function guaranteeError(
+  context: NodeContext,
+  request: ApiRequest | ReadIndexRequest,
+): HoldfastError | undefined {
+  if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
+  const { configuration, staged } = context.replica.state;
+  // Decoding a large change blocks the leader, so a cluster that does not use the attribute is spared it.
+  const isNamed =
+    request.kind === 'change'
+      ? JSON.stringify(request.change ?? null).includes(`"${GUARANTEE}"`)
+      : staged.includes(request.id, `"${GUARANTEE}"`);
+  if (!isNamed && !mentionsGuarantee(configuration.configuration)) return undefined;
+  const operations = decodedOperations(staged, request);
+  return operations instanceof HoldfastError ? operations : errorOf(context, operations);
+}
+
+function errorOf(context: NodeContext, operations: readonly ChangeOperation[]): HoldfastError | undefined {
+  const { state, facts } = context.replica;
+  const present = state.configuration.configuration;
+  const proposed = roughlyApplied(present, operations);
+  const found = findGuaranteeErrors(proposed);
+  const stored = new Set(found.length > 0 ? findGuaranteeErrors(present).map(({ problem }) => problem) : []);
+  const errors = found.filter(({ problem }) => !stored.has(problem));
+  if (errors.length > 0) return findingsError(errors);
+  const next = new ConfigurationFacts(proposed, facts);
+  if (state.featureLevel < AVAILABILITY_LEVEL) {
+    const id = [...next.primitives.keys()].find(
+      (each) => next.prefersAvailability(each) && !facts.prefersAvailability(each),
+    );
+    return unsupported(
+      id,
+      'guarantee=availability needs version 0.11.0 or later on all nodes; upgrade them first',
+    );
+  }
+  const absent = absentHosts(context).join(', ');
+  if (absent === '') return undefined;
+  return unsupported(
+    withdrawnAvailability(facts, next),
+    `guarantee=availability can be removed only while all nodes are online, because ${absent} may run the resource, ` +
+      'or start it after booting alone; start the daemon there, or use holdfast cluster remove',
+  );
+}
+
+function unsupported(id: string | undefined, problem: string): HoldfastError | undefined {
+  return id === undefined
+    ? undefined
+    : new HoldfastError('CONFIG_UNSUPPORTED', { problem: `${id}: ${problem}`, id });
+}
+
+/** Returns the nodes that may have a copy of the present configuration, and would not learn of a change. */
+function absentHosts({ replica, membership, options }: NodeContext): string[] {
+  const isReached = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
+  return [...replica.state.members.values()]
+    .filter(({ witness, status }) => !witness && status !== 'new')
+    .filter(({ name, status }) => status !== 'admitted' || !isReached(name))
+    .map(({ name }) => name);
+}
