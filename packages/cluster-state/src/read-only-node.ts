@@ -74,6 +74,7 @@ export interface ReadOnlyNode extends NodeClock {
     warnings(): StatusWarning[];
   };
   readonly tie: Readonly<TieState>;
+  readonly availability: { readonly isLocal: boolean };
 }
 
 /** The operation histories and transient attributes of this node. */

@@ -18,6 +18,7 @@ export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export { StreamableConfiguration } from './change/streamable-configuration.ts';
 export { withdrawnAvailability } from './change/withdrawn-availability.ts';
 export * from './clock-skew.ts';
+export { addressParameters } from './configuration/address-agents.ts';
 export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
 export {
@@ -125,7 +126,11 @@ export * from './status/ticket-lapse.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';
-export { findGuaranteeErrors, mentionsGuarantee } from './validate/find-guarantee-errors.ts';
+export {
+  findGuaranteeErrors,
+  isMandatoryDependency,
+  mentionsGuarantee,
+} from './validate/find-guarantee-errors.ts';
 export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ineffective-settings.ts';
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';

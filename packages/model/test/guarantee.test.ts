@@ -41,7 +41,10 @@ test.each([
   [`primitive a Dummy\nprimitive b Dummy meta guarantee=exclusivity\ngroup g a b ${META}`, 'but b does not'],
   ['primitive a Dummy\nrsc_defaults guarantee=availability', 'cannot be a default'],
   ['primitive a Dummy meta rule date gt 2020-01-01 guarantee=availability', 'rule or reference'],
-  ['primitive b Dummy meta $id=m guarantee=availability\nprimitive a Dummy meta $id-ref=m', 'rule or reference'],
+  [
+    'primitive b Dummy meta $id=m guarantee=availability\nprimitive a Dummy meta $id-ref=m',
+    'rule or reference',
+  ],
 ])('refuses %j, and keeps the resource exclusive if it is stored', (text = '', cause = '') => {
   expect(problems(text)).toContain(cause);
   expect(factsOf(text).prefersAvailability('a')).toBe(false);

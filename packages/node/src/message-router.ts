@@ -6,6 +6,7 @@ import type { StatusPublisher } from '@holdfast/status';
 import type { LeaderApi } from './api/leader-api.ts';
 import type { RequestForwarder } from './api/request-forwarder.ts';
 import type { LeaseGranter } from './authority/lease-granter.ts';
+import type { LocalFailover } from './availability/local-failover.ts';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { LeaderRole } from './leader/leader-role.ts';
 import type { LocalMember } from './member/local-member.ts';
@@ -30,6 +31,7 @@ function isSupport({ type }: Message): boolean {
 /** The components that receive messages. */
 export interface Recipients {
   readonly member: LocalMember;
+  readonly failover: LocalFailover;
   readonly leases: LeaseGranter;
   readonly requests: RequestForwarder;
   readonly api: LeaderApi;
@@ -180,6 +182,9 @@ export class MessageRouter {
       case 'response':
         this.#to.statusPublisher.noteLeaderIndex(part.appliedIndex ?? 0);
         this.#to.requests.responded(part.id, part.response);
+        return;
+      case 'standings':
+        this.#to.failover.receive(from, part);
         return;
       case 'rosterAsk':
         this.#to.members.handleRosterRequest(from, part);

@@ -45,6 +45,8 @@ export interface NodeContext {
   readonly wonObjects: WonWitnessObjects;
   /** This node's state while it has no quorum. */
   readonly tie: TieState;
+  /** Whether this node manages the resources that prefer availability itself, instead of a leader (rule 30). */
+  readonly availability: { isLocal: boolean };
   readonly clock: ClusterClock;
   nowMs: number;
   /** The cluster's time in epoch milliseconds; used for display, date rules, and everything that expires at a date. */

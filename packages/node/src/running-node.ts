@@ -31,6 +31,7 @@ import { StalledVoter } from './authority/stalled-voter.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
+import { LocalFailover } from './availability/local-failover.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { DirtyFlags } from './dirty-flags.ts';
 import { ErrorBoundaries } from './error-boundaries.ts';
@@ -93,6 +94,7 @@ const MAX_ROUNDS = 10_000;
 export class RunningNode {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
+  readonly #failover: LocalFailover;
   readonly #view: NodeView;
   readonly #rollback: RollbackDetector;
   readonly #leaderRole: LeaderRole;
@@ -156,7 +158,17 @@ export class RunningNode {
     const oneWayPeers = new OneWayPeers(self, membership);
     const witnessObjects = new WitnessObjects(outbox, replica);
     const wonObjects = new WonWitnessObjects(stored.records, (batch) => persist(batch, () => undefined));
-    const shared = { fenceAgents, fenceRuns, dirtyFlags, oneWayPeers, witnessObjects, wonObjects, tie };
+    const availability = { isLocal: false };
+    const shared = {
+      availability,
+      fenceAgents,
+      fenceRuns,
+      dirtyFlags,
+      oneWayPeers,
+      witnessObjects,
+      wonObjects,
+      tie,
+    };
     const stalledReports = new StalledReports();
     const lifecycle = new Lifecycle();
     const maintenanceScope = new MaintenanceScope(replica.state, {
@@ -181,6 +193,7 @@ export class RunningNode {
     });
     const member = new LocalMember(context, { runIds, memory, bootSince: init.bootSince });
     const tieBreak = new TieBreak(context, { runIds, member });
+    const failover = new LocalFailover(context, { runIds, member });
     const leases = new LeaseGranter();
     const newest = new NewestReport();
     const leaderRole = new LeaderRole(context, { member, leases, tieBreak, newest });
@@ -215,6 +228,7 @@ export class RunningNode {
     const api = new LeaderApi(context);
     const recipients = {
       member,
+      failover,
       leases,
       requests,
       api,
@@ -228,6 +242,7 @@ export class RunningNode {
     this.#membershipDriver = new MembershipDriver(context, { leases, suspicion, leaderRole, rollback });
     this.#view = new NodeView(context, member, rollback);
     this.#member = member;
+    this.#failover = failover;
     this.#tieBreak = tieBreak;
     this.#leaderRole = leaderRole;
     const dlmViews = new DlmViews(context);
@@ -251,6 +266,7 @@ export class RunningNode {
       new Founder(context),
       members,
       new ExpiryEnforcer(context, member),
+      boundaries.around('the failover without a leader', failover),
       member,
       tieBreak.silentPeers,
       tieBreak,
@@ -295,6 +311,7 @@ export class RunningNode {
         this.#statusPublisher.receiveGossip(input.topic, input.payload);
         break;
       case 'agentResult':
+        this.#failover.agentResult(input.result);
         this.#member.agentResult(input.result);
         break;
       case 'processEnded':

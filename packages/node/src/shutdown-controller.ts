@@ -1,6 +1,7 @@
 import { type MemberRecord, unconfirmedNodes } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
+import { majorityContactMs } from './authority/majority-contact.ts';
 import type { LocalMember } from './member/local-member.ts';
 import { stopOrDemoteTimeoutMs } from './member/stop-timeout.ts';
 import type { NodeContext } from './node-context.ts';
@@ -78,6 +79,7 @@ export class ShutdownController {
     if (isStopAllPending && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
     if (lifecycle.state === 'fenced') this.#reactToFencing();
     if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
+    if (this.#hasStoppedAlone()) this.exit(true, 'the node has stopped its resources without a leader');
     if (nowMs < this.#deadlineMs) return;
     if (replica.state.stopAll && replica.consensus.leader !== undefined && !this.#waitsForOthers) {
       // Wait for the other nodes: their stops need this node's vote, and a node that exited first would be fenced.
@@ -118,6 +120,18 @@ export class ShutdownController {
       this.#member.totalStopTimeoutMs === 0 &&
       this.#member.operations.slots.inherited().length === 0 &&
       !isMajority(consensus.members.members.voters, remains)
+    );
+  }
+
+  /** Returns true if there is no leader to wait for, and nothing that one would have to stop or record (rule 30). */
+  #hasStoppedAlone(): boolean {
+    const { replica, lifecycle, availability, nowMs, timing } = this.#context;
+    return (
+      lifecycle.state === 'leaving' &&
+      availability.isLocal &&
+      nowMs >= majorityContactMs(this.#context) + timing.detectionMs &&
+      replica.facts.guarantees.exclusive.length === 0 &&
+      this.#member.operations.slots.possiblyActive().length === 0
     );
   }
 

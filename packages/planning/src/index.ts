@@ -14,6 +14,13 @@ export { activeRetired } from './engine-input/removed-resources.ts';
 export { blockedByFormerNames } from './engine-input/unattended-instances.ts';
 export { inertPrimitives } from './engine-input/without-unsupported.ts';
 export { promotesAgain } from './graph/repromotions.ts';
+export {
+  type AvailableFamily,
+  availableFamilies,
+  type FloatingService,
+  type LocalPlan,
+  planLocally,
+} from './local-plans.ts';
 export { MigrationHolds } from './migration-holds.ts';
 export type { KeptTransition, PlannerView } from './planner-view.ts';
 export { Planning, type PlanningSources } from './planning.ts';

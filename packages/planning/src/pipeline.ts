@@ -38,6 +38,7 @@ import { withConstraints } from './engine-input/with-constraints.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
+import { withoutLocalActions } from './graph/local-actions.ts';
 import { withMigrationsCompleted } from './graph/migration-graph.ts';
 import { withNumberedStops } from './graph/numbered-instances.ts';
 import { withOriginalTimeouts } from './graph/original-timeouts.ts';
@@ -61,6 +62,8 @@ export interface InputSources extends ClusterViewOptions {
   readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   /** Whether the input is for a transition, as opposed to a status or forecast. */
   readonly isExecuted?: boolean;
+  /** Whether the nodes manage the resources that prefer availability, instead of the leader (rule 30). */
+  readonly isLocal?: boolean;
 }
 
 /** The changes to an input that has already been built, for a further run of the policy engine. */
@@ -84,6 +87,7 @@ export interface GraphSources {
   readonly input: ClusterInformation;
   /** The actions in flight, if the graph is to run beside other transitions. */
   readonly underWay: readonly GraphAction[] | undefined;
+  readonly isLocal: boolean;
 }
 
 type Step<Value, Sources> = (value: Value, sources: Sources) => Value;
@@ -149,6 +153,7 @@ const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
   // First, because it drops whatever waits for a stop, and needs all edges to find that.
   (graph, { migrations }) => migrations.protect(graph),
   (graph, { unannounced }) => unannounced.withoutFencing(graph),
+  (graph, { isLocal, facts }) => (isLocal ? withoutLocalActions(graph, facts) : graph),
   // Before the independent part is chosen, which would otherwise exclude all that waits for these probes.
   (graph, { isNonBlocking }) => withoutProbeWaits(graph, isNonBlocking),
   (graph, { state, input, underWay, isNonBlocking }) => {

@@ -92,6 +92,7 @@ export class Planning {
       isNonBlocking,
       input,
       underWay,
+      isLocal: this.#context.availability.isLocal,
     });
   }
 
@@ -124,7 +125,13 @@ export class Planning {
 
   #placementSources(): InputSources {
     const { beingProbed, stalled, crashLoops } = this;
-    return { ...this.#sources(), beingProbed, stalled, crashLoops };
+    return {
+      ...this.#sources(),
+      beingProbed,
+      stalled,
+      crashLoops,
+      isLocal: this.#context.availability.isLocal,
+    };
   }
 
   #sources(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): InputSources {

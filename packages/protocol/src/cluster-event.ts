@@ -181,6 +181,12 @@ export interface EventFields {
   'quorum-loss-demote': { readonly resource: string };
   /** Leader: a resource that must run only once is active more than once. */
   'running-twice': { readonly resource: string; readonly node: string };
+  /** Local node: it starts a service that prefers availability on its own initiative. */
+  takeover: { readonly resource: string; readonly node: string };
+  /** Local node: it does not take over a service, because another host answers for an address. */
+  'takeover-withheld': { readonly resource: string };
+  /** Local node: a service that prefers availability ran on several nodes, and this one gives way. */
+  overlap: { readonly resource: string; readonly node: string; readonly nodes: readonly string[] };
   /** Local node: a drill that this node ran or refused has finished. */
   'drill-ended': { readonly [Name in keyof DrillReport]: DrillReport[Name] };
   /** Leader, or a node without quorum: an incident was opened. */
@@ -243,6 +249,9 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'quorum-loss-stop': true,
   'quorum-loss-demote': true,
   'running-twice': true,
+  takeover: true,
+  'takeover-withheld': true,
+  overlap: true,
   'drill-ended': true,
   'incident-opened': true,
   'incident-acknowledged': true,

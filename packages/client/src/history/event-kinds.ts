@@ -14,6 +14,7 @@ const FAULTS: ReadonlySet<string> = new Set([
   'leader-lost',
   'quorum-lost',
   'running-twice',
+  'overlap',
   'process-ended',
   'daemon-exited',
   'fenced-alive',

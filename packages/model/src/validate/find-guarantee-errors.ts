@@ -141,6 +141,8 @@ function constraintProblem(
     if (constraint.kind === 'ticket')
       return `${chosen} has ${SETTING}, so it cannot depend on a ticket, which needs quorum; remove the attribute or the constraint`;
     const other = ids.find((id) => !choices.get(id));
+    if (other === undefined && isAntiColocation(constraint))
+      return `${chosen} has ${SETTING}, so no other resource may keep it off the last node; give the colocation a finite score`;
     if (other === undefined) continue;
     const weaker =
       constraint.kind === 'order' ? 'make the order Optional' : 'give the colocation a finite score';
@@ -150,6 +152,18 @@ function constraintProblem(
     );
   }
   return undefined;
+}
+
+/** Returns true for an order or colocation without which a resource must not run. */
+export function isMandatoryDependency(constraint: Constraint): boolean {
+  if (constraint.kind === 'ticket' || isAntiColocation(constraint)) return false;
+  return tiesOf(constraint, constraint.sets).some((names) => names.filter(Boolean).length > 1);
+}
+
+function isAntiColocation(constraint: Constraint): boolean {
+  if (constraint.kind !== 'colocation') return false;
+  const scores = [constraint.score, ...constraint.sets.map(({ attributes }) => attributes.score)];
+  return scores.some((score) => scoreOr(score, 0) <= -INFINITY_SCORE);
 }
 
 /** Returns each list of names that a constraint binds to each other, or to a ticket. */

@@ -1,4 +1,5 @@
 import { entityKey } from '../change/entity.ts';
+import { ADDRESS_AGENTS } from '../configuration/address-agents.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
@@ -9,13 +10,6 @@ import { shortestIpv6 } from '../values/ip-address.ts';
 import { INFINITY_SCORE, parseScore } from '../values/score.ts';
 import type { Finding } from './finding.ts';
 
-/** Agents that add an IP address to an interface, mapped to the parameter that holds the address. */
-const ADDRESS_AGENTS: ReadonlyMap<string, string> = new Map([
-  ['heartbeat:IPaddr2', 'ip'],
-  ['heartbeat:IPaddr', 'ip'],
-  ['heartbeat:IPv6addr', 'ipv6addr'],
-  ['holdfast:vip', 'ip'],
-]);
 const POOL = 'holdfast:pool';
 /** Configurations are immutable, so the findings are cached instead of recomputed for every status request. */
 const CACHE = new WeakMap<Configuration, readonly Finding[]>();

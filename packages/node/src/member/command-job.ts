@@ -1,6 +1,5 @@
 import { transitionKey } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
-import type { Command } from '@holdfast/protocol';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
@@ -24,7 +23,7 @@ export function localStopJob(
 }
 
 /** Creates the job for a command, parsing its numeric attributes and filling in defaults. */
-export function makeJob({ action, token }: Command): Job {
+export function makeJob({ action, token }: Pick<Job, 'action' | 'token'>): Job {
   const number = (name: string, otherwise: number) => {
     const value = Number(action.attributes[name] ?? Number.NaN);
     return Number.isFinite(value) ? value : otherwise;
@@ -39,9 +38,9 @@ export function makeJob({ action, token }: Command): Job {
     token,
     transitionKey: transitionKey({
       action: action.id,
-      transition: token.transition,
+      transition: token?.transition ?? 0,
       targetRc,
-      term: token.term,
+      term: token?.term ?? 0,
     }),
   };
 }

@@ -436,12 +436,12 @@ export class LocalMember implements MemberFacts {
   }
 
   #hostsInstances(): boolean {
-    const { state } = this.#context.replica;
+    const { state, facts } = this.#context.replica;
     // An instance that may still arrive by migration counts as hosted, because no stop here would be final.
     if (this.#expected.size > 0) return true;
     // Rule 26: other nodes take over the DLM locks of a fenced node, so they count as an instance.
     if (state.dlm.lockspacesOf(this.name).length > 0) return true;
-    return this.operations.slots.possiblyActive().length > 0;
+    return this.operations.slots.possiblyActive().some((id) => !facts.prefersAvailability(id));
   }
 
   /** Whether the log lacks this incarnation's watchdog timeout or detection timeout. */

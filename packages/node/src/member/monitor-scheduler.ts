@@ -1,6 +1,5 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import type { Command } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { CommandIntake } from './command-intake.ts';
@@ -86,8 +85,8 @@ export class MonitorScheduler {
     if (slot.running && slot.running.job.intervalMs > 0) this.#parts.endRun(slot);
   }
 
-  /** Executes the leader's `cancel` command for one recurring operation, killing it if it is running. */
-  cancel(command: Command, nowMs: number): void {
+  /** Executes a `cancel` action for one recurring operation, killing it if it is running. */
+  cancel(command: Pick<Job, 'action' | 'token'>, nowMs: number): void {
     const { slots, changes, outbox, intake } = this.#parts;
     const { action } = command;
     const operation = action.attributes.CRM_meta_operation ?? 'monitor';
@@ -103,7 +102,7 @@ export class MonitorScheduler {
       this.reschedule(slot, nowMs);
     }
     outbox.log('debug', 'monitor-cancelled', `cancelled ${action.operationKey}`, {});
-    intake.answer(command, 'done', OCF.ok, null);
+    intake.reportJobResult(command, 'done', OCF.ok, null);
   }
 
   /** Returns true to retry a timed-out monitor before it fails. A busy host is slow, and a restart adds more load. */

@@ -1,6 +1,5 @@
 import { hasFailed, holdingSubject, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
-import type { Command } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
 import { ChangeLog } from './change-log.ts';
@@ -78,7 +77,7 @@ export class OperationExecutor {
   }
 
   advance(nowMs: number, wallMs: number): void {
-    for (const command of this.intake.takeReady(nowMs)) this.#admit(command, nowMs, wallMs);
+    for (const command of this.intake.takeReady(nowMs)) this.admit(command, nowMs, wallMs);
     for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#start(slot, job, wallMs);
     for (let ended = this.#instant.shift(); ended; ended = this.#instant.shift()) {
       this.result(ended, nowMs, wallMs);
@@ -153,7 +152,8 @@ export class OperationExecutor {
   cancelBeforeStops(toStop: readonly string[]): void {
     for (const slot of this.slots.all()) {
       const operation = slot.running?.job.operation ?? '';
-      if (STARTING.has(operation) || (operation === 'monitor' && toStop.includes(slot.id)))
+      const isOrderedStart = STARTING.has(operation) && slot.running?.job.token !== null;
+      if (isOrderedStart || (operation === 'monitor' && toStop.includes(slot.id)))
         this.#cancel(slot, 'authority');
     }
   }
@@ -199,7 +199,8 @@ export class OperationExecutor {
     }
   }
 
-  #admit(command: Command, nowMs: number, wallMs: number): void {
+  /** Begins or queues an action. It has no token if this node runs it on its own initiative (rule 30). */
+  admit(command: Pick<Job, 'action' | 'token'>, nowMs: number, wallMs: number): void {
     const { action } = command;
     const { resource, operation } = action;
     if (!resource) return;
@@ -210,19 +211,20 @@ export class OperationExecutor {
       case 'clear_failcount':
         this.slots.cleanup(resource.id);
         this.#recurring.schedule();
-        this.intake.answer(command, 'done', OCF.ok, null);
+        this.intake.reportJobResult(command, 'done', OCF.ok, null);
         return;
       case 'delete':
       case 'lrm_delete':
         this.slots.forget(resource.id);
-        this.intake.answer(command, 'done', OCF.ok, null);
+        this.intake.reportJobResult(command, 'done', OCF.ok, null);
         return;
       default: {
         const job = makeJob(command);
         if (job.intervalMs > 0 && job.targetRc !== OCF.notRunning && !this.slots.get(resource.id)) {
           // Refuse the monitor: the instance may have belonged to another resource name and stopped, which is not a
           // failure.
-          this.intake.refuse(command, 'the resource no longer has a history on this node');
+          const reason = 'the resource no longer has a history on this node';
+          this.intake.reportJobResult(command, 'refused', OCF.unknown, reason);
           // Report the history as removed, or a leader that relies on a stale one would repeat this command forever.
           this.changes.dropped(resource.id);
         } else this.#enqueue(this.slots.open(action, resource), job, wallMs);

@@ -78,7 +78,9 @@ export class QuorumLoss {
     const stopsAll = hasLostTicket || this.#takeover.byWatchdog();
     const active = slots
       .possiblyActive()
-      .filter((id) => stopsAll || this.#isLimited(id, policy))
+      .filter((id) =>
+        replica.facts.prefersAvailability(id) ? mustStopAll : stopsAll || this.#isLimited(id, policy),
+      )
       .filter((id) => autonomy.mayStop(id) || (!sparesUnmanaged && slots.known(id) !== undefined));
     this.#operations.cancelBeforeStops(active);
     if (active.some((id) => slots.isBusy(id))) return;

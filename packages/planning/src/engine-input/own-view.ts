@@ -3,16 +3,18 @@ import { bundleOfPart, type ClusterInformation, holdingSubject, primitivesOf } f
 import { computeTransition } from '@holdfast/policy-engine';
 import { type FenceBans, fenceBans } from '../answer/fence-bans.ts';
 import { engineInput } from '../pipeline.ts';
-import type { ViewedState } from './cluster-view.ts';
+import type { ClusterViewOptions, ViewedState } from './cluster-view.ts';
 
 /**
  * Returns the policy engine input that a leader would build if only this node had reported.
  * @param state the replicated state to assume
+ * @param assumed what else to assume
  */
 export function ownView(
   context: ReadOnlyNode,
   operations: OwnRecords,
   state: ViewedState = context.replica.state,
+  assumed: Partial<Pick<ClusterViewOptions, 'fencing' | 'drained'>> = {},
 ): ClusterInformation {
   const { replica, options, incarnation, wallMs } = context;
   const histories = [...operations.slots.all()].map((slot) => slot.toReport());
@@ -45,6 +47,7 @@ export function ownView(
     liveMigration: true,
     unfences: () => false,
     utcOffsetSeconds: utcOffsetOf(context),
+    ...assumed,
   });
 }
 

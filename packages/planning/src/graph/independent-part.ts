@@ -20,7 +20,8 @@ export class ResourceFamilies {
   readonly #parents = new Map<string, string>();
   readonly #bundles: readonly string[];
 
-  constructor({ resources, constraints, tags }: Configuration) {
+  /** @param apart resources that no constraint connects to others */
+  constructor({ resources, constraints, tags }: Configuration, apart: ReadonlySet<string> = new Set()) {
     for (const resource of resources) this.#add(resource, resource.id);
     this.#bundles = resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id);
     const expansions = new Map<string, readonly string[]>(tags.map(({ id, members }) => [id, members]));
@@ -36,7 +37,7 @@ export class ResourceFamilies {
       for (const end of [...ends, ...sets.flatMap(({ members }) => members)])
         if (end !== undefined)
           for (const resource of this.#parents.has(end) ? [end] : (expansions.get(end) ?? [end]))
-            this.#join(`constraint ${id}`, resource);
+            if (!apart.has(resource)) this.#join(`constraint ${id}`, resource);
     }
   }
 
@@ -47,6 +48,10 @@ export class ResourceFamilies {
       [instance, resource, resourceIdOf(resource)].find((id) => this.#parents.has(id)) ??
       this.#bundles.find((id) => resource.startsWith(`${id}-`));
     return known === undefined ? undefined : this.#find(known);
+  }
+
+  ofConstraint(id: string): string {
+    return this.#find(`constraint ${id}`);
   }
 
   #add(resource: Resource, root: string): void {

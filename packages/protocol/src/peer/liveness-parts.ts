@@ -11,6 +11,9 @@ const RAFT_TYPES: ReadonlySet<unknown> = new Set([
   'vote-reply',
 ]);
 
+/** Longer standings could make the datagram with the heartbeats too large to send. */
+const MAX_STANDINGS_CHARS = 300;
+
 /**
  * Reduces an envelope to the small messages on which membership, leadership and leases depend; undefined if it has
  * none. They may be duplicated and may overtake any other message. The result names the sender's incarnation like the
@@ -28,6 +31,9 @@ function isLivenessPart(part: PeerMessage): boolean {
       return typeOf(part.body) !== 'goodbye';
     case 'consensus':
       return RAFT_TYPES.has(typeOf(part.body));
+    case 'standings':
+      // After a partition, these end an overlap long before a connection is back.
+      return JSON.stringify(part.services).length <= MAX_STANDINGS_CHARS;
     case 'leaseAsk':
     case 'lease':
     case 'pledge':

@@ -264,6 +264,24 @@ export interface BarredNotice {
   readonly cluster: string;
 }
 
+/** Whether a node runs a service that prefers availability, and how well it suits it. */
+export interface ServiceStanding {
+  readonly id: string;
+  readonly holds: boolean;
+  /** The placement score; null if the node does not compete for the service. */
+  readonly score: number | null;
+}
+
+/** A node's part in the failover without a leader (rule 30). From level 8. */
+export interface Standings {
+  readonly kind: 'standings';
+  readonly incarnation: number;
+  readonly sequence: number;
+  /** An `idle` node only replies. A node that is `preparing` expects a peer to be absent soon. */
+  readonly mode: 'idle' | 'preparing' | 'acting';
+  readonly services: readonly ServiceStanding[];
+}
+
 /** Any message between nodes. */
 export type PeerMessage =
   | ConsensusPart
@@ -289,7 +307,8 @@ export type PeerMessage =
   | ContinuedLife
   | OutdatedStore
   | RosterAsk
-  | RosterNews;
+  | RosterNews
+  | Standings;
 
 /** A node's durable Raft state (term, vote, acknowledged index); see `Pledge` in `consensus`. */
 export interface PledgeFacts {

@@ -162,6 +162,12 @@ const message = byField('kind', {
     index: count,
     members: list(lenient({ name, peerId: name, addresses: list(name, 16) })),
   }),
+  standings: lenient({
+    incarnation: count,
+    sequence: count,
+    mode: oneOf('idle', 'preparing', 'acting'),
+    services: list(lenient({ id: name, holds: flag, score: nullable(number) })),
+  }),
   outdated: lenient({ peerId: name, problem: text }),
 } satisfies Record<PeerMessage['kind'], unknown>);
 

@@ -68,6 +68,7 @@ export class TransitionPlanner implements PlannerView {
   #heldMigrations = 0;
   /** Number of deleted resources that the last transition left running. */
   #keptRemoved = 0;
+  #wasLocal = false;
 
   constructor(context: NodeContext, parts: PlannerParts) {
     this.#context = context;
@@ -123,6 +124,7 @@ export class TransitionPlanner implements PlannerView {
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
+    this.#noteLocalFailover();
     this.#noteFencedSources();
     this.#noteReleasedNames();
     this.#locks.advance(this.#isQuiet);
@@ -190,11 +192,16 @@ export class TransitionPlanner implements PlannerView {
    * Resources that are blocked by a failure are not included.
    */
   unmanagedOn(member: string): readonly string[] {
+    const { autonomy } = this.#context;
+    const { facts } = this.#context.replica;
     const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
     return instances
       .filter(({ node, managed, blocked }) => node === member && !managed && !blocked)
       .map(({ resource }) => resource)
-      .filter((resource) => !this.migrations.held.has(resource));
+      .filter((resource) => !this.migrations.held.has(resource))
+      .filter(
+        (resource) => !facts.prefersAvailability(resource) || !autonomy.mayRetryStart(resource, member),
+      );
   }
 
   /** Requests a transition once nodes that were being probed can accept resources. */
@@ -204,6 +211,14 @@ export class TransitionPlanner implements PlannerView {
     if (probed.length === 0) return;
     this.#planning.beingProbed = this.#planning.beingProbed.filter((name) => !probed.includes(name));
     this.#parts.schedule.invalidate(`${probed.join(', ')} can now run resources`);
+  }
+
+  #noteLocalFailover(): void {
+    const { isLocal } = this.#context.availability;
+    if (isLocal === this.#wasLocal) return;
+    this.#wasLocal = isLocal;
+    const who = isLocal ? 'the nodes manage' : 'the leader manages';
+    this.#parts.schedule.invalidateAndRetry(`${who} the resources that prefer availability`);
   }
 
   #noteFencedSources(): void {

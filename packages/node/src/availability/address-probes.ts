@@ -1,0 +1,87 @@
+import { addressParameters, type GraphAction, OCF, OP_STATUS } from '@holdfast/model';
+import type { AgentResult } from '@holdfast/ports';
+import type { RunIds } from '../member/run-ids.ts';
+import type { NodeContext } from '../node-context.ts';
+
+/** The pause between two probes of an address, and how long a silence counts. */
+const PAUSE_MS = 200;
+const VALID_MS = 1000;
+const TIMEOUT_MS = 5000;
+
+type Address = NonNullable<ReturnType<typeof addressParameters>>;
+
+interface Probe {
+  runId?: number | undefined;
+  finding?: 'answers' | 'silent' | 'unknown';
+  atMs: number;
+}
+
+/**
+ * Asks on the client network whether another host has an address, and announces addresses. It always uses
+ * `ocf:holdfast:vip` for both, so that they also work for the addresses of other agents.
+ */
+export class AddressProbes {
+  readonly #context: NodeContext;
+  readonly #runIds: RunIds;
+  /** By the id of the resource. */
+  readonly #probes = new Map<string, Probe>();
+
+  constructor(context: NodeContext, runIds: RunIds) {
+    this.#context = context;
+    this.#runIds = runIds;
+  }
+
+  /** Probes the addresses that these starts would add, repeatedly. Returns true if no other host answers for any. */
+  areFree(starts: readonly GraphAction[]): boolean {
+    const { nowMs } = this.#context;
+    let areFree = true;
+    for (const { resource, attributes } of starts) {
+      const address = resource && addressParameters(resource, attributes);
+      if (!resource || !address) continue;
+      const probe = this.#probes.get(resource.id) ?? { atMs: Number.NEGATIVE_INFINITY };
+      this.#probes.set(resource.id, probe);
+      if (probe.runId === undefined && nowMs >= probe.atMs + PAUSE_MS)
+        probe.runId = this.#run('probe-address', resource.id, address);
+      // If this node cannot ask, the resource's choice of availability decides.
+      areFree &&= probe.finding !== 'answers' && nowMs < probe.atMs + VALID_MS;
+    }
+    return areFree;
+  }
+
+  /** Returns true if a recent probe has found the address silent, so that its agent need not ask again. */
+  isSilent(resource: string): boolean {
+    const probe = this.#probes.get(resource);
+    return probe?.finding === 'silent' && this.#context.nowMs < probe.atMs + VALID_MS;
+  }
+
+  /** Makes the neighbours send to this host again, if the action is one of an address. */
+  announce({ resource, attributes }: GraphAction): void {
+    const address = resource && addressParameters(resource, attributes);
+    if (resource && address) this.#run('announce', resource.id, address);
+  }
+
+  result({ runId, opStatus, rcCode, exitReason }: AgentResult): void {
+    const { nowMs, outbox } = this.#context;
+    for (const [resource, probe] of this.#probes) {
+      if (probe.runId !== runId) continue;
+      const code = opStatus === OP_STATUS.done ? rcCode : OCF.error;
+      const finding = code === OCF.ok ? 'answers' : code === OCF.notRunning ? 'silent' : 'unknown';
+      if (finding === 'answers' && probe.finding !== finding) {
+        const message = `not taking over ${resource}: another host still answers for its address`;
+        outbox.log('info', 'takeover-withheld', message, { resource });
+      } else if (finding === 'unknown' && probe.finding !== finding) {
+        const message = `cannot find out whether another host has ${resource}: ${exitReason ?? 'the probe failed'}`;
+        outbox.log('warn', 'address-probe-failed', message, { resource });
+      }
+      this.#probes.set(resource, { finding, atMs: nowMs });
+    }
+  }
+
+  #run(operation: string, resource: string, attributes: Address): number {
+    const runId = this.#runIds.next();
+    const agent = { class: 'ocf', provider: 'holdfast', type: 'vip' };
+    const run = { runId, ...agent, resource, operation, intervalMs: 0, timeoutMs: TIMEOUT_MS, attributes };
+    this.#context.outbox.emit({ kind: 'runAgent', run });
+    return runId;
+  }
+}

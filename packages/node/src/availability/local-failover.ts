@@ -1,0 +1,252 @@
+import type { TimedPart } from '@holdfast/cluster-state';
+import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
+import { availableFamilies, type FloatingService } from '@holdfast/planning';
+import { type AgentResult, NEVER } from '@holdfast/ports';
+import type { ServiceStanding, Standings } from '@holdfast/protocol';
+import { isProbe } from '@holdfast/transition';
+import type { LocalMember } from '../member/local-member.ts';
+import type { RunIds } from '../member/run-ids.ts';
+import type { NodeContext } from '../node-context.ts';
+import { findAbsent } from './absent-peers.ts';
+import { AddressProbes } from './address-probes.ts';
+import { type Candidate, elect, PINNED_SCORE } from './election.ts';
+import { LocalFamily } from './local-family.ts';
+import { PeerStandings } from './peer-standings.ts';
+
+/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
+const ELECTION_DETECTIONS = 3;
+/** The number of runs of the policy engine in one step, so that many services cannot delay a heartbeat. */
+const PLANS_PER_STEP = 4;
+
+/**
+ * Runs the resources that prefer availability while a leader cannot (rule 30): while a peer is absent, while this node
+ * has no authority, and while two nodes run one service. A leader leaves them alone while its own node does this.
+ */
+export class LocalFailover implements TimedPart {
+  readonly #context: NodeContext;
+  readonly #member: LocalMember;
+  readonly #peers: PeerStandings;
+  readonly #probes: AddressProbes;
+  readonly #bootMs: number;
+  #families: readonly LocalFamily[] = [];
+  #configIndex = -1;
+  #mode: Standings['mode'] = 'idle';
+  /** When this node last left the mode `idle`. */
+  #askedMs = 0;
+  #actsUntilMs = Number.NEGATIVE_INFINITY;
+  #unauthorizedSinceMs: number | undefined;
+  #dueMs = NEVER;
+  /** The services that also run on a peer, with whether that is recorded in the history. */
+  readonly #overlaps = new Map<string, boolean>();
+
+  constructor(context: NodeContext, parts: { member: LocalMember; runIds: RunIds }) {
+    this.#context = context;
+    this.#member = parts.member;
+    this.#peers = new PeerStandings(context);
+    this.#probes = new AddressProbes(context, parts.runIds);
+    this.#bootMs = context.nowMs;
+  }
+
+  receive(from: string, message: Standings): void {
+    this.#peers.receive(from, message);
+  }
+
+  agentResult(result: AgentResult): void {
+    this.#probes.result(result);
+  }
+
+  advance(): void {
+    const { availability, dirtyFlags, replica } = this.#context;
+    this.#dueMs = NEVER;
+    if (replica.isBehind) return;
+    this.#followConfiguration();
+    if (this.#families.length > 0 && !this.#context.autonomy.mustStopAll) this.#manage();
+    else {
+      this.#mode = 'idle';
+      this.#peers.stop();
+    }
+    if (availability.isLocal === (this.#mode === 'acting')) return;
+    availability.isLocal = !availability.isLocal;
+    dirtyFlags.dirty = true;
+  }
+
+  nextDeadlineMs(): number {
+    // Whenever this node is not idle, the repetition of its standings also provides the ticks for everything else.
+    return Math.min(this.#dueMs, this.#peers.nextDeadlineMs());
+  }
+
+  #followConfiguration(): void {
+    const { state, facts } = this.#context.replica;
+    if (state.configIndex === this.#configIndex || state.featureLevel < AVAILABILITY_LEVEL) return;
+    this.#configIndex = state.configIndex;
+    this.#families = availableFamilies(state.configuration.configuration, facts).map(
+      (each) => new LocalFamily(this.#context, this.#member.operations, each),
+    );
+  }
+
+  #manage(): void {
+    const { nowMs } = this.#context;
+    const hasAuthority = this.#member.admitted && this.#member.lease.holds(nowMs);
+    const { absent, isImminent, untilMs } = findAbsent(this.#context, this.#bootMs, hasAuthority);
+    const peers = this.#peers.current();
+    const isAsked = [...peers.values()].some(({ message }) => message.mode !== 'idle');
+    this.#dueMs = untilMs;
+    const isLeaderless = this.#isLeaderless(hasAuthority);
+    const wasIdle = this.#mode === 'idle';
+    if (wasIdle && absent.length === 0 && !isImminent && !isLeaderless && !isAsked) {
+      this.#peers.stop();
+      return;
+    }
+    const active = new Set(this.#member.operations.slots.possiblyActive());
+    const held = new Set(
+      this.#services().filter(({ primitives }) => primitives.some((id) => active.has(id))),
+    );
+    const hasRival = [...peers.values()].some(
+      ({ message, services }) =>
+        message.mode === 'acting' && [...held].some(({ id }) => services.get(id)?.holds),
+    );
+    // The extra timeout lets returning nodes settle their overlaps before a leader sees them and chooses differently.
+    if (absent.length > 0 || isLeaderless || hasRival)
+      this.#actsUntilMs = nowMs + this.#context.timing.detectionMs;
+    this.#mode = nowMs < this.#actsUntilMs ? 'acting' : isImminent ? 'preparing' : 'idle';
+    if (wasIdle) this.#askedMs = nowMs;
+    if (this.#member.record?.witness !== false) {
+      this.#dueMs = Math.min(
+        this.#dueMs,
+        this.#mode === 'idle' ? NEVER : nowMs + this.#context.timing.heartbeatMs,
+      );
+      return;
+    }
+    const planned = this.#mode === 'idle' ? [] : this.#plan();
+    const standings = new Map(
+      this.#families.flatMap((family) =>
+        family.definition.services.map(
+          (each) => [each.id, this.#standing(family, each, held.has(each))] as const,
+        ),
+      ),
+    );
+    // A node that has not planned everything yet would understate its scores.
+    const isPlanned = this.#families.every(({ plan }) => plan);
+    this.#peers.send(isPlanned ? this.#mode : 'idle', [...standings.values()], absent);
+    // Without a leader, a move to a preferred node would ignore `move-back-after` and whatever else only a leader knows.
+    const preempts = hasAuthority && absent.length > 0;
+    for (const family of planned) this.#run(family, standings, preempts);
+  }
+
+  /** Returns true if this node has had no authority for longer than an election takes. */
+  #isLeaderless(hasAuthority: boolean): boolean {
+    const { nowMs, timing } = this.#context;
+    this.#unauthorizedSinceMs = hasAuthority ? undefined : (this.#unauthorizedSinceMs ?? nowMs);
+    const atMs = (this.#unauthorizedSinceMs ?? NEVER) + ELECTION_DETECTIONS * timing.detectionMs;
+    if (nowMs < atMs) this.#dueMs = Math.min(this.#dueMs, atMs);
+    return nowMs >= atMs;
+  }
+
+  #services(): FloatingService[] {
+    return this.#families.flatMap(({ definition }) => definition.services);
+  }
+
+  /** Returns the families whose plans are up to date. The others follow in the next steps. */
+  #plan(): LocalFamily[] {
+    let runs = 0;
+    const planned = this.#families.filter((family) => {
+      if (runs === PLANS_PER_STEP) return false;
+      if (family.update()) runs++;
+      return true;
+    });
+    if (planned.length < this.#families.length) this.#dueMs = this.#context.nowMs + 1;
+    return planned;
+  }
+
+  #standing({ plan }: LocalFamily, { id }: FloatingService, holds: boolean): ServiceStanding {
+    const { mesh, replica, options } = this.#context;
+    const suitability = this.#mode === 'idle' ? undefined : plan?.services.get(id);
+    if (suitability?.isUnmanaged) return { id, holds, score: holds ? PINNED_SCORE : null };
+    // Non-voters do not hear each other, so one of several cannot know whether a service runs.
+    const isUninformed =
+      !holds &&
+      mesh.isLeaf(options.name) &&
+      [...replica.state.members.keys()].some((name) => name !== options.name && mesh.isLeaf(name));
+    return { id, holds, score: isUninformed ? null : (suitability?.score ?? null) };
+  }
+
+  #run(family: LocalFamily, standings: ReadonlyMap<string, ServiceStanding>, preempts: boolean): void {
+    const { options, replica } = this.#context;
+    const { services } = family.definition;
+    const peers = [...this.#peers.current()];
+    const isAwaiting = this.#peers.isAwaiting(this.#askedMs);
+    let isVacant = services.length === 0;
+    const forbidden = services.filter((service) => {
+      const own = { node: options.name, holds: false, score: null, ...standings.get(service.id) };
+      const others = peers.flatMap(([node, each]) => {
+        const standing = each.services.get(service.id);
+        // A node that is returning has no say until it has stated its scores and a leader could use it.
+        const isReady =
+          !preempts || standing?.holds || replica.state.members.get(node)?.status === 'admitted';
+        return standing && isReady ? [{ node, ...standing }] : [];
+      });
+      const winner = elect([own, ...others], preempts);
+      isVacant ||= !others.some(({ holds }) => holds);
+      this.#followOverlap(service, own, others, winner);
+      if (winner !== options.name) return true;
+      if (own.holds) return false;
+      const areFree = this.#probes.areFree(family.plan?.services.get(service.id)?.starts ?? []);
+      return !areFree || isAwaiting || this.#isInMaintenanceElsewhere(service);
+    });
+    for (const action of family.due(this.#mode === 'acting' ? forbidden : [])) {
+      if (action.operation === 'start' && this.#mode === 'acting') this.#start(family, action, standings);
+      else if (this.#mode === 'acting' || isProbe(action)) family.run(action);
+    }
+    if (this.#mode === 'acting') family.retryFailed(isVacant);
+  }
+
+  #start(family: LocalFamily, action: GraphAction, standings: ReadonlyMap<string, ServiceStanding>): void {
+    const { outbox, options } = this.#context;
+    const resource = action.resource?.id ?? '';
+    const service = family.definition.services.find(({ primitives }) => primitives.includes(resource));
+    if (service && !standings.get(service.id)?.holds) {
+      const message = `${options.name} starts ${service.id} without fencing, because it prefers availability`;
+      outbox.log('warn', 'takeover', message, { resource: service.id, node: options.name });
+    }
+    const probed = this.#probes.isSilent(resource) ? { CRM_meta_address_probed: 'true' } : {};
+    family.run({ ...action, attributes: { ...action.attributes, ...probed } });
+  }
+
+  /** Rule 21: a service stays with a node in maintenance, even if that node is silent. */
+  #isInMaintenanceElsewhere({ primitives }: FloatingService): boolean {
+    const { replica, maintenanceScope, options } = this.#context;
+    return primitives.some((id) =>
+      replica.state.holders
+        .get(id)
+        ?.some(({ node }) => node !== options.name && maintenanceScope.coversInstance(id, node)),
+    );
+  }
+
+  /**
+   * Records an overlap on the node that must give way. The other node announces the addresses when the overlap begins
+   * and when it ends, because the neighbours may have learned the wrong host.
+   */
+  #followOverlap(
+    service: FloatingService,
+    own: Candidate,
+    others: Candidate[],
+    winner: string | undefined,
+  ): void {
+    const { outbox } = this.#context;
+    const rivals = own.holds ? others.filter(({ holds }) => holds).map(({ node }) => node) : [];
+    const isRecorded = this.#overlaps.get(service.id);
+    if (winner === own.node && own.holds && rivals.length > 0 === (isRecorded === undefined))
+      for (const id of service.primitives) {
+        const slot = this.#member.operations.slots.get(id);
+        if (slot?.activeSince) this.#probes.announce(slot.lastAction);
+      }
+    const records = rivals.length > 0 && winner !== own.node && !isRecorded;
+    if (records) {
+      const nodes = [own.node, ...rivals].sort();
+      const message = `${service.id} ran on ${nodes.join(' and ')} at the same time; ${own.node} gives way`;
+      outbox.log('warn', 'overlap', message, { resource: service.id, node: own.node, nodes });
+    }
+    if (rivals.length === 0) this.#overlaps.delete(service.id);
+    else this.#overlaps.set(service.id, records || isRecorded === true);
+  }
+}

@@ -1,0 +1,192 @@
+import { describe, expect, test } from 'vitest';
+import { service } from '../crm-cluster.ts';
+import { AVAILABLE, FLOATING, FloatingCluster, PAIR, PREFERS_N1, VIP, WEB } from './floating-cluster.ts';
+
+const GROUP = `${VIP}\n${WEB}\ngroup shop vip web ${AVAILABLE}\n${PREFERS_N1}`;
+
+describe('a pair without fencing', () => {
+  test('meta guarantee takes effect: the address fails over, and an exclusive resource does not', () => {
+    const cluster = new FloatingCluster(`${FLOATING}\n${service('db')}\nlocation db-first db 100: n1`);
+    cluster.kill('n1', true);
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(1100);
+    cluster.run(60_000);
+    expect(cluster.takeChanges()).toEqual(['n2 start vip']);
+    expect(cluster.logged('takeover')).toHaveLength(1);
+  });
+
+  test.each(PAIR)('fails a group over in order when %s, which runs it, loses power', (lost) => {
+    const cluster = new FloatingCluster(GROUP.replace(': n1', `: ${lost}`));
+    const other = lost === 'n1' ? 'n2' : 'n1';
+    cluster.kill(lost, true);
+    cluster.run(20_000);
+    expect(cluster.takeChanges()).toEqual([`${other} start vip`, `${other} start web`]);
+  });
+
+  test('keeps what the survivor runs, whatever no-quorum-policy and the watchdog say', () => {
+    const cluster = new FloatingCluster(
+      `${FLOATING}\nproperty no-quorum-policy=stop fencing-watchdog-timeout=5s`,
+    );
+    cluster.kill('n2', true);
+    cluster.run(60_000);
+    expect(cluster.takeChanges()).toEqual([]);
+    expect(cluster.where('vip')).toEqual(['n1']);
+  });
+
+  test('hands the address back to the leader without touching it when the lost node returns', () => {
+    const cluster = new FloatingCluster(`${FLOATING}\nrsc_defaults resource-stickiness=1000`);
+    cluster.kill('n1', true);
+    cluster.run(10_000);
+    cluster.takeChanges();
+    cluster.boot('n1');
+    cluster.run(20_000);
+    expect(cluster.takeChanges()).toEqual(['n1 start web']);
+    expect(cluster.resource('vip')).toMatchObject({ nodes: ['n2'], managed: true });
+    cluster.load('location move vip inf: n1');
+    expect(cluster.takeChanges()).toEqual(['n2 stop vip', 'n1 start vip']);
+    expect(cluster.logged('overlap')).toEqual([]);
+  });
+
+  test.each([
+    ['the cluster link is cut', (cluster: FloatingCluster) => cluster.cut('n1', 'n2')],
+    ['only the daemon of the holder has died', (cluster: FloatingCluster) => cluster.kill('n1', false)],
+  ])('takes nothing over while %s, but does once the address falls silent', (_, cause) => {
+    const cluster = new FloatingCluster(FLOATING);
+    cause(cluster);
+    cluster.run(30_000);
+    expect(cluster.takeChanges()).toEqual([]);
+    expect(cluster.logged('takeover-withheld')).toHaveLength(1);
+    cluster.kill('n1', true);
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(600);
+  });
+
+  test('takes over with a warning if it cannot ask for the address', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.probeError = 1;
+    cluster.kill('n1', true);
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(1100);
+    expect(cluster.logged('address-probe-failed')).toHaveLength(1);
+  });
+
+  test.each(PAIR)('keeps one holder after %s was partitioned, which announces the address again', (name) => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.partition(name);
+    cluster.run(20_000);
+    expect(cluster.where('vip')).toEqual(PAIR);
+    cluster.takeChanges();
+    cluster.heal();
+    expect(cluster.timeUntil('vip', ['n1'])).toBeLessThan(100);
+    const before = cluster.announced.length;
+    cluster.run(20_000);
+    expect(cluster.announced.slice(before)).toEqual(['n1']);
+    expect(cluster.takeChanges()).toEqual(['n2 stop vip']);
+    expect(cluster.logged('overlap')).toEqual([expect.stringContaining('vip ran on n1 and n2')]);
+    expect(cluster.holdings()).toEqual(['vip@n1', 'web@n1', 'web@n2']);
+  });
+
+  test('keeps one holder after a pause', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.pause('n1');
+    cluster.run(3000);
+    expect(cluster.where('vip')).toEqual(PAIR);
+    cluster.resume('n1');
+    cluster.run(20_000);
+    expect(cluster.takeChanges()).toEqual(['n2 start vip', 'n2 stop vip']);
+    expect(cluster.announced).toContain('n1');
+  });
+
+  test.each([
+    ['a power loss', (cluster: FloatingCluster) => PAIR.map((name) => cluster.kill(name, true))],
+    ['clean shutdowns', (cluster: FloatingCluster) => ['n2', 'n1'].map((name) => cluster.stopDaemon(name))],
+  ])('starts on a node that boots alone after %s', (_, stop) => {
+    const cluster = new FloatingCluster(`${FLOATING}\n${service('db')}`);
+    stop(cluster);
+    cluster.takeChanges();
+    cluster.boot('n2');
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(800);
+    cluster.run(30_000);
+    expect(cluster.takeChanges()).toEqual(['n2 start web', 'n2 start vip']);
+  });
+
+  test('adopts what it runs when its daemon restarts alone from a snapshot', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.restartFromSnapshot(['n1'], () => cluster.kill('n2', true));
+    expect(cluster.takeChanges()).toEqual([]);
+    cluster.host('n1').active.delete('vip');
+    expect(cluster.timeUntil('vip', ['n1'])).toBeLessThan(2000);
+  });
+
+  test('stops its resources and exits when it is shut down alone', () => {
+    const cluster = new FloatingCluster(GROUP);
+    cluster.kill('n2', true);
+    cluster.run(5000);
+    cluster.stopDaemon('n1');
+    expect(cluster.takeChanges()).toEqual(['n1 stop web', 'n1 stop vip']);
+  });
+});
+
+describe('a node without contact', () => {
+  test.each([FLOATING, GROUP])('gives up the address when its server cannot be restarted', (text) => {
+    const cluster = new FloatingCluster(text);
+    cluster.cut('n1', 'n2');
+    cluster.run(5000);
+    cluster.faults.set('n1 start web', 1);
+    cluster.host('n1').active.delete('web');
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(2000);
+    cluster.faults.delete('n1 start web');
+    cluster.takeChanges();
+    cluster.run(60_000);
+    expect(cluster.takeChanges().filter((line) => line.endsWith('vip'))).toEqual([]);
+  });
+
+  test('retries a failed start at growing intervals, and recovers', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.faults.set('n2 start vip', 1);
+    cluster.kill('n1', true);
+    cluster.run(60_000);
+    expect(cluster.takeChanges().filter((line) => line === 'n2 start vip')).toHaveLength(6);
+    cluster.faults.delete('n2 start vip');
+    expect(cluster.timeUntil('vip', ['n2'], 31_000)).toBeLessThan(31_000);
+  });
+
+  test('restarts a service that keeps crashing at most once a second', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.kill('n2', true);
+    cluster.onActive = (id) => id === 'web' && cluster.host('n1').active.delete(id);
+    cluster.host('n1').active.delete('web');
+    cluster.run(20_000);
+    const starts = cluster.takeChanges().filter((line) => line === 'n1 start web');
+    expect(starts.length).toBeGreaterThan(10);
+    expect(starts.length).toBeLessThanOrEqual(20);
+  });
+
+  test('follows a rule on an attribute that a local check sets', () => {
+    const cluster = new FloatingCluster(`${FLOATING}\nlocation sick vip rule -inf: check eq failed`);
+    cluster.cut('n1', 'n2');
+    cluster.run(5000);
+    cluster.request('n1', {
+      kind: 'attribute',
+      node: 'n1',
+      name: 'check',
+      value: 'failed',
+      lifetime: 'reboot',
+    });
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(1000);
+  });
+
+  test.each([
+    ['the cluster is in maintenance', 'property maintenance-mode=true'],
+    ['the holder is in maintenance', 'node n1 attributes maintenance=on'],
+    ['it is in maintenance', 'node n2 attributes maintenance=on'],
+    ['it is in standby', 'node n2 attributes standby=on'],
+    ['it is banned', 'location never vip -inf: n2'],
+    ['the resource is unmanaged', `${VIP} ${AVAILABLE} is-managed=false`],
+    ['the resource is disabled', `${VIP} ${AVAILABLE} target-role=Stopped`],
+  ])('takes nothing over if %s', (_, change) => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.load(change);
+    cluster.takeChanges();
+    cluster.kill('n1', true);
+    cluster.run(20_000);
+    expect(cluster.takeChanges()).toEqual([]);
+  });
+});

@@ -1,0 +1,171 @@
+import type { OwnRecords, ReadOnlyNode } from '@holdfast/cluster-state';
+import {
+  type ActionGraph,
+  type Configuration,
+  type ConfigurationFacts,
+  type Constraint,
+  type GraphAction,
+  holdingSubject,
+  isMandatoryDependency,
+  primitivesOf,
+  type Resource,
+  resourceParts,
+} from '@holdfast/model';
+import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
+import { exhaustedResources } from './answer/exhausted-resources.ts';
+import { ownView } from './engine-input/own-view.ts';
+import { ban, withConstraints } from './engine-input/with-constraints.ts';
+import { ResourceFamilies } from './graph/independent-part.ts';
+
+// What the policy engine would do with the resources that prefer availability if this node were alone (rule 30).
+
+/** Resources that are not cloned and depend on each other, so that one node runs all of them. */
+export interface FloatingService {
+  /** The id of its first top-level resource. */
+  readonly id: string;
+  readonly resources: readonly string[];
+  readonly primitives: readonly string[];
+}
+
+/** Services and clones that depend on each other, and are therefore planned together. */
+export interface AvailableFamily {
+  readonly resources: readonly Resource[];
+  readonly constraints: readonly Constraint[];
+  readonly primitives: readonly string[];
+  readonly services: readonly FloatingService[];
+}
+
+/** How well this node suits a service. */
+export interface Suitability {
+  /** The sum of the placement scores of its primitives; null if this node cannot run it. */
+  readonly score: number | null;
+  /** Whether it is unmanaged or in maintenance here. */
+  readonly isUnmanaged: boolean;
+  /** The starts that it still needs. */
+  readonly starts: readonly GraphAction[];
+}
+
+export interface LocalPlan {
+  readonly services: ReadonlyMap<string, Suitability>;
+  /** The resources that only their failures keep from running here. */
+  readonly exhausted: readonly string[];
+  /** Returns the actions that can begin now, if this node must not run the given services. */
+  nextActions(forbidden: readonly FloatingService[]): readonly GraphAction[];
+}
+
+/** Partitions the resources that prefer availability. Advisory colocations and orders are left to a leader. */
+export function availableFamilies(
+  configuration: Configuration,
+  facts: ConfigurationFacts,
+): AvailableFamily[] {
+  const resources = configuration.resources.filter((top) =>
+    facts.prefersAvailability(primitivesOf(top)[0]?.id ?? ''),
+  );
+  if (resources.length === 0) return [];
+  const constraints = configuration.constraints.filter(isMandatoryDependency);
+  const part = { ...configuration, resources, constraints };
+  const families = new ResourceFamilies(part);
+  const clones = resources.filter(({ kind }) => kind === 'clone');
+  const services = new ResourceFamilies(part, new Set(clones.flatMap(resourceParts).map(({ id }) => id)));
+  const dependencies = Map.groupBy(constraints, ({ id }) => families.ofConstraint(id));
+  const ids = new Set(configuration.resources.flatMap(resourceParts).map(({ id }) => id));
+  // A location that names a tag, a template, a pattern or a set may apply to any family.
+  const locations = Map.groupBy(
+    configuration.constraints.filter((each) => each.kind === 'location'),
+    ({ resource = '' }) => (ids.has(resource) && families.of(resource)) || '',
+  );
+  return [...Map.groupBy(resources, ({ id }) => families.of(id))].map(([family, tops]) => ({
+    resources: tops,
+    constraints: [locations.get(''), locations.get(family), dependencies.get(family)].flatMap(
+      (all) => all ?? [],
+    ),
+    primitives: primitiveIds(tops),
+    services: [
+      ...Map.groupBy(
+        tops.filter(({ kind }) => kind !== 'clone'),
+        ({ id }) => services.of(id),
+      ).values(),
+    ].map((all) => ({
+      id: all[0]?.id ?? '',
+      resources: all.map(({ id }) => id),
+      primitives: primitiveIds(all),
+    })),
+  }));
+}
+
+function primitiveIds(resources: readonly Resource[]): string[] {
+  return resources.flatMap(primitivesOf).map(({ id }) => id);
+}
+
+/** @param records this node's attributes, and its histories of the family */
+export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: AvailableFamily): LocalPlan {
+  const { replica, options, incarnation, lifecycle } = context;
+  const { state } = replica;
+  const { name } = options;
+  const definitions = state.configuration.configuration;
+  const { resources, constraints } = family;
+  const nodes = definitions.nodes.filter((each) => each.name === name);
+  const configuration = { ...definitions, resources, constraints, nodes };
+  const record = state.members.get(name);
+  const own = { status: 'admitted', incarnation, leaving: lifecycle.isShuttingDown } as const;
+  const { holders, holdings, retired, siteTickets } = state;
+  const alone = {
+    configuration: { ...state.configuration, configuration },
+    members: new Map(record ? [[name, { ...record, ...own }]] : []),
+    // The log keeps this flag until a leader has admitted a node again, which a node that boots alone cannot wait for.
+    stopAll: false,
+    ...{ holders, holdings, retired, siteTickets },
+  };
+  const input = ownView(context, records, alone, { fencing: false, drained: state.drain.standbyNode });
+  const result = computeTransition(input, { explain: true, scores: false, definitions });
+  const exhausted = Object.keys(exhaustedResources(result)).map((id) => holdingSubject(id).resource);
+  const graphs = new Map([['', result.graph]]);
+  return {
+    services: new Map(family.services.map((each) => [each.id, suitability(each, result, exhausted)])),
+    exhausted,
+    nextActions(forbidden) {
+      const ids = forbidden.flatMap((service) => service.resources);
+      const bans = ids.map((id) => ban(`holdfast-elsewhere-${id}`, id, name));
+      const graph =
+        graphs.get(ids.join()) ??
+        computeTransition(withConstraints(input, bans), { scores: false, definitions }).graph;
+      graphs.set(ids.join(), graph);
+      return firstActions(graph);
+    },
+  };
+}
+
+function suitability(
+  service: FloatingService,
+  result: PolicyResult,
+  exhausted: readonly string[],
+): Suitability {
+  const isOwn = (id = '') => service.primitives.includes(id);
+  const blocked = new Set(result.decisions.flatMap((each) => (each.blocked ? each.subject : [])));
+  const scores = result.explanation
+    .filter(({ resource }) => isOwn(resource) && !blocked.has(resource))
+    .flatMap(({ nodes }) => nodes.filter(({ chosen }) => chosen).map(({ score }) => score));
+  // Unlike a leader, this node cannot know that no other node would do better, so it gives up a service that is broken.
+  const mayRun = scores.length > 0 && !exhausted.some(isOwn);
+  return {
+    score: mayRun ? scores.reduce((sum, each) => sum + each) : null,
+    isUnmanaged: result.instances.some(
+      ({ resource, managed, blocked }) => isOwn(resource) && !managed && !blocked,
+    ),
+    starts: result.graph.synapses
+      .map(({ action }) => action)
+      .filter(({ operation, resource }) => operation === 'start' && isOwn(resource?.id)),
+  };
+}
+
+/** Returns the actions that wait only for pseudo actions. The plan is computed again when they have finished. */
+function firstActions({ synapses }: ActionGraph): GraphAction[] {
+  const done = new Set<number>();
+  const ready = () =>
+    synapses.filter(({ inputs }) => inputs.every((id) => done.has(id))).map(({ action }) => action);
+  for (let before = -1; before !== done.size; ) {
+    before = done.size;
+    for (const { kind, id } of ready()) if (kind === 'pseudo') done.add(id);
+  }
+  return ready().filter(({ kind }) => kind !== 'pseudo');
+}
