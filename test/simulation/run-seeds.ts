@@ -3,7 +3,7 @@
  *
  *   node --conditions=source test/simulation/run-seeds.ts [--seeds N] [--first SEED] [--minutes M] [--all]
  *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--dlm] [--tolerant] [--shape pair|witness|...]
- *     [--settings] [--trace LINES]
+ *     [--settings] [--available] [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
  *     [--tolerant] [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --plain-failures|--silences|--outages [--seeds N]
@@ -34,6 +34,7 @@ const { values } = parseArgs({
     outages: { type: 'boolean', default: false },
     tolerant: { type: 'boolean', default: false },
     settings: { type: 'boolean', default: false },
+    available: { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
     workers: { type: 'string', default: String(availableParallelism()) },
@@ -118,6 +119,7 @@ function runWorker(): Promise<void> {
         outages: values.outages,
         tolerant: values.tolerant,
         settings: values.settings,
+        available: values.available,
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),
       });

@@ -21,6 +21,7 @@ parentPort?.on(
     outages: boolean;
     tolerant: boolean;
     settings: boolean;
+    available: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {

@@ -3,6 +3,7 @@ import type { PolicyAnswer } from '@holdfast/node';
 import type { Finding } from './checkers/finding.ts';
 import { checkSettled } from './checkers/l1-settles.ts';
 import type { RecoveryTime } from './checkers/l9-recovery-time.ts';
+import { watchAvailability } from './checkers/l10-availability.ts';
 import type { DlmCounts } from './checkers/s26-dlm.ts';
 import { DlmWorkload } from './dlm/dlm-workload.ts';
 import { AgentChurn } from './faults/agent-churn.ts';
@@ -15,6 +16,7 @@ import { TargetedFaults } from './faults/targeted-faults.ts';
 import { startTimingChurn } from './faults/timing-churn.ts';
 import { startVoteChurn } from './faults/vote-churn.ts';
 import { WorldFaultTarget } from './faults/world-fault-target.ts';
+import { EXCUSES, startClientNetwork, withAvailableResources } from './workload/available-resources.ts';
 import { Bootstrap } from './workload/bootstrap.ts';
 import {
   type ClusterDesign,
@@ -60,6 +62,8 @@ export interface SeedOptions {
   readonly tolerant?: boolean;
   /** Whether operations have delays, and `shutdown-lock` and `stop-removed-resources` are drawn. Default false. */
   readonly settings?: boolean;
+  /** Whether the cluster also has resources that prefer availability. One seed in four is then a bare pair. Default false. */
+  readonly available?: boolean;
   /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;
   /** Number of trace lines to keep for a failing seed. Default 0. */
@@ -94,11 +98,14 @@ const SETUP_MS = 60_000;
 /** Runs one seed: starts a cluster, injects faults, waits through a quiet phase and checks the final state. */
 export function runSeed(options: SeedOptions): SeedResult {
   const random = new SeededRandom(options.seed);
-  const drawn = drawClusterDesign(random.fork(), options.design);
+  const bare = options.available && options.seed % 4 === 0 ? ({ shape: 'pair', fencing: false } as const) : {};
+  const drawn = drawClusterDesign(random.fork(), { ...bare, ...options.design });
   const wide = options.wide ? drawExtras(options.seed, drawn) : undefined;
   const extras = { ...(wide?.extras ?? NO_EXTRAS), dlm: options.dlm ?? false };
   const plain = { ...withExtras(drawn, extras), ...(options.tolerant && TOLERANT) };
-  const design = options.settings ? withSettings(plain, options.seed) : plain;
+  const tuned = options.settings ? withSettings(plain, options.seed) : plain;
+  const design = options.available ? withAvailableResources(tuned, options.seed) : tuned;
+  const checksAvailability = options.available && extras.slow === 0 && options.seed % 3 !== 0;
   const drawnCodec = random.chance(0.1);
   const world = new World({
     random: random.fork(),
@@ -111,7 +118,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const faults = drawFaultSet(random.fork(), {
     all: options.allFaults ?? false,
     ...(options.faults ? { only: options.faults } : {}),
-    survives: (kind) => survives(design.shape, kind),
+    survives: (kind) => survives(design.shape, kind) && !(checksAvailability && EXCUSES.includes(kind)),
   });
   const target = new WorldFaultTarget(world, random.fork());
   const nemesis = new Nemesis({ world: target, random: random.fork(), faults });
@@ -138,6 +145,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const targeted = aimed ? new TargetedFaults(world, target, options.seed) : undefined;
   targeted?.prepare();
   const bootstrap = new Bootstrap(world);
+  if (options.available) startClientNetwork(world, options.seed, endMs - QUIET_MS);
   bootstrap.start();
   world.queue.runUntil(SETUP_MS, () => halt() || bootstrap.done);
   if (!bootstrap.done && !halt())
@@ -147,6 +155,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   if (checksLosingSide) world.watchLosingSides();
   // Skip L3 for unsafe recovery, where nodes must stop resources when their lease expires after a leader failure.
   if (design.shape !== 'unsafe') world.watchMajorities();
+  if (checksAvailability) watchAvailability(world);
   for (const operator of operators) operator.start();
   statusReader.start();
   if (wide) new ExtraChurn(world, target.admin, wide.random).start(endMs - QUIET_MS);

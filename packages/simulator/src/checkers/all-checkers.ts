@@ -93,7 +93,7 @@ export class Checkers {
       livingIncarnation: options.livingIncarnation,
       identityOf: options.identityOf,
       bootOf: options.bootOf,
-      servicesOn: (host) => this.exclusive.servicesOn(host),
+      servicesOn: (host) => this.exclusive.servicesOn(host).filter((each) => !this.#design.available?.has(each)),
       report,
     });
   }
@@ -143,6 +143,7 @@ export class Checkers {
   }
 
   commanded(host: SimulatedHost, run: AgentRun): void {
+    if (this.#design.available?.has(run.resource)) return;
     if (run.operation === 'stop') this.needless.stops(host.name, host.generation, run, this.#now());
     const arrives = run.operation === 'migrate_from';
     const promotes = run.operation === 'promote';

@@ -1,3 +1,4 @@
+import { FLOATING } from '../workload/available-resources.ts';
 import { PROMOTED_DATABASE } from '../workload/extras.ts';
 import type { World } from '../world/world.ts';
 
@@ -31,7 +32,7 @@ export function checkSettled(world: World): void {
     world.checkers.report('L1-settles', text);
   }
   const once = world.extras.database ? [PROMOTED_DATABASE] : [];
-  for (const resource of [...world.design.exclusive, ...once]) {
+  for (const resource of [...world.design.exclusive, ...once, ...(world.design.available ? FLOATING : [])]) {
     const hosts = world.checkers.exclusive.hostsOf(resource);
     if (hosts.length !== 1) {
       world.checkers.report(

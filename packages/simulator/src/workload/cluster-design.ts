@@ -48,6 +48,8 @@ export interface ClusterDesign {
   readonly fencingTopology?: readonly FencingLevel[];
   /** The primitives that may be active on at most one node. */
   readonly exclusive: readonly string[];
+  /** The primitives with `guarantee=availability`, to which the safety invariants do not apply. Default: none. */
+  readonly available?: ReadonlySet<string>;
   /** The number of nodes on which other services and promoted roles may be active. */
   readonly limits?: ReadonlyMap<string, number>;
   /** The resources that must be active before each dependent starts. */

@@ -158,7 +158,8 @@ export class World implements PowerSwitch {
       const aliveMs = nowMs - (this.#aliveSinceMs.get(host.name) ?? 0);
       const aloneMs = Math.min(aliveMs, this.checkers.quorum.withoutQuorumMs(host.name, nowMs));
       const active = this.services.get(host.name)?.activeResources() ?? [];
-      this.checkers.losing.check(host.name, host.generation, aloneMs, active);
+      const limited = active.filter((each) => !this.design.available?.has(each));
+      this.checkers.losing.check(host.name, host.generation, aloneMs, limited);
     }
     this.queue.after(1000, () => this.watchLosingSides());
   }
