@@ -56,6 +56,11 @@ describe('simulated clusters', () => {
     runSeeds('--seeds', String(OBJECT_SEEDS), '--shape', 'object', '--all', '--wide');
   });
 
+  it('seeds that mix both guarantees produce no finding', { timeout: 600_000 }, () => {
+    const count = process.env['HOLDFAST_FIRST_SEED'] === undefined ? '4' : SEEDS;
+    runSeeds('--seeds', count, '--available', '--tolerant', '--minutes', '5');
+  });
+
   // Only `npm run test:soak` names a first seed. The fixed seeds with the DLM are in dlm.test.ts.
   if (process.env['HOLDFAST_FIRST_SEED'] === undefined) return;
 

@@ -3,7 +3,7 @@ import type { PolicyAnswer } from '@holdfast/node';
 import type { Finding } from './checkers/finding.ts';
 import { checkSettled } from './checkers/l1-settles.ts';
 import type { RecoveryTime } from './checkers/l9-recovery-time.ts';
-import { watchAvailability } from './checkers/l10-availability.ts';
+import { watchAvailability } from './checkers/l11-availability.ts';
 import type { DlmCounts } from './checkers/s26-dlm.ts';
 import { DlmWorkload } from './dlm/dlm-workload.ts';
 import { AgentChurn } from './faults/agent-churn.ts';

@@ -6,7 +6,7 @@ const VACANT_MS = 30_000;
 const OVERLAP_MS = 10_000;
 
 /**
- * L10: a service that prefers availability runs somewhere while a voter that knows it is up, and does not stay on two
+ * L11: a service that prefers availability runs somewhere while a voter that knows it is up, and does not stay on two
  * nodes that are in contact. Checked each virtual second.
  */
 export function watchAvailability(world: World): void {
@@ -27,7 +27,7 @@ export function watchAvailability(world: World): void {
     const note = (problem: string, life: string, limitMs: number) => {
       const key = `${problem} ${life}`;
       now.set(key, sinceMs.get(key) ?? queue.nowMs);
-      if (queue.nowMs - (now.get(key) ?? 0) > limitMs) checkers.report('L10-availability', problem);
+      if (queue.nowMs - (now.get(key) ?? 0) > limitMs) checkers.report('L11-availability', problem);
     };
     const up = design.hostNames.filter(isUp);
     const voters = up.filter((name) => design.roles.get(name)?.voter && !design.roles.get(name)?.witness);
