@@ -19,6 +19,8 @@ import { ResourceFamilies } from './graph/independent-part.ts';
 
 // What the policy engine would do with the resources that prefer availability if this node were alone (rule 30).
 
+const ANY = '*';
+
 /** Resources that are not cloned and depend on each other, so that one node runs all of them. */
 export interface FloatingService {
   /** The id of its first top-level resource. */
@@ -53,7 +55,7 @@ export interface LocalPlan {
   nextActions(forbidden: readonly FloatingService[]): readonly GraphAction[];
 }
 
-/** Partitions the resources that prefer availability. Advisory colocations and orders are left to a leader. */
+/** Partitions the resources that prefer availability. Advisory colocations are left to a leader. */
 export function availableFamilies(
   configuration: Configuration,
   facts: ConfigurationFacts,
@@ -67,30 +69,29 @@ export function availableFamilies(
   const families = new ResourceFamilies(part);
   const clones = resources.filter(({ kind }) => kind === 'clone');
   const services = new ResourceFamilies(part, new Set(clones.flatMap(resourceParts).map(({ id }) => id)));
-  const dependencies = Map.groupBy(constraints, ({ id }) => families.ofConstraint(id));
   const ids = new Set(configuration.resources.flatMap(resourceParts).map(({ id }) => id));
-  // A location that names a tag, a template, a pattern or a set may apply to any family.
-  const locations = Map.groupBy(
-    configuration.constraints.filter((each) => each.kind === 'location'),
-    ({ resource = '' }) => (ids.has(resource) && families.of(resource)) || '',
-  );
-  return [...Map.groupBy(resources, ({ id }) => families.of(id))].map(([family, tops]) => ({
-    resources: tops,
-    constraints: [locations.get(''), locations.get(family), dependencies.get(family)].flatMap(
-      (all) => all ?? [],
-    ),
-    primitives: primitiveIds(tops),
-    services: [
-      ...Map.groupBy(
-        tops.filter(({ kind }) => kind !== 'clone'),
-        ({ id }) => services.of(id),
-      ).values(),
-    ].map((all) => ({
-      id: all[0]?.id ?? '',
-      resources: all.map(({ id }) => id),
-      primitives: primitiveIds(all),
-    })),
-  }));
+  const familyOf = (each: Constraint): string | undefined => {
+    // A location that names a tag, a template, a pattern or a set may apply to any family.
+    if (each.kind === 'location') return ids.has(each.resource ?? '') ? families.of(each.resource ?? '') : ANY;
+    if (isMandatoryDependency(each)) return families.ofConstraint(each.id);
+    const [first, then] = each.kind === 'order' ? [each.first, each.then].map((id) => id && families.of(id)) : [];
+    return first === then ? first : undefined;
+  };
+  const constraintsOf = Map.groupBy(configuration.constraints, familyOf);
+  return [...Map.groupBy(resources, ({ id }) => families.of(id))].map(([family, tops]) => {
+    const singles = tops.filter(({ kind }) => kind !== 'clone');
+    return {
+      resources: tops,
+      constraints: [ANY, family].flatMap((key) => constraintsOf.get(key) ?? []),
+      primitives: primitiveIds(tops),
+      services: [...Map.groupBy(singles, ({ id }) => services.of(id)).values()].map(serviceOf),
+    };
+  });
+}
+
+function serviceOf(resources: readonly Resource[]): FloatingService {
+  const ids = resources.map(({ id }) => id);
+  return { id: ids[0] ?? '', resources: ids, primitives: primitiveIds(resources) };
 }
 
 function primitiveIds(resources: readonly Resource[]): string[] {

@@ -62,8 +62,6 @@ export interface InputSources extends ClusterViewOptions {
   readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   /** Whether the input is for a transition, as opposed to a status or forecast. */
   readonly isExecuted?: boolean;
-  /** Whether the nodes manage the resources that prefer availability, instead of the leader (rule 30). */
-  readonly isLocal?: boolean;
 }
 
 /** The changes to an input that has already been built, for a further run of the policy engine. */
@@ -87,6 +85,7 @@ export interface GraphSources {
   readonly input: ClusterInformation;
   /** The actions in flight, if the graph is to run beside other transitions. */
   readonly underWay: readonly GraphAction[] | undefined;
+  /** Whether the nodes manage the resources that prefer availability, instead of the leader (rule 30). */
   readonly isLocal: boolean;
 }
 

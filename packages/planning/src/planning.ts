@@ -125,13 +125,7 @@ export class Planning {
 
   #placementSources(): InputSources {
     const { beingProbed, stalled, crashLoops } = this;
-    return {
-      ...this.#sources(),
-      beingProbed,
-      stalled,
-      crashLoops,
-      isLocal: this.#context.availability.isLocal,
-    };
+    return { ...this.#sources(), beingProbed, stalled, crashLoops };
   }
 
   #sources(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): InputSources {

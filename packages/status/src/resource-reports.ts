@@ -249,7 +249,9 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     if (reason !== undefined) return { reason };
     const waits = facts.waits.get(id);
     if (waits !== undefined) return { reason: waits, reasonParts: { waiting: true } };
-    return plannedReason(id, facts, facts.nextRetry(id));
+    const planned = plannedReason(id, facts, facts.nextRetry(id));
+    if (planned.reason || mayRunOn.length === 0 || !facts.primitives.get(id)?.prefersAvailability) return planned;
+    return { reason: `it may still run on ${mayRunOn.join(', ')}, and is taken over when no address of it answers` };
   };
   return {
     ...report,

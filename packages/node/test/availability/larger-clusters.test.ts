@@ -34,6 +34,7 @@ describe('three nodes', () => {
       cluster.run(60_000);
       expect(cluster.takeChanges()).toEqual([]);
       expect(cluster.where('vip')).toEqual(['n1']);
+      expect(cluster.resource('vip')?.managed).toBe(true);
     },
   );
 
@@ -53,6 +54,7 @@ describe('three nodes', () => {
       'n3 start vip',
     ]);
     expect(after('node n2 attributes standby=off')).toEqual(['n2 start web', 'n3 stop vip', 'n2 start vip']);
+    cluster.slow.set('n2 stop vip', 3000);
     cluster.stopDaemon('n2');
     expect([cluster.where('vip'), cluster.where('web')]).toEqual([['n3'], ['n3']]);
     expect(cluster.logged('overlap')).toEqual([]);

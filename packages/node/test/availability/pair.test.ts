@@ -148,6 +148,19 @@ describe('a node without contact', () => {
     expect(cluster.timeUntil('vip', ['n2'], 31_000)).toBeLessThan(31_000);
   });
 
+  test('retries a service that has reached its threshold, and keeps an optional order', () => {
+    const meta = `${AVAILABLE} migration-threshold=1 failure-timeout=10s`;
+    const optional = FLOATING.replace('Mandatory', 'Optional').replace(`web ${AVAILABLE}`, `web ${meta}`);
+    const cluster = new FloatingCluster(optional);
+    for (const name of PAIR) cluster.kill(name, true);
+    cluster.slow.set('n2 start web', 2000);
+    cluster.boot('n2');
+    expect(cluster.timeUntil('vip', ['n2'])).toBeGreaterThan(2000);
+    cluster.host('n2').active.delete('web');
+    expect(cluster.timeUntil('vip', [])).toBeLessThan(1500);
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(5000);
+  });
+
   test('restarts a service that keeps crashing at most once a second', () => {
     const cluster = new FloatingCluster(FLOATING);
     cluster.kill('n2', true);

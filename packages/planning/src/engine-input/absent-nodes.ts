@@ -14,14 +14,13 @@ import { blockedByFormerNames } from './unattended-instances.ts';
 
 /**
  * Makes the resources unmanaged that may still run on an absent node: one that cannot be fenced (rule 17), is still
- * migrating them, or runs them under a former name. The same applies to those that the nodes manage (rule 30).
+ * migrating them, or runs them under a former name.
  */
 export function withBlockedUnmanaged(
   configuration: Configuration,
-  { state, facts, fencing, isLocal }: ClusterViewOptions & { readonly isLocal?: boolean },
+  { state, facts, fencing }: ClusterViewOptions,
 ): Configuration {
   const blocked = new Set([
-    ...(isLocal ? [...facts.primitives.keys()].filter((id) => facts.prefersAvailability(id)) : []),
     ...(fencing ? [] : heldBy(state, facts, 'lost')),
     ...sentByLostNodes(state).map((instance) => holdingSubject(instance).resource),
     ...blockedByFormerNames(state, facts, fencing ? ['left'] : ['left', 'lost']).keys(),

@@ -1,10 +1,7 @@
 import type { ActionGraph, ConfigurationFacts, GraphAction } from '@holdfast/model';
 import { isProbe } from '@holdfast/transition';
 
-/**
- * Removes all actions but probes of the resources that the nodes manage (rule 30). Even the monitor of an unmanaged
- * resource could arrive after the node has stopped it, and would count as a failure.
- */
+/** Removes all actions but probes of the resources that the nodes manage themselves (rule 30). */
 export function withoutLocalActions(graph: ActionGraph, facts: ConfigurationFacts): ActionGraph {
   const isLocal = (action: GraphAction) =>
     action.resource !== undefined && facts.prefersAvailability(action.resource.id) && !isProbe(action);
@@ -15,5 +12,5 @@ export function withoutLocalActions(graph: ActionGraph, facts: ConfigurationFact
   const synapses = graph.synapses
     .filter(({ action }) => !removed.has(action.id))
     .map((each) => ({ ...each, inputs: each.inputs.filter((id) => !removed.has(id)) }));
-  return { ...graph, synapses };
+  return { ...graph, synapses: synapses.some(({ action }) => action.kind !== 'pseudo') ? synapses : [] };
 }

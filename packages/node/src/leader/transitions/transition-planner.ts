@@ -192,16 +192,11 @@ export class TransitionPlanner implements PlannerView {
    * Resources that are blocked by a failure are not included.
    */
   unmanagedOn(member: string): readonly string[] {
-    const { autonomy } = this.#context;
-    const { facts } = this.#context.replica;
     const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
     return instances
       .filter(({ node, managed, blocked }) => node === member && !managed && !blocked)
       .map(({ resource }) => resource)
-      .filter((resource) => !this.migrations.held.has(resource))
-      .filter(
-        (resource) => !facts.prefersAvailability(resource) || !autonomy.mayRetryStart(resource, member),
-      );
+      .filter((resource) => !this.migrations.held.has(resource));
   }
 
   /** Requests a transition once nodes that were being probed can accept resources. */
