@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readIfPresent, recordHeld, resultFile } from '../tracker/run-files.ts';
+import { readIfPresent, recordHeld, resultFile, writeRunFile } from '../tracker/run-files.ts';
 import { parseTracks, readHealth } from '../tracker/tracks.ts';
 import { BuiltAgents } from './built-agents.ts';
 
@@ -16,7 +16,9 @@ const WAIT = { timeout: 20_000 };
 beforeAll(async () => {
   await agents.start();
   mkdirSync(file('bin'));
-  writeFileSync(file('bin/attrd_updater'), `#!/bin/sh\necho "$3" > ${file('attribute')}\n`, { mode: 0o755 });
+  writeFileSync(file('bin/attrd_updater'), `#!/bin/sh\necho "$3" > ${file('attribute')}$4\n`, {
+    mode: 0o755,
+  });
   agents.wrap('recorded', 'tracker', `env PATH=${file('bin')}:/usr/bin:/bin`);
 });
 afterAll(() => agents.stop());
@@ -30,7 +32,7 @@ test.each([
   [' weight 254', '-1', { priority: 100, faults: [expect.any(String)] }],
 ])('a file tracked with "%s" that contains %s', (options, content, health) => {
   writeFileSync(file('level'), content);
-  expect(readHealth(parseTracks(`file ${file('level')}${options}`) ?? [], 100, run)).toEqual(health);
+  expect(readHealth(parseTracks(`file ${file('level')}${options}`) ?? [], 100, run)).toMatchObject(health);
 });
 
 test('a script that is not running is a fault, even if it is reversed', () => {
@@ -60,6 +62,31 @@ test('a tracker yields until the preemption delay ends or it holds the address, 
   await agents.expectCode('recorded:tracker', 'start', { ...parameters, preempt_delay: '1s' }, 0);
   await expect.poll(() => readIfPresent(file('attribute')), WAIT).toBe('--update=0');
   await agents.expectCode('recorded:tracker', 'stop', parameters, 0);
+});
+
+test('a tracker publishes its failing checks, and withdraws them when they pass', async () => {
+  const parameters = { attribute: 'web', track: 'script bonus weight 2' };
+  writeRunFile(resultFile(run, 'bonus'), 'down');
+  await agents.expectCode('recorded:tracker', 'start', parameters, 0);
+  expect(readIfPresent(file('attribute--private'))).toBe('--update=script bonus');
+  writeRunFile(resultFile(run, 'bonus'), 'up');
+  await expect.poll(() => readIfPresent(file('attribute--private')), WAIT).toBe('--delete');
+  await agents.expectCode('recorded:tracker', 'stop', parameters, 0);
+});
+
+test('a script that would stop keepalived ends there, and is a fault whatever its weight', async () => {
+  // The program does not exist, so the test stops nothing even if the interception fails.
+  const stop = `/nowhere/init.d/keepalived stop >/dev/null; touch ${file('continued')}`;
+  const text = `#!/bin/sh\nPATH=/bin\ngive_up() { (${stop}); }\n[ -e "$1" ] || give_up\n`;
+  writeFileSync(file('check.sh'), text, { mode: 0o755 });
+  const command = `${file('check.sh')} ${file('alive')}`;
+  const parameters = { name: 'c', command, stops_keepalived: 'true', interval: '100ms', timeout: '20s' };
+  await agents.expectCode('track-script', 'start', parameters, 0);
+  expect(readHealth(parseTracks('script c weight 2') ?? [], 100, run).faults).toEqual(['script c']);
+  writeFileSync(file('alive'), '');
+  await expect.poll(() => readIfPresent(resultFile(run, 'c')), WAIT).toBe('up');
+  expect(existsSync(file('continued'))).toBe(false);
+  await agents.expectCode('track-script', 'stop', parameters, 0);
 });
 
 test('a check whose background process has died is failed, and its stop withdraws the result', async () => {

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type AgentContext, NotInstalledError } from '@holdfast/agent-sdk';
+import { KEEPALIVED_STOP } from '@holdfast/model';
 
 /** A command, with the user and the only group that it runs as. */
 export interface Script {
@@ -9,6 +10,8 @@ export interface Script {
   readonly command: string;
   readonly uid: number;
   readonly gid: number;
+  /** Whether it is a shell script that ends with `RESIGN_SIGNAL` instead of stopping keepalived. */
+  readonly stopsKeepalived?: boolean;
 }
 
 /** The user that keepalived runs scripts as, if it exists and no other is configured. */
@@ -16,6 +19,20 @@ const DEFAULT_USER = 'keepalived_script';
 
 /** The program replaces the shell and comes from the environment, so `pgrep -f` finds no parent with its arguments. */
 const EXEC = 'line=$HOLDFAST_SCRIPT; unset HOLDFAST_SCRIPT; eval "exec $line \\"\\$@\\""';
+/** The signal with which a script ends where it would stop keepalived. */
+export const RESIGN_SIGNAL = 'SIGUSR1';
+/**
+ * Runs a shell script with bash, whose DEBUG trap sees each command before it runs, however the script sets its PATH.
+ * Commands that do not name keepalived are not matched, which preserves the script's BASH_REMATCH.
+ */
+const INTERCEPT = `eval "set -- $HOLDFAST_SCRIPT"; unset HOLDFAST_SCRIPT
+case \${1##*/} in sh|bash|dash) shift;; esac
+BASH_ENV=/dev/fd/3 exec bash "$@" 3<<END
+$HOLDFAST_TRAP
+END`;
+const TRAP = `holdfast_stop='${KEEPALIVED_STOP}'; unset BASH_ENV HOLDFAST_TRAP; set -T
+trap 'if [[ $BASH_COMMAND == *keepalived* && $BASH_COMMAND =~ $holdfast_stop ]]
+then builtin kill -${RESIGN_SIGNAL} $$; exit 1; fi' DEBUG`;
 /** Prints the path of the program, and fails if the user cannot run it. */
 const FIND = `eval "set -- $HOLDFAST_SCRIPT"
 case $1 in */*) test -f "$1" && test -x "$1" && printf %s "$1"; exit;; esac
@@ -49,10 +66,14 @@ export async function resolveScript(
 
 /** Starts a script in its own process group. It inherits only `PATH`, so a stop spares a daemon that it starts. */
 export function spawnScript(script: Script, args: readonly string[] = []): ChildProcess {
-  return spawn('/bin/sh', ['-c', EXEC, 'sh', ...args], {
+  return spawn('/bin/sh', ['-c', script.stopsKeepalived ? INTERCEPT : EXEC, 'sh', ...args], {
     ...idsOf(script),
     cwd: '/',
-    env: { PATH: process.env.PATH, HOLDFAST_SCRIPT: script.command },
+    env: {
+      PATH: process.env.PATH,
+      HOLDFAST_SCRIPT: script.command,
+      ...(script.stopsKeepalived && { HOLDFAST_TRAP: TRAP }),
+    },
     stdio: 'ignore',
     detached: true,
   });

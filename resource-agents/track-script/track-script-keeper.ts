@@ -1,12 +1,14 @@
 // The background process of ocf:holdfast:track-script. It runs the script and writes each change of its result.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ScriptResult, writeRunFile } from '../tracker/run-files.ts';
-import { spawnScript } from './script.ts';
+import { RESIGN_SIGNAL, spawnScript } from './script.ts';
 import { startCheck } from './start-check.ts';
 import type { TrackScriptSettings } from './track-script.ts';
 
 /** Time between SIGTERM and SIGKILL for a run that has timed out. */
 const KILL_DELAY_MS = 2000;
+
+const RESIGNED = 'tried to stop keepalived';
 
 const settings = JSON.parse(process.env.HOLDFAST_KEEPER_SETTINGS ?? '') as TrackScriptSettings;
 
@@ -36,6 +38,7 @@ async function runOnce(): Promise<string | undefined> {
     child.once('exit', (code, signal) => {
       clearTimeout(timer);
       if (hasTimedOut) signalGroup('SIGKILL');
+      if (signal === RESIGN_SIGNAL && settings.script.stopsKeepalived) return resolve(RESIGNED);
       resolve(hasTimedOut ? timedOut : code === 0 ? undefined : `exited with ${code ?? signal}`);
     });
   });
@@ -51,10 +54,11 @@ if (settings.startsDown) {
 for (;;) {
   const startMs = performance.now();
   const problem = await runOnce();
-  const seen = problem === undefined ? 'up' : 'down';
+  const seen = problem === undefined ? 'up' : problem === RESIGNED ? 'resigned' : 'down';
   contrary = seen === result ? 0 : contrary + 1;
   // As in keepalived, the first run decides regardless of rise and fall.
-  if (result === undefined || contrary >= (seen === 'up' ? settings.rise : settings.fall)) {
+  const needed = { up: settings.rise, down: settings.fall, resigned: 1 }[seen];
+  if (result === undefined || contrary >= needed) {
     result = seen;
     contrary = 0;
     writeRunFile(settings.readyFile, result);

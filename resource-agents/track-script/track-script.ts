@@ -36,6 +36,10 @@ const PARAMETERS = {
     min: 1,
   }),
   init_fail: parameter.boolean({ text: 'Whether the script is down until it has risen', default: false }),
+  stops_keepalived: parameter.boolean({
+    text: 'Whether the command is a shell script that stops keepalived to give up the virtual IP',
+    default: false,
+  }),
 };
 
 /** The settings of the background process that runs the script. */
@@ -89,7 +93,17 @@ export const trackScript = defineAgent({
       throw new NotInstalledError(`the check is ignored on this node: ${error.message}`);
     });
     const timing = { intervalMs: interval, timeoutMs: timeout ?? interval };
-    const settings: TrackScriptSettings = { readyFile, script, ...timing, rise, fall, startsDown: init_fail };
+    const stopsKeepalived = context.parameters.stops_keepalived;
+    // Without bash, every run would fail, and a small weight would hide that.
+    if (stopsKeepalived) await resolveScript(context, 'bash', user, false);
+    const settings: TrackScriptSettings = {
+      readyFile,
+      script: { ...script, stopsKeepalived },
+      ...timing,
+      rise,
+      fall,
+      startsDown: init_fail,
+    };
     await startKeeper(context, import.meta.url, settings);
   },
 

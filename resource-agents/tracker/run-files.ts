@@ -2,8 +2,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { replaceFileSync } from '@holdfast/files';
 
-/** The result of a tracked script. A script that cannot be run is `disabled`, and trackers ignore it. */
-export type ScriptResult = 'up' | 'down' | 'disabled';
+/**
+ * The result of a tracked script. A script that cannot be run is `disabled`, and trackers ignore it. One that has tried
+ * to stop keepalived has `resigned`, which is a fault whatever its weight.
+ */
+export type ScriptResult = 'up' | 'down' | 'disabled' | 'resigned';
 
 /** Returns the file through which `ocf:holdfast:track-script` passes its result to the trackers. */
 export function resultFile(runFolder: string, name: string): string {

@@ -2,6 +2,8 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
 import { type Script, spawnScript } from '../track-script/script.ts';
 import { writeRunFile } from './run-files.ts';
 import type { TrackerSettings } from './tracker.ts';
@@ -22,7 +24,7 @@ let health = read();
 let state: State | undefined;
 /** When this node last became a better candidate, which starts the preemption delay. */
 let improvedAtMs = performance.now();
-let published: { readonly score: string; readonly atMs: number } | undefined;
+let published: { readonly score: string; readonly failing: string; readonly atMs: number } | undefined;
 
 function run(script: Script | undefined, args: readonly string[] = []): void {
   if (script !== undefined) spawnScript(script, args).once('error', (error) => log(error.message));
@@ -56,18 +58,26 @@ function score(): string {
 async function publish(): Promise<void> {
   const { attribute } = settings;
   const value = score();
-  if (published?.score === value && performance.now() - published.atMs < REFRESH_MS) return;
-  const error = await new Promise<Error | null>((resolve) => {
-    if (attribute === undefined) return resolve(null);
-    const args = ['--name', attribute, `--update=${value}`];
-    execFile('attrd_updater', args, { timeout: PUBLISH_TIMEOUT_MS }, resolve);
-  });
-  if (error) {
-    log(error.message.trim());
-    return sleep(1000);
+  const failing = health.failing.join(', ');
+  const isFresh = published !== undefined && performance.now() - published.atMs < REFRESH_MS;
+  if (isFresh && published?.score === value && published.failing === failing) return;
+  if (attribute !== undefined) {
+    const change = failing === '' ? '--delete' : `--update=${failing}`;
+    try {
+      await updateAttribute([attribute, `--update=${value}`]);
+      if (failing !== '' || published?.failing)
+        await updateAttribute([`${FAILING_CHECKS_PREFIX}${attribute}`, change, '--private']);
+    } catch (error) {
+      log((error as Error).message.trim());
+      return sleep(1000);
+    }
   }
   if (published === undefined) writeRunFile(settings.readyFile, '');
-  published = { score: value, atMs: performance.now() };
+  published = { score: value, failing, atMs: performance.now() };
+}
+
+function updateAttribute(args: readonly string[]): Promise<unknown> {
+  return promisify(execFile)('attrd_updater', ['--name', ...args], { timeout: PUBLISH_TIMEOUT_MS });
 }
 
 function accept(next: Health): void {

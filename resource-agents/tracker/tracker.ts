@@ -6,6 +6,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
+import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
 import { resolveScript, type Script } from '../track-script/script.ts';
 import { canonicalAddress } from '../vip/network.ts';
 import { keeperState, startKeeper } from './keeper-process.ts';
@@ -126,8 +127,10 @@ export const tracker = defineAgent({
     const { attribute } = context.parameters;
     if (attribute === undefined) return;
     // A failed stop would get the node fenced, which a stale score does not justify.
-    const { code, stderr } = await context.run('attrd_updater', ['--name', attribute, '--delete']);
-    if (code !== 0) context.log('warn', `cannot delete the node attribute ${attribute}: ${stderr.trim()}`);
+    for (const [name = '', ...more] of [[attribute], [`${FAILING_CHECKS_PREFIX}${attribute}`, '--private']]) {
+      const { code, stderr } = await context.run('attrd_updater', ['--name', name, '--delete', ...more]);
+      if (code !== 0) context.log('warn', `cannot delete the node attribute ${name}: ${stderr.trim()}`);
+    }
   },
 });
 

@@ -14,6 +14,8 @@ export interface Health {
   readonly priority: number;
   /** The tracks that keep the virtual IP off this node. */
   readonly faults: readonly string[];
+  /** Those tracks, and the ones that lower the priority or do not add their weight. */
+  readonly failing: readonly string[];
 }
 
 /** keepalived limits an adjusted priority to this range. 255 is reserved for the address owner. */
@@ -40,7 +42,15 @@ export function readHealth(tracks: readonly Track[], base: number, runFolder: st
   return {
     priority: sum === 0 ? base : Math.min(MAX_PRIORITY, Math.max(MIN_PRIORITY, base + sum)),
     faults: effects.flatMap(({ track, effect }) => (effect === 'fault' ? `${track.kind} ${track.name}` : [])),
+    failing: effects.flatMap(({ track, effect }) =>
+      isFailing(track, effect) ? `${track.kind} ${track.name}` : [],
+    ),
   };
+}
+
+function isFailing({ kind, weight, isReverse }: Track, effect: number | 'fault'): boolean {
+  if (effect === 'fault' || effect < 0) return true;
+  return kind !== 'file' && effect === 0 && (isReverse ? weight < 0 : weight > 0);
 }
 
 /** Returns the amount that a track adds to the priority, or `fault`. */
@@ -56,6 +66,7 @@ function effectOf(track: Track, runFolder: string): number | 'fault' {
   if (kind === 'script') {
     const result = readIfPresent(resultFile(runFolder, name));
     if (result === 'disabled') return 0;
+    if (result === 'resigned') return 'fault';
     // A script that is not running says nothing in favour of the node, even if it is reversed.
     return binaryEffect(track, result === undefined ? isReverse : result === 'up');
   }

@@ -1,5 +1,6 @@
 import { PassThrough, Writable } from 'node:stream';
-import { printConfiguration } from '@holdfast/formats';
+import { printConfiguration, readConfiguration } from '@holdfast/formats';
+import { validateConfiguration } from '@holdfast/model';
 import { afterEach, expect, test, vi } from 'vitest';
 import { collectValues } from '../../admin/src/example/collect-values.ts';
 import { loadExample } from '../../admin/src/example/example-files.ts';
@@ -36,6 +37,23 @@ test('generates an example for the given nodes, with a placement forecast', asyn
   expect(out).toContain('pcmk_host_list=a2 ip=192.0.2.102 username=admin');
   expect(out).toContain('password="a \\"b\\" {unit} #c\\\\" lanplus');
   expect(out).toMatch(/^# {3}a1 lost +address, server$/m);
+});
+
+test.each([
+  ['hot-standby', PAIR],
+  ['haproxy-pair', ['address=192.0.2.10', 'servers=192.0.2.21']],
+])('%s offers availability, which needs no fence device', async (name, pairs) => {
+  const exclusive = await write(name, 'a1,a2', ...pairs, 'power=none');
+  expect(exclusive.out).toMatch(/will not fail over.*--set guarantee=availability/s);
+  expect(exclusive.out).not.toMatch(/^[^#].*guarantee/m);
+  const { out } = await write(name, 'a1,a2', ...pairs, 'guarantee=availability');
+  expect(out).not.toMatch(/stonith|node confirm|\{/);
+  expect(out).toMatch(/^# {3}a1 lost +\S*address, /m);
+  const configuration = readConfiguration(out);
+  expect(validateConfiguration(configuration).errors).toEqual([]);
+  expect(out.match(/meta guarantee=availability/g)).toHaveLength(configuration.resources.length);
+  const power = ['power=192.0.2.101,192.0.2.102', 'power_password=x'];
+  expect((await write(name, 'a1,a2', ...pairs, 'guarantee=availability', ...power)).out).toContain('stonith');
 });
 
 test('omits optional parts and everything that depends on them', async () => {
@@ -111,7 +129,7 @@ test('prompts for missing values and does not echo passwords', async () => {
   });
   const prompter = new TerminalPrompter(input, output);
   // Paste all input at once, with an invalid address in the first line.
-  input.write('192.0.2\r192.0.2.10\r192.0.2.101\r192.0.2.102\r\rs3cret\r');
+  input.write('192.0.2\r192.0.2.10\r\r192.0.2.101\r192.0.2.102\r\rs3cret\r');
   const example = loadExample('hot-standby');
   const machines = ['a1', 'a2'];
   const print = (line: string): void => void output.write(`${line}\n`);

@@ -13,7 +13,7 @@ const COROSYNC = `totem {\n  version: 2\n}\nnodelist {\n  node {\n    name: n1\n
 const VIP = 'vrrp_instance V {\n interface eth0\n virtual_ipaddress {\n 10.0.0.1/24\n }\n}\n';
 
 let directory: string;
-const file = (name: string, text: string): string => {
+const file = (name: string, text: string | Buffer): string => {
   const path = join(directory, name);
   mkdirSync(join(path, '..'), { recursive: true });
   writeFileSync(path, text);
@@ -91,6 +91,25 @@ describe('import keepalived', () => {
     const { out, err } = await runCommand(ImportKeepalived, [`n1=${n1}`, `n2=${file('n2.conf', VIP)}`]);
     expect(out).toContain('location V-on-n2 V 100: n2');
     expect(err).toMatch(/kept +\S+conf.d\/a.conf:4 +10.0.0.1\/24/);
+  });
+
+  test('comments may have any encoding, but a value may not', async () => {
+    // GBK, Shift JIS with a second byte that is a backslash, and Latin-1.
+    const comments = VIP.replace('eth0', 'eth0 # \xd6\xf7\x95\x5c').replace('/24', '/24 ! f\xfcr');
+    file('a.conf', Buffer.from(comments, 'latin1'));
+    const main = file('n1.conf', Buffer.from('# \xe9\ninclude a.conf\n', 'latin1'));
+    const plain = await runCommand(ImportKeepalived, [`n1=${file('plain.conf', VIP)}`]);
+    expect(await runCommand(ImportKeepalived, [`n1=${main}`])).toMatchObject({ code: 0, out: plain.out });
+    const value = file('b.conf', Buffer.from(VIP.replace('eth0', 'eth0\n notify /f\xfcr'), 'latin1'));
+    expect((await runCommand(ImportKeepalived, [`n1=${value}`])).err).toContain('not valid UTF-8');
+  });
+
+  test('reads a script from a copy next to the file, and passes on the guarantee', async () => {
+    file('check.sh', 'pidof nginx || systemctl stop keepalived\n');
+    const script = 'vrrp_script c {\n script /nowhere/check.sh\n}\n';
+    const main = file('n1.conf', script + VIP.replace('eth0', 'eth0\n track_script {\n c\n }'));
+    const { out } = await runCommand(ImportKeepalived, [`n1=${main}`, '--guarantee', 'availability']);
+    expect(out).toMatch(/stops_keepalived=true.*guarantee=availability/s);
   });
 
   test.each([

@@ -55,10 +55,20 @@ export interface ForeignFile {
 /** Collects the import report. Duplicate notes, as from a file that several hosts share, are reported once. */
 export class ImportReport {
   readonly #notes = new Map<string, ImportNote>();
+  readonly #first = new Set<string>();
 
-  add(outcome: OutcomeKind, file: string, line: number, subject: string, reason: string): void {
+  /** @param isFirst whether the note precedes the others, because it can cost availability or data */
+  add(
+    outcome: OutcomeKind,
+    file: string,
+    line: number,
+    subject: string,
+    reason: string,
+    isFirst = false,
+  ): void {
     const note = { outcome, file, line, subject, reason };
     this.#notes.set(JSON.stringify(note), note);
+    if (isFirst) this.#first.add(JSON.stringify(note));
   }
 
   /** Returns the notes sorted by file, in the order in which the files were read, and then by line. */
@@ -66,7 +76,8 @@ export class ImportReport {
     const notes = [...this.#notes.values()];
     const files = [...new Set(notes.map(({ file }) => file))];
     const rank = ({ file }: ImportNote): number => files.indexOf(file);
-    return notes.sort((a, b) => rank(a) - rank(b) || a.line - b.line);
+    const urgency = (note: ImportNote): number => Number(this.#first.has(JSON.stringify(note)));
+    return notes.sort((a, b) => urgency(b) - urgency(a) || rank(a) - rank(b) || a.line - b.line);
   }
 }
 

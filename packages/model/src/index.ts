@@ -37,7 +37,7 @@ export {
   promotedHolding,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
-export { AVAILABILITY_LEVEL, GUARANTEE, type Guarantee } from './configuration/guarantee.ts';
+export { AVAILABILITY_LEVEL, GUARANTEE, GUARANTEES, type Guarantee } from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
 export { REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
@@ -115,6 +115,7 @@ export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
 export * from './status/poison-pill.ts';
 export * from './status/ticket-lapse.ts';
+export * from './tracked-checks.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';

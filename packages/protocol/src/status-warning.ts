@@ -41,6 +41,7 @@ export const WARNING_LEVELS = {
   RAN_TWICE: 'warning',
   DATABASE_DEGRADED: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
+  TRACKED_CHECK_FAILING: 'warning',
   DRBD_STANDALONE: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_RESYNCING: 'warning',

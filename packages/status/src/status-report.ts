@@ -36,6 +36,7 @@ import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
 import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
+import { trackedCheckWarnings } from './tracked-check-warnings.ts';
 import {
   fencingWarnings,
   isStoppingAll,
@@ -200,6 +201,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...(general ?? []).filter((each) => isRelevantHere(each, shown)),
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
+      ...(leadership ? trackedCheckWarnings(context, leadership.reports) : []),
       ...ticketWarnings(tickets, shown),
       ...plannedWorkWarnings(context),
       ...adviceOf(context, leadership),

@@ -1,4 +1,4 @@
-import { HoldfastError } from '@holdfast/model';
+import { GUARANTEE, HoldfastError } from '@holdfast/model';
 import { type ExampleValue, type ExampleValues, NONE, neededValues } from './fill-example.ts';
 import type { Example, Placeholder } from './read-example.ts';
 
@@ -63,7 +63,9 @@ export async function collectValues(example: Example, options: CollectOptions): 
     const { name, default: defaultValue } = placeholder;
     // Skip values that are no longer needed, such as the password of a device that was set to `none`.
     if (!neededValues(example, machines, values).includes(placeholder)) continue;
-    const text = given.get(name) ?? (ask ? undefined : defaultValue);
+    // Resources that prefer availability need no fence device, so one is configured only if it is given.
+    const isUnneeded = name === 'power' && values.get(GUARANTEE) === 'availability';
+    const text = given.get(name) ?? (isUnneeded ? NONE_KEYWORD : ask ? undefined : defaultValue);
     if (text !== undefined) {
       const value = readValue(placeholder, text, machines.length);
       if (value === undefined) continue;

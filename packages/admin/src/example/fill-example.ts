@@ -14,6 +14,8 @@ const STATEMENT = /^(?:.*\\\n)*.*$/gm;
 /** Matches a token, which may contain quoted whitespace. */
 const TOKEN = /(?:"[^"]*"|[^\s"\\])+/g;
 const PLACEHOLDER = /\{(\w+)\}/g;
+/** Matches the first line of a paragraph that applies to only one value of a placeholder. */
+const CONDITION = /^# If \{(\w+)\} is (\w+):\n/;
 
 /** Returns the placeholders that the example needs, in declaration order, given the values known so far. */
 export function neededValues(
@@ -21,12 +23,13 @@ export function neededValues(
   machines: readonly string[],
   values: ExampleValues,
 ): Placeholder[] {
-  const used = new Set(
-    example.paragraphs
+  const used = new Set([
+    ...example.paragraphs.map((paragraph) => CONDITION.exec(paragraph)?.[1]),
+    ...paragraphsOf(example, values)
       .flatMap(statementsOf)
       .filter((each) => !each.startsWith('#') && isWanted(each, machines, values))
       .flatMap(namesIn),
-  );
+  ]);
   return example.placeholders.filter(({ name }) => used.has(name));
 }
 
@@ -36,7 +39,7 @@ export function neededValues(
  * paragraph with no statements left. @param values a value for each of `neededValues`
  */
 export function fillExample(example: Example, machines: readonly string[], values: ExampleValues): string {
-  const paragraphs = example.paragraphs.flatMap((paragraph) => {
+  const paragraphs = paragraphsOf(example, values).flatMap((paragraph) => {
     const lines = statementsOf(paragraph).flatMap((statement) => {
       if (statement.startsWith('#')) return [statement];
       if (!isWanted(statement, machines, values)) return [];
@@ -55,6 +58,14 @@ export function fillExample(example: Example, machines: readonly string[], value
     return lines.some((line) => !line.startsWith('#')) ? [lines.join('\n')] : [];
   });
   return `# ${example.title}\n\n${paragraphs.join('\n\n')}\n`;
+}
+
+/** Returns the paragraphs whose condition holds or is still undecided, without that condition. */
+function paragraphsOf({ paragraphs }: Example, values: ExampleValues): string[] {
+  return paragraphs.flatMap((paragraph) => {
+    const [, name = '', wanted] = CONDITION.exec(paragraph) ?? [];
+    return (values.get(name) ?? wanted) === wanted ? paragraph.replace(CONDITION, '') : [];
+  });
 }
 
 function statementsOf(paragraph: string): string[] {

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { GUARANTEES } from '@holdfast/model';
 
 /** The type of a value that the user supplies for an example. */
 export interface ValueKind {
@@ -35,6 +36,7 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
         .split(/\s+/)
         .every((each) => /^[^\s*]+(?:\*\d+)?$/.test(each)),
   },
+  guarantee: { text: GUARANTEES.join(' or '), fits: (value) => GUARANTEES.some((each) => each === value) },
   command: { text: 'a command', fits: () => true },
   password: { text: 'a password', fits: () => true },
 };

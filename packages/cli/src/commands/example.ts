@@ -17,7 +17,7 @@ import {
   TerminalPrompter,
 } from '@holdfast/admin';
 import { readConfiguration, readStatements } from '@holdfast/formats';
-import { formatTable, HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
+import { formatTable, GUARANTEE, HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../command/confirmation.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
@@ -43,6 +43,10 @@ const STANDARD_INPUT = '-';
 const UNFENCED = [
   '# Without fencing, the resources of a lost node fail over only after you confirm that the node is off:',
   '#   holdfast node confirm NODE --powered-off --reason "..."',
+];
+const CHOOSE_AVAILABILITY = [
+  '# This pair will not fail over by itself unless the cluster has fencing. If the service may run twice, as a web',
+  '# server may, generate it with --set guarantee=availability.',
 ];
 
 /** `holdfast example [NAME]`: renders a bundled example configuration for the user's nodes. */
@@ -110,10 +114,12 @@ export class Example extends EditCommand {
     const constraint = restrictToNodes(example.name, readConfiguration(statements), machines, members);
     const text = `${statements}${constraint}`;
     const shown = `${fillExample(example, machines, withoutPasswords(example, values))}${constraint}`;
-    if (flags.load) await this.#load(flags, example, text);
-    else if (process.stdout.isTTY !== true) await this.#write(text, machines);
+    if (flags.load) {
+      for (const line of guaranteeAdvice(values)) this.logToStderr(line.slice('# '.length));
+      await this.#load(flags, example, text);
+    } else if (process.stdout.isTTY !== true) await this.#write(text, machines, values);
     else {
-      await this.#write(shown, machines);
+      await this.#write(shown, machines, values);
       if (shown !== text)
         this.logToStderr(
           'Passwords are hidden on a terminal. To include them, redirect the output: > cluster.crm',
@@ -132,7 +138,7 @@ export class Example extends EditCommand {
     return { examples };
   }
 
-  async #write(text: string, machines: readonly string[]): Promise<void> {
+  async #write(text: string, machines: readonly string[], values: ExampleValues): Promise<void> {
     this.printLines(text.trimEnd());
     if (machines.length > MAX_FORECAST_NODES) return;
     const {
@@ -142,7 +148,9 @@ export class Example extends EditCommand {
     } = await import('@holdfast/admin/example-forecast');
     const configuration = readConfiguration(text);
     const lines = foretoldLines(foretell(configuration, machines)).map((line) => `#   ${line}`);
-    this.printLines('', '# Expected placement:', ...lines, ...(hasFencing(configuration) ? [] : UNFENCED));
+    const needsOperator = !hasFencing(configuration) && values.get(GUARANTEE) !== 'availability';
+    const advice = needsOperator ? [...UNFENCED, ...guaranteeAdvice(values)] : [];
+    this.printLines('', '# Expected placement:', ...lines, ...advice);
   }
 
   async #load(flags: ExampleFlags, { name }: Design, text: string): Promise<void> {
@@ -185,6 +193,12 @@ async function givenValues({ set = [], values }: ExampleFlags): Promise<Map<stri
       return [pair.slice(0, at).trim(), pair.slice(at + 1)];
     }),
   );
+}
+
+/** Names the choice that an example offers, if it has neither that nor fence devices. */
+function guaranteeAdvice(values: ExampleValues): readonly string[] {
+  const hasDevices = Array.isArray(values.get('power'));
+  return values.get(GUARANTEE) === 'exclusivity' && !hasDevices ? CHOOSE_AVAILABILITY : [];
 }
 
 function withoutPasswords({ placeholders }: Design, values: ExampleValues): ExampleValues {

@@ -87,6 +87,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DRBD_DISK_DEGRADED: 'warning',
   DRBD_STATE_UNKNOWN: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
+  TRACKED_CHECK_FAILING: 'warning',
   ONE_WAY_LINK: 'warning',
   PATH_DOWN: 'warning',
   WITNESS_OBJECT_UNUSABLE: 'warning',

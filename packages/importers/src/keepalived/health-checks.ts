@@ -5,15 +5,27 @@ import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneOnHosts, type Parameters } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { commandLine, commandWords, INVALID_COMMAND, userOf } from './script-command.ts';
+import { consequenceOf, inspectScript, RETURNS_BY_ITSELF } from './script-inspection.ts';
 import type { ParsedHost } from './shared-instances.ts';
 import { keywordOf } from './statement-outcomes.ts';
 
 /** The kinds of checks that have a top-level definition. */
 export type CheckKind = keyof typeof KEYWORDS;
 
+/** The parameters of `ocf:holdfast:track-script`, and its timeout in seconds. */
+interface CheckParameters {
+  readonly [name: string]: string | number | undefined;
+  readonly timeoutS: number;
+}
+
 const KEYWORDS = { script: 'vrrp_script', process: 'track_process', file: 'track_file' } as const;
 const APPLIED: Outcome = ['kept', 'applied to the check on this node'];
 const POLLED: Outcome = ['changed', 'pgrep counts the processes once a second, and zombies count too'];
+const INTERCEPTED: Outcome = [
+  'changed',
+  'the script ends where it would stop keepalived, and the node gives up the virtual IPs that track it. ' +
+    RETURNS_BY_ITSELF,
+];
 /** The kernel truncates process names to this length. */
 const MAX_PROCESS_NAME_LENGTH = 15;
 const MAX_SETTING = 999_999;
@@ -56,8 +68,20 @@ export class HealthChecks {
     const parameters =
       kind === 'script' ? scriptParameters(settings, host) : processParameters(settings, name);
     if (parameters === undefined) return void report(definition, INVALID_COMMAND);
+    const id = this.add(host, `${kind === 'process' ? 'process-' : ''}${name}`, parameters, kind);
+    report(definition, ['kept', `converted to ${id}`]);
+    return id;
+  }
+
+  /** Adds a host's parameters to the clone of a check. @returns the id of its resource */
+  add(
+    host: ParsedHost,
+    name: string,
+    parameters: CheckParameters,
+    kind: CheckKind | 'server' = 'server',
+  ): string {
     const clone = this.#clones.get(`${kind} ${name}`) ?? {
-      id: this.#newId(`check-${kind === 'process' ? 'process-' : ''}${name}`),
+      id: this.#newId(`check-${name}`),
       byHost: new Map(),
       longestS: 0,
     };
@@ -65,14 +89,13 @@ export class HealthChecks {
     const { timeoutS, ...values } = parameters;
     clone.byHost.set(host.name, { name: clone.id, ...values });
     clone.longestS = Math.max(clone.longestS, Math.ceil(timeoutS));
-    report(definition, ['kept', `converted to ${clone.id}`]);
     return clone.id;
   }
 
   /** Returns the clones of all checks that were found. A start waits for the first run of the script. */
-  statements(): string[] {
+  statements(meta: string): string[] {
     return [...this.#clones.values()].flatMap(({ id, byHost, longestS }) =>
-      cloneOnHosts(id, 'track-script', byHost, longestS + 60),
+      cloneOnHosts(id, 'track-script', byHost, meta, longestS + 60),
     );
   }
 }
@@ -95,14 +118,18 @@ function definitionsOf({ statements }: ParsedHost, kind: CheckKind, name: string
   return statements.filter(({ words }) => words[1] === name && keywordOf(words[0] ?? '') === KEYWORDS[kind]);
 }
 
-function scriptParameters(settings: BlockReader, { defaults }: ParsedHost) {
+function scriptParameters(settings: BlockReader, host: ParsedHost) {
+  const { defaults } = host;
   const line = settings.one('script');
   const words = line && commandWords(line);
-  if (words === undefined) return undefined;
+  if (line === undefined || words === undefined) return undefined;
   settings.take(
     'script',
     /^[<>]/.test(words[0] ?? '') ? ['changed', 'the redirection is left to /bin/sh'] : APPLIED,
   );
+  const inspection = inspectScript(words, host);
+  if (inspection.doubt !== undefined) host.reportFirst(line, ['changed', consequenceOf(inspection) ?? '']);
+  else if (inspection.canIntercept) host.reportFirst(line, INTERCEPTED);
   const number = (keyword: string, min: number) =>
     numberIn(settings.take(keyword, APPLIED)?.[0], min, MAX_SETTING);
   const intervalS = number('interval', 0.001) ?? 1;
@@ -116,6 +143,7 @@ function scriptParameters(settings: BlockReader, { defaults }: ParsedHost) {
     rise: number('rise', 1)?.toFixed(0),
     fall: number('fall', 1)?.toFixed(0),
     init_fail: settings.take('init_fail', APPLIED) && 'true',
+    stops_keepalived: inspection.canIntercept ? 'true' : undefined,
     timeoutS,
   };
 }

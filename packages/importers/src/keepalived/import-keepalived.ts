@@ -1,46 +1,88 @@
 import { assignments, quote, readConfiguration } from '@holdfast/formats';
+import type { Guarantee } from '@holdfast/model';
 import { ImportReport, type ImportResult } from '../import-result.ts';
 import { HealthChecks } from './health-checks.ts';
-import { LineOutcomes, type ReportOutcome } from './line-outcomes.ts';
+import { LineOutcomes } from './line-outcomes.ts';
 import { type KeepalivedStatement, parseKeepalived } from './parse-keepalived.ts';
-import { poolStatements } from './pool-statements.ts';
+import { findVirtualServers, poolStatements } from './pool-statements.ts';
 import { type KeepalivedHost, refuse } from './read-lines.ts';
 import { readScriptDefaults } from './script-command.ts';
+import { followedServers } from './server-tracks.ts';
 import { serviceStatements } from './service-statements.ts';
 import { findServices, type ParsedHost } from './shared-instances.ts';
 import { TOP_LEVEL_OUTCOMES } from './statement-outcomes.ts';
 import { FIRST_RULE_PREFERENCE } from './virtual-routes.ts';
 
 const MAIL_ALERT = 'keepalived-mail';
-const TAKE_OVER =
-  'fails over from an unresponsive host without confirming that it is off. Holdfast requires fencing or a manual ' +
-  'confirmation: see docs/two-machines.md. Stop keepalived on every host before you load this configuration';
+const STOP_FIRST = 'Stop keepalived on every host before you load this configuration';
+/** What happens when a node is lost. */
+const TAKE_OVER: Readonly<Record<Guarantee, string>> = {
+  exclusivity:
+    'fails over from an unresponsive host without confirming that it is off. With this configuration, the virtual ' +
+    'IPs of a lost node stay down until a person confirms that it is off, unless you add a fence device. To fail ' +
+    'over as keepalived does, import with --guarantee availability: see docs/floating-ip.md',
+  availability:
+    'as in keepalived, the virtual IPs fail over without fencing or quorum, and a partition can give them two ' +
+    'holders, so that two databases behind them both accept writes. Without quorum, scripts cannot change the ' +
+    'configuration or permanent node attributes: see docs/floating-ip.md',
+};
+/** Failures expire, because keepalived needs no operator after a fault either. */
+const AVAILABLE = 'guarantee=availability failure-timeout=10s';
+/** What decoding leaves of bytes that are not UTF-8. */
+const UNDECODED = '\ufffd';
 
 /**
  * Converts the keepalived files of several hosts to one configuration. Virtual IPs and routes become resources,
  * priorities become scores, and checks and notify scripts become clones with the parameters of each host.
  * @throws HoldfastError CONFIG_SYNTAX with the position, if a file is not a valid keepalived configuration
  */
-export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult {
-  return convertKeepalived(files, new LineOutcomes());
+export function importKeepalived(files: readonly KeepalivedHost[], guarantee?: Guarantee): ImportResult {
+  return convertKeepalived(files, new LineOutcomes(), guarantee);
 }
 
 /** Implements `importKeepalived`, and leaves the outcome of each line in `outcomes`. */
-export function convertKeepalived(files: readonly KeepalivedHost[], outcomes: LineOutcomes): ImportResult {
+export function convertKeepalived(
+  files: readonly KeepalivedHost[],
+  outcomes: LineOutcomes,
+  guarantee: Guarantee = 'exclusivity',
+): ImportResult {
   const { report } = outcomes;
   const list = new ImportReport();
-  if (files[0]) list.add('changed', files[0].main.name, 1, 'keepalived', TAKE_OVER);
-  const hosts = files.map((file) => parseHost(reportingIncludes(file, list, files.length), report));
+  if (files[0])
+    list.add('changed', files[0].main.name, 1, 'keepalived', `${TAKE_OVER[guarantee]}. ${STOP_FIRST}`, true);
+  const hosts = files.map((file) => parseHost(reportingIncludes(file, list, files.length), outcomes));
   const ids = new Set<string>();
   const newId = (name: string) => uniqueId(name, ids);
   const checks = new HealthChecks(report, newId);
-  const context = { hosts, checks, addresses: new Map<string, string>(), newId, report };
-  const services = findServices(hosts, report).flatMap((service) => serviceStatements(service, context));
+  const found = findServices(hosts, report);
+  const ips = found.flatMap(({ instances }) => instances.flat()).flatMap(({ addresses }) => addresses);
+  const virtualServers = findVirtualServers(hosts, report);
+  const followed = virtualServers.flatMap((parts) =>
+    followedServers(
+      parts,
+      ips.some(({ ip }) => ip === parts[0]?.ip),
+    ),
+  );
+  const meta = guarantee === 'availability' ? AVAILABLE : '';
+  const context = { hosts, checks, addresses: new Map<string, string>(), followed, meta, newId, report };
+  const services = found.flatMap((service) => serviceStatements(service, context));
+  const pools = virtualServers.flatMap((parts) => poolStatements(parts, context));
   const mail = mailAlert(hosts);
-  const text = [...checks.statements(), ...services, ...poolStatements(context), ...mail];
-  for (const { statements } of hosts)
-    for (const statement of statements) outcomes.addNotes(list, statement, mail.length > 0);
-  return { configuration: readConfiguration(`${text.join('\n')}\n`), machines: [], notes: list.notes() };
+  const text = `${[...checks.statements(meta), ...services, ...pools, ...mail].join('\n')}\n`;
+  const statements = hosts.flatMap((host) => host.statements);
+  if (text.includes(UNDECODED)) refuseUndecoded(statements, text);
+  for (const statement of statements) outcomes.addNotes(list, statement, mail.length > 0);
+  return { configuration: readConfiguration(text), machines: [], notes: list.notes() };
+}
+
+/** Comments may have any encoding, but a value that reaches the configuration, such as a path, must be exact. */
+function refuseUndecoded(statements: readonly KeepalivedStatement[], converted: string): void {
+  for (const { words, file, line, block = [] } of statements) {
+    const parts = words.flatMap((word) => word.split(/[\s'"]/));
+    if (parts.some((part) => part.includes(UNDECODED) && converted.includes(part)))
+      refuse(file, line, 'a value is not valid UTF-8: convert the file with iconv');
+    refuseUndecoded(block, converted);
+  }
 }
 
 /** Makes a host report each `include` that may not find the files that it finds on that host. */
@@ -63,14 +105,15 @@ function reportingIncludes(host: KeepalivedHost, list: ImportReport, hostCount: 
   return { ...host, include };
 }
 
-function parseHost(file: KeepalivedHost, report: ReportOutcome): ParsedHost {
+function parseHost(file: KeepalivedHost, { report, reportFirst }: LineOutcomes): ParsedHost {
   const statements = parseKeepalived(file);
   const [first] = statements;
   if (first && !statements.some(isKnown))
     refuse(first.file, 1, 'not a keepalived configuration: no keepalived block found');
   let preference = FIRST_RULE_PREFERENCE;
   const defaults = readScriptDefaults(statements, report);
-  return { name: file.name, statements, defaults, nextRulePreference: () => preference-- };
+  const { name, readScript } = file;
+  return { name, statements, defaults, nextRulePreference: () => preference--, readScript, reportFirst };
 }
 
 function isKnown({ words: [word = ''] }: KeepalivedStatement): boolean {

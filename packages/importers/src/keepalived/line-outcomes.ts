@@ -30,6 +30,10 @@ export class LineOutcomes {
   /** The entries of `COMPARED` that the report has called "kept". */
   readonly keptKeywords = new Set<string>();
   readonly #found = new Map<KeepalivedStatement, { outcome: Outcome; options: readonly string[] }>();
+  readonly #first = new Map<KeepalivedStatement, Outcome>();
+
+  /** Records an outcome that replaces any other of its line, and that the report shows before the other lines. */
+  readonly reportFirst: ReportOutcome = (statement, outcome) => void this.#first.set(statement, outcome);
 
   /** Records an outcome. Of several for one line the worst counts, and the reasons of changes add up. */
   readonly report: ReportOutcome = (statement, outcome, options = []) => {
@@ -53,8 +57,10 @@ export class LineOutcomes {
     if (found !== undefined) {
       const key = [...path, keyword].join(' ');
       const keys = [key, ...options.map((option) => `${key} ${option}`)];
-      const [kind, reason] = found === MAIL && !hasMail ? NO_MAIL : limitToCompared(found, statement, keys);
-      list.add(kind, statement.file, statement.line, subjectOf(statement), reason);
+      const first = this.#first.get(statement);
+      const [kind, reason] =
+        first ?? (found === MAIL && !hasMail ? NO_MAIL : limitToCompared(found, statement, keys));
+      list.add(kind, statement.file, statement.line, subjectOf(statement), reason, first !== undefined);
       if (kind === 'kept') for (const each of keys) this.keptKeywords.add(each);
       if (kind === 'dropped' || SINGLE_NOTE_BLOCKS.has(keyword)) return;
     }

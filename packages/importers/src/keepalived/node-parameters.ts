@@ -31,18 +31,24 @@ function select(
   return Object.fromEntries(Object.entries(values).filter(([name, value]) => isWanted(name, value)));
 }
 
+/** Returns the statement of a clone. @param meta its meta attributes, if any */
+export function cloneStatement(id: string, primitive: string, meta: string): string {
+  return `clone ${id} ${primitive}${meta === '' ? '' : ` meta ${meta}`}`;
+}
+
 /** Returns the statements of a clone `ID-clone` that runs only on the given hosts, each with its own parameters. */
 export function cloneOnHosts(
   id: string,
   agent: string,
   byHost: ReadonlyMap<string, Parameters>,
+  meta: string,
   startTimeoutS = 60,
 ): string[] {
   const elsewhere = [...byHost.keys()].map((host) => `#uname ne ${quote(host)}`).join(' and ');
   return [
     `primitive ${id} ocf:holdfast:${agent} ${parametersByNode(byHost)} op monitor interval=60s timeout=20s ` +
       `op start interval=0 timeout=${startTimeoutS}s op stop interval=0 timeout=60s`,
-    `clone ${id}-clone ${id}`,
+    cloneStatement(`${id}-clone`, id, meta),
     `location ${id}-nodes ${id}-clone rule -inf: ${elsewhere}`,
   ];
 }

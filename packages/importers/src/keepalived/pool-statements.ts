@@ -1,15 +1,15 @@
 import { POOL_COUNTS } from '@holdfast/model';
 import type { ReportOutcome } from './line-outcomes.ts';
-import { parametersByNode } from './node-parameters.ts';
+import { cloneStatement, type Parameters, parametersByNode } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { poolOutcome } from './pool-outcomes.ts';
-import { checkOf, commonCheck, isCheck, type PoolCheck } from './server-check.ts';
+import { checkOf, chosenCheck, commonCheck, isCheck, type PoolCheck } from './server-check.ts';
 import type { ParsedHost } from './shared-instances.ts';
 import { keywordOf } from './statement-outcomes.ts';
 import { canonicalIp } from './virtual-address.ts';
 
 /** A `virtual_server` for one address and port. Several hosts may define the same one. */
-interface VirtualServer {
+export interface VirtualServer {
   readonly ip: string;
   readonly port: string;
   readonly host: ParsedHost;
@@ -30,6 +30,8 @@ interface RealServer {
 /** Context for translating virtual servers to pools. */
 export interface PoolContext {
   readonly hosts: readonly ParsedHost[];
+  /** The meta attributes of every top-level resource. */
+  readonly meta: string;
   /** Maps each virtual IP to the id of its resource. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly newId: (name: string) => string;
@@ -42,21 +44,18 @@ const STICKY_S = 360;
 const CONNECT_TIMEOUT = '5';
 const MAX_ADDRESSES = 256;
 
-/**
- * Translates each `virtual_server` to a pool cloned on every node, with the virtual IP colocated with one instance. A
- * virtual server that several hosts define becomes one pool with the real servers of all of them.
- */
-export function poolStatements(context: PoolContext): string[] {
+/** Returns the definitions that the hosts have of each virtual server. */
+export function findVirtualServers(hosts: readonly ParsedHost[], report: ReportOutcome): VirtualServer[][] {
   const found = new Map<string, VirtualServer[]>();
-  for (const host of context.hosts)
+  for (const host of hosts)
     for (const statement of host.statements) {
       if (statement.words[0] !== 'virtual_server') continue;
-      for (const each of addressesOf(statement, host, context.report)) {
+      for (const each of addressesOf(statement, host, report)) {
         const key = `${each.ip} ${each.port} ${protocolOf(statement)}`;
         found.set(key, [...(found.get(key) ?? []), each]);
       }
     }
-  return [...found.values()].flatMap((parts) => poolOf(parts, context));
+  return [...found.values()];
 }
 
 /** Returns the addresses of a virtual server: its `IP PORT`, or those of its group. Firewall marks are dropped. */
@@ -125,61 +124,46 @@ function valueIn({ block = [] }: KeepalivedStatement, keyword: string): string |
   return block.filter(({ words }) => keywordOf(words[0] ?? '') === keyword).at(-1)?.words[1];
 }
 
-function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[] {
+/**
+ * Translates a `virtual_server` to a pool cloned on every node, with the virtual IP colocated with one instance. Each
+ * node keeps the servers and settings of its own file: merged lists would send clients to both masters of a database.
+ */
+export function poolStatements(parts: readonly VirtualServer[], context: PoolContext): string[] {
   const [{ ip, port, statement }] = parts as [VirtualServer];
   const { report, addresses, newId } = context;
   const protocol = protocolOf(statement);
   const id = newId(
     `pool-${ip.replace(/:+/g, '.').replace(/^\.|\.$/g, '')}-${port}${protocol === 'udp' ? '-udp' : ''}`,
   );
-  const byHost = new Map(parts.map((part) => [part.host.name, realServers(part, report)]));
-  const all = distinct([...byHost.values()].flat());
-  reportLines(parts, report);
-  if (all.length === 0) {
-    for (const part of parts) report(part.statement, ['dropped', 'has no real_server']);
-    return [];
+  const byHost = new Map<string, Parameters>();
+  for (const { name } of context.hosts) {
+    const own = parts.filter(({ host }) => host.name === name);
+    const servers = distinct(own.flatMap((part) => realServers(part, report)));
+    if (own[0] !== undefined && servers.length > 0) byHost.set(name, poolParameters(own[0], servers, report));
+    else for (const part of own) report(part.statement, ['dropped', 'has no real_server']);
   }
-  const common = commonCheck(all);
-  // The fallback for UDP is no check, because a TCP check could mark a UDP-only server down permanently.
-  const check = common ?? { check: protocol === 'udp' ? 'none' : 'tcp' };
-  if (common === undefined)
-    for (const each of all)
-      if (JSON.stringify(each.check) !== JSON.stringify(check))
-        report(each.statement, [
-          'changed',
-          'the servers have different checks, but a pool supports only one: using ' +
-            `${protocol === 'udp' ? 'no check' : 'a TCP check'}`,
-        ]);
+  const [first] = byHost.values();
+  if (first === undefined) return [];
   const clone = `${id}-everywhere`;
   const address = addresses.get(ip);
-  for (const part of parts)
-    report(part.statement, [
-      'kept',
+  const differs = new Set([...byHost.values()].map(({ servers }) => servers)).size > 1;
+  for (const part of parts) {
+    for (const line of part.statement.block ?? [])
+      if (line.words[0] !== 'real_server') report(line, poolOutcome(line));
+    const place =
       address === undefined
-        ? `converted to ${clone}; no vrrp_instance has its address, so the address stays on the nodes that have it`
-        : `converted to ${clone}, with ${address} colocated with one instance`,
-    ]);
-  const params = {
-    ip,
-    port,
-    protocol: protocol === 'udp' ? 'udp' : undefined,
-    servers: all.map(({ text }) => text).join(' '),
-    ...balancing(statement),
-    ...check,
-    ...timing(statement, all),
-  };
-  // Each node runs the commands of its own file. Any other node gets those of the last file.
-  const ownParams = context.hosts.map(({ name }) => {
-    const own = commonCheck(distinct([...all, ...(byHost.get(name) ?? [])]));
-    return [
-      name,
-      own?.check === 'command' && check.check === 'command' ? { ...params, ...own } : params,
-    ] as const;
-  });
+        ? '; no vrrp_instance has its address, so the address stays on the nodes that have it'
+        : `, with ${address} colocated with one instance`;
+    const own = differs ? '; each node uses only the servers of its own file' : '';
+    report(part.statement, ['kept', `converted to ${clone}${place}${own}`]);
+  }
+  const all = new Map(context.hosts.map(({ name }) => [name, byHost.get(name) ?? first]));
+  // Nodes without a file run the pool too, and need a complete set of parameters.
+  const isEverywhere = (name: string) => [...all.values()].every((each) => each[name] !== undefined);
+  const common = Object.fromEntries(Object.entries(first).filter(([name]) => isEverywhere(name)));
   return [
-    `primitive ${id} ocf:holdfast:pool ${parametersByNode(new Map(ownParams), params)} ` +
-      `op monitor interval=10s timeout=20s`,
-    `clone ${clone} ${id}`,
+    `primitive ${id} ocf:holdfast:pool ${parametersByNode(all, common)} op monitor interval=10s timeout=20s`,
+    cloneStatement(clone, id, context.meta),
     ...(address === undefined
       ? []
       : [
@@ -187,6 +171,34 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
           `order ${id}-first Mandatory: ${clone} ${address}`,
         ]),
   ];
+}
+
+function poolParameters(
+  { ip, port, statement }: VirtualServer,
+  servers: readonly RealServer[],
+  report: ReportOutcome,
+): Parameters {
+  const protocol = protocolOf(statement);
+  const common = commonCheck(servers);
+  // The fallback for UDP is no check, because a TCP check could mark a UDP-only server down permanently.
+  const check = common ?? { check: protocol === 'udp' ? 'none' : 'tcp' };
+  if (common === undefined)
+    for (const each of servers)
+      if (JSON.stringify(each.check) !== JSON.stringify(check))
+        report(each.statement, [
+          'changed',
+          'the servers have different checks, but a pool supports only one: using ' +
+            `${protocol === 'udp' ? 'no check' : 'a TCP check'}`,
+        ]);
+  return {
+    ip,
+    port,
+    protocol: protocol === 'udp' ? 'udp' : undefined,
+    servers: servers.map(({ text }) => text).join(' '),
+    ...balancing(statement),
+    ...check,
+    ...timing(statement, servers),
+  };
 }
 
 function realServers(part: VirtualServer, report: ReportOutcome): RealServer[] {
@@ -221,21 +233,6 @@ function realServer(
   };
 }
 
-function reportLines(parts: readonly VirtualServer[], report: ReportOutcome): void {
-  const shapeOf = ({ words, block = [] }: KeepalivedStatement): unknown =>
-    /^(misc_path|user)$/.test(words[0] ?? '') ? [] : [words, block.map(shapeOf)];
-  const differs = new Set(parts.map(({ statement }) => JSON.stringify(shapeOf(statement)))).size > 1;
-  for (const { statement } of parts) {
-    for (const line of statement.block ?? [])
-      if (line.words[0] !== 'real_server') report(line, poolOutcome(line));
-    if (differs)
-      report(statement, [
-        'changed',
-        'the files differ, but all nodes get one pool, with the servers of all files and the settings of the first',
-      ]);
-  }
-}
-
 /** Returns the pool's load balancing parameters. `poolOutcome` reports any differences from keepalived. */
 function balancing(statement: KeepalivedStatement): Record<string, string | undefined> {
   const lines = statement.block ?? [];
@@ -254,29 +251,32 @@ function balancing(statement: KeepalivedStatement): Record<string, string | unde
   };
 }
 
-/** Returns the health check timing. Each value comes from the check, else the real server, else the virtual server. */
-function timing(
-  virtual: KeepalivedStatement,
-  servers: readonly { readonly statement: KeepalivedStatement; readonly check: PoolCheck }[],
-): Record<string, string | undefined> {
+function timing(virtual: KeepalivedStatement, servers: readonly RealServer[]): Parameters {
   const [server] = servers;
   if (server === undefined || servers.every(({ check }) => check.check === 'none')) return {};
-  const checks = (server.statement.block ?? []).filter(({ words }) => isCheck(words[0] ?? ''));
-  const value = (keyword: string) =>
-    [...checks, server.statement, virtual]
-      .map((each) => valueIn(each, keyword))
-      .find((each) => each !== undefined);
-  const interval = value('delay_loop') ?? DELAY_LOOP;
-  const isCommand = server.check.check === 'command';
-  const timeout =
-    (isCommand ? (value('misc_timeout') ?? interval) : value('connect_timeout')) ?? CONNECT_TIMEOUT;
-  const retries = Number(value('retry') ?? (isCommand ? 0 : 1)) || 0;
+  const { interval, timeout, fall } = checkTiming(virtual, server.statement);
   return {
     check_interval: secondsOf(interval),
     check_timeout: secondsOf(timeout),
     rise: '1',
-    fall: String(Math.min(POOL_COUNTS.fall.max, retries + 1)),
+    fall: String(fall),
   };
+}
+
+/** Returns the health check timing. Each value comes from the check, else the real server, else the virtual server. */
+export function checkTiming(
+  virtual: KeepalivedStatement,
+  real: KeepalivedStatement,
+): { readonly interval: string; readonly timeout: string; readonly fall: number } {
+  const checks = (real.block ?? []).filter(({ words }) => isCheck(words[0] ?? ''));
+  const value = (keyword: string) =>
+    [...checks, real, virtual].map((each) => valueIn(each, keyword)).find((each) => each !== undefined);
+  const interval = value('delay_loop') ?? DELAY_LOOP;
+  const isCommand = /^(MISC|PING)_CHECK$/.test(chosenCheck(real)?.words[0] ?? '');
+  const timeout =
+    (isCommand ? (value('misc_timeout') ?? interval) : value('connect_timeout')) ?? CONNECT_TIMEOUT;
+  const retries = Number(value('retry') ?? (isCommand ? 0 : 1)) || 0;
+  return { interval, timeout, fall: Math.min(POOL_COUNTS.fall.max, retries + 1) };
 }
 
 /** Converts a keepalived number of seconds, which may have a fraction, to a duration. */

@@ -17,6 +17,8 @@ export interface KeepalivedHost {
   readonly main: ForeignFile;
   /** Returns the files that an `include` pattern on a line of the file `from` matches, in order. */
   readonly include?: (pattern: string, from: string, line: number) => readonly ForeignFile[];
+  /** Returns the content of a script of the host, or undefined if it is unreadable. If absent, none is inspected. */
+  readonly readScript?: (path: string) => string | undefined;
 }
 
 /** Limit on preprocessing steps, to catch runaway nested sequences and circular includes. */
@@ -62,9 +64,10 @@ class LineReader {
       let plain = withoutComment(raw);
       // A definition may continue over several lines, which all get the line number of the first.
       if (/^(@\S+\s+)?\$\w+\s*=/.test(plain)) {
+        plain = definitionLine(raw);
         while (plain.endsWith('\\') && at + 1 < written.length) {
           at += 1;
-          plain = `${plain.slice(0, -1).trimEnd()}\n${withoutComment(written[at] ?? '')}`;
+          plain = `${plain.slice(0, -1).trimEnd()}\n${definitionLine(written[at] ?? '')}`;
         }
       }
       const included = INCLUDE.exec(plain)?.[1];
@@ -138,9 +141,13 @@ function withoutComment(line: string): string {
       break;
     }
   }
-  // A trailing backslash continues a definition even if it follows a comment.
-  const isContinued = end < line.length && line.trimEnd().endsWith('\\');
-  return `${line.slice(0, end).trim()}${isContinued ? '\\' : ''}`;
+  return line.slice(0, end).trim();
+}
+
+/** A trailing backslash continues a definition even if it follows a comment. */
+function definitionLine(line: string): string {
+  const plain = withoutComment(line);
+  return plain !== line.trim() && line.trimEnd().endsWith('\\') ? `${plain}\\` : plain;
 }
 
 export function refuse(source: string, line: number, problem: string): never {

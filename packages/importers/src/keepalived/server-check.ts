@@ -63,6 +63,11 @@ export function checkOf(
   return translate(chosen, server, report);
 }
 
+/** Returns the check of a real server that `checkOf` translates. */
+export function chosenCheck({ block = [] }: KeepalivedStatement): KeepalivedStatement | undefined {
+  return block.filter((each) => rank(each) < KINDS.length).sort((a, b) => rank(a) - rank(b))[0];
+}
+
 function rank({ words: [keyword = ''] }: KeepalivedStatement): number {
   const at = KINDS.indexOf(keyword);
   return at < 0 ? KINDS.length : at;

@@ -2,6 +2,7 @@ import type { HealthChecks } from './health-checks.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneOnHosts, type Parameters, parametersByNode } from './node-parameters.ts';
 import { type Candidate, translatePreemption } from './preemption.ts';
+import { type FollowedServer, serverTracks } from './server-tracks.ts';
 import type { ParsedHost, Service, SharedInstance } from './shared-instances.ts';
 import type { RoutingEntry } from './virtual-routes.ts';
 import { readTracks, trackParameter } from './vrrp-tracks.ts';
@@ -12,6 +13,10 @@ export interface ServiceContext {
   readonly checks: HealthChecks;
   /** Maps each virtual IP to the id of its service. */
   readonly addresses: Map<string, string>;
+  /** The real servers that decide where a virtual IP runs. */
+  readonly followed: readonly FollowedServer[];
+  /** The meta attributes of every top-level resource. */
+  readonly meta: string;
   readonly newId: (name: string) => string;
   readonly report: ReportOutcome;
 }
@@ -35,13 +40,19 @@ export function serviceStatements(service: Service, context: ServiceContext): st
     if (instances.length === 0) return [];
     const group = service.group.find((each) => each.host === host);
     const priority = Math.max(...instances.map((each) => each.priority));
-    return [{ host: host.name, instances, priority, tracks: readTracks(instances, group, context) }];
+    const ips = instances.flatMap((each) => each.addresses.map(({ ip }) => ip));
+    const followed = context.followed.filter(({ virtual }) => ips.includes(virtual.ip));
+    const tracks = [
+      ...readTracks(instances, group, context),
+      ...serverTracks(followed, host, context.checks),
+    ];
+    return [{ host: host.name, instances, priority, tracks }];
   });
   const addresses = addressMembers(candidates, id, context);
   const members = [...addresses, ...routeMembers(candidates, id, addresses.length === 0, context)];
   const { stays, byHost: preemption } = translatePreemption(candidates, report);
   reportService(service, id, candidates, context);
-  const meta = `meta resource-stickiness=${stays ? 'INFINITY' : 0}`;
+  const meta = `meta resource-stickiness=${stays ? 'INFINITY' : 0} ${context.meta}`;
   const primitive = (name: string, { agent, byHost }: Member, more = '') =>
     `primitive ${name} ocf:holdfast:${agent} ${parametersByNode(byHost)} ${more} op monitor interval=10s timeout=20s`;
   // A single member needs no group and takes the name of the VRRP instance.
@@ -145,7 +156,7 @@ interface TrackedService {
 function trackerStatements(
   { group, instances }: Service,
   { id, candidates, holds, preemption }: TrackedService,
-  { newId }: ServiceContext,
+  { newId, meta }: ServiceContext,
 ): string[] {
   const scripts = candidates.flatMap(({ tracks }) => tracks.filter(({ kind }) => kind === 'script'));
   const tracker = (name: string, shared: SharedInstance, more: (host: string) => Parameters) => {
@@ -163,7 +174,7 @@ function trackerStatements(
     );
     // The orderings make a first placement wait for the first results of all nodes.
     return [
-      ...cloneOnHosts(name, 'tracker', byHost),
+      ...cloneOnHosts(name, 'tracker', byHost, meta),
       ...[...new Set(scripts.map((each) => each.name))].map(
         (check) => `order ${name}-after-${check} Optional: ${check}-clone ${name}-clone`,
       ),

@@ -1,5 +1,6 @@
 import type { ReportOutcome } from './line-outcomes.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
+import type { KeepalivedHost } from './read-lines.ts';
 import type { ScriptDefaults } from './script-command.ts';
 import { readInstance, type VrrpInstance } from './vrrp-instance.ts';
 
@@ -21,6 +22,9 @@ export interface ParsedHost {
   readonly defaults: ScriptDefaults;
   /** Returns the preference for the host's next routing rule that has none. */
   readonly nextRulePreference: () => number;
+  readonly readScript: KeepalivedHost['readScript'];
+  /** Reports a line that the reader must see before all others. */
+  readonly reportFirst: ReportOutcome;
 }
 
 /** Matches VRRP instances across hosts and groups them into services. */

@@ -5,6 +5,7 @@ import type { ReportOutcome } from './line-outcomes.ts';
 import type { Parameters } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { commandLine, commandWords, INVALID_COMMAND, userOf } from './script-command.ts';
+import { consequenceOf, inspectScript } from './script-inspection.ts';
 import type { ParsedHost } from './shared-instances.ts';
 import { readAddress, type VirtualAddress } from './virtual-address.ts';
 import { type RoutingEntry, readRoute, readRule } from './virtual-routes.ts';
@@ -96,7 +97,8 @@ function readAddresses(
   return [...advertised, ...read('virtual_ipaddress_excluded')];
 }
 
-function readScripts(settings: BlockReader, { defaults }: ParsedHost, report: ReportOutcome): Parameters {
+function readScripts(settings: BlockReader, host: ParsedHost, report: ReportOutcome): Parameters {
+  const { defaults } = host;
   const scripts: Record<string, string | undefined> = {};
   for (const [keyword, reason] of Object.entries(NOTIFY)) {
     const line = settings.one(keyword, 'first');
@@ -107,6 +109,8 @@ function readScripts(settings: BlockReader, { defaults }: ParsedHost, report: Re
     const text = user === undefined ? reason : `${reason}, as user ${user}`;
     report(line, words ? [keyword === 'notify_stop' ? 'changed' : 'kept', text] : INVALID_COMMAND);
     if (words === undefined) continue;
+    const consequence = consequenceOf(inspectScript(words, host));
+    if (consequence !== undefined) host.reportFirst(line, ['changed', `${text}, but ${consequence}`]);
     scripts[keyword] = commandLine(words);
     scripts[`${keyword}_user`] = user ?? defaults.user;
     scripts.secure = defaults.secure;

@@ -162,10 +162,10 @@ describe('hosts with differing configurations', () => {
     expect(lines).toContain('vrrp_instance V: converted to V, only on n1: no other file defines it');
   });
 
-  test('a real server with different weights becomes one server', () => {
+  test('a real server keeps the weight that each node gives it', () => {
     const service = (weight: number) =>
       `virtual_server 10.0.0.1 80 {\n protocol TCP\n real_server 10.0.0.2 80 {\n weight ${weight}\n }\n}\n`;
     const text = printConfiguration(imported({ n1: service(1), n2: service(2) }).configuration);
-    expect(text.match(/10\.0\.0\.2/g)).toHaveLength(1);
+    expect(text).toMatch(/#uname eq n2 servers="10.0.0.2:80\*\d".* servers="10.0.0.2:80" /s);
   });
 });

@@ -100,7 +100,7 @@ test('each node runs the misc_path of its own file', () => {
   const pool = (path: string) =>
     `virtual_server 10.0.0.1 80 { | real_server 10.0.0.2 80 { | MISC_CHECK { | misc_path ${path} | } | } | }`;
   expect(imported(pool('/bin/a'), pool('/bin/b')).text).toMatch(
-    /params rule #uname eq n1 check_ask=.* -- \/bin\/a" params ip=.* -- \/bin\/b"/,
+    /params rule #uname eq n2 check_ask=.* -- \/bin\/b" params ip=.* -- \/bin\/a"/,
   );
 });
 
