@@ -48,8 +48,16 @@ export function convertKeepalived(
 ): ImportResult {
   const { report } = outcomes;
   const list = new ImportReport();
+  const isLoss = guarantee === 'exclusivity';
   if (files[0])
-    list.add('changed', files[0].main.name, 1, 'keepalived', `${TAKE_OVER[guarantee]}. ${STOP_FIRST}`, true);
+    list.add(
+      'changed',
+      files[0].main.name,
+      1,
+      'keepalived',
+      `${TAKE_OVER[guarantee]}. ${STOP_FIRST}`,
+      isLoss,
+    );
   const hosts = files.map((file) => parseHost(reportingIncludes(file, list, files.length), outcomes));
   const ids = new Set<string>();
   const newId = (name: string) => uniqueId(name, ids);

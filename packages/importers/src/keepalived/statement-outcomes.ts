@@ -2,7 +2,7 @@ import type { Outcome } from '../import-result.ts';
 
 const ELECTION: Outcome = [
   'dropped',
-  'applies only to VRRP: a majority of the nodes decides which node holds a virtual IP',
+  'applies only to VRRP: the cluster decides which node holds a virtual IP',
 ];
 const ANNOUNCED: Outcome = ['dropped', 'ocf:holdfast:vip sends gratuitous ARP when it starts (arp_count)'];
 const MEMBERS: Outcome = ['dropped', 'nodes learn their peers through holdfast cluster join'];
