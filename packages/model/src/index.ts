@@ -42,6 +42,7 @@ export * from './configuration/constraint.ts';
 export {
   AVAILABILITY_LEVEL,
   GUARANTEE,
+  GUARANTEES,
   type Guarantee,
   type GuaranteeSplit,
   namedExclusive,
@@ -123,6 +124,7 @@ export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
 export * from './status/poison-pill.ts';
 export * from './status/ticket-lapse.ts';
+export * from './tracked-checks.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';
