@@ -31,6 +31,14 @@ describe('the brief status', () => {
     `);
   });
 
+  test('marks only the resources that prefer availability', () => {
+    const resources = [
+      resource('ip', { guarantee: 'availability' }),
+      resource('db', { guarantee: 'exclusivity' }),
+    ];
+    expect(brief({ resources })).toContain('ip (availability), db on n1');
+  });
+
   test('keeps a number and its unit on one line', () => {
     expect(wrapText('web is not running since 17:08:25 (71 s)', 38)).toEqual([
       'web is not running since 17:08:25',

@@ -238,6 +238,21 @@ describe('cluster check', () => {
     expect(levels).toEqual(['good', 'problem']);
   });
 
+  test('requires fencing only for exclusive resources, and lists the ways out', () => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: [] };
+    const vip = { id: 'vip', agent: 'ocf:holdfast:vip', guarantee: 'availability' };
+    const check = (resources: object[], fencing: object) => {
+      const status = { ...statusOf([LINK], { configured: false, ...fencing }), resources } as StatusReport;
+      return checkCluster({ status, machines }).filter(({ subject }) => /fencing|watchdog/.test(subject));
+    };
+    expect(check([vip], { unneeded: true }).map(({ level }) => level)).toEqual(['good']);
+    expect(check([vip, { ...vip, id: 'db', guarantee: 'exclusivity' }], {})[0]).toMatchObject({
+      level: 'problem',
+      text: expect.stringContaining('exclusive resources (db)'),
+      action: expect.stringMatching(/guarantee=availability.*fence device.*watchdogs/),
+    });
+  });
+
   test('a node that may miss a poison pill is a problem, unless it is a witness', () => {
     const unreached = [{ member: 'b', device: 'disk', problem: 'sbd is not running' }];
     const base = statusOf([LINK], { unreached });

@@ -30,6 +30,7 @@ test.each([
   ].map(([agent, cause]) => [`primitive a ${agent} ${META}`, cause]),
   [`rsc_template t ocf:heartbeat:ZFS\nprimitive a @t ${META}`, 'storage'],
   [`primitive a Dummy\nprimitive fs Filesystem\ngroup g a fs ${META}`, 'fs is a filesystem'],
+  [`bundle a docker image=web ${META}`, 'bundle'],
   [`${CLONE} promotable=true`, 'promotable'],
   [`${CLONE} globally-unique=true`, 'counted'],
   [`${CLONE} clone-max=1`, 'counted'],
@@ -41,7 +42,10 @@ test.each([
   [`primitive a Dummy\nprimitive b Dummy meta guarantee=exclusivity\ngroup g a b ${META}`, 'but b does not'],
   ['primitive a Dummy\nrsc_defaults guarantee=availability', 'cannot be a default'],
   ['primitive a Dummy meta rule date gt 2020-01-01 guarantee=availability', 'rule or reference'],
-  ['primitive b Dummy meta $id=m guarantee=availability\nprimitive a Dummy meta $id-ref=m', 'rule or reference'],
+  [
+    'primitive b Dummy meta $id=m guarantee=availability\nprimitive a Dummy meta $id-ref=m',
+    'rule or reference',
+  ],
 ])('refuses %j, and keeps the resource exclusive if it is stored', (text = '', cause = '') => {
   expect(problems(text)).toContain(cause);
   expect(factsOf(text).prefersAvailability('a')).toBe(false);

@@ -53,7 +53,9 @@ describe('the leader', () => {
     expect(propose(cluster, tie)).toContain('tied to db');
     expect(propose(cluster, tie, true)).toContain('tied to db');
     expect(send(cluster, { kind: 'stage', id: 'a', part: 0, ...changeOf(cluster, tie) })).toBe('ok');
-    expect(send(cluster, { kind: 'changeStaged', id: 'a', parts: 1, origin: 'test' })).toContain('tied to db');
+    expect(send(cluster, { kind: 'changeStaged', id: 'a', parts: 1, origin: 'test' })).toContain(
+      'tied to db',
+    );
   });
 
   test('refuses the first use of the attribute in a change that is sent in parts', () => {
@@ -64,7 +66,9 @@ describe('the leader', () => {
   });
 
   test('refuses an edit that turns the template of the resource into a database', () => {
-    const cluster = new CrmCluster('rsc_template t ocf:test:Dummy\nprimitive a @t meta guarantee=availability');
+    const cluster = new CrmCluster(
+      'rsc_template t ocf:test:Dummy\nprimitive a @t meta guarantee=availability',
+    );
     expect(propose(cluster, 'rsc_template t systemd:mariadb')).toContain('database');
   });
 
@@ -114,7 +118,9 @@ describe('the status of a cluster without fencing', () => {
   });
 
   test('names on the lone survivor the exclusive resources that are down', () => {
-    expect(headlineOf(survivorStatus(MIXED, 'n1'))).toContain('If n1 has failed, db is down and does not fail over.');
+    expect(headlineOf(survivorStatus(MIXED, 'n1'))).toContain(
+      'If n1 has failed, db is down and does not fail over.',
+    );
   });
 
   test('shows a lost node without asking for a confirmation if the others keep quorum', () => {
@@ -127,8 +133,8 @@ describe('the status of a cluster without fencing', () => {
   });
 
   test('is not well while the resource is active on two nodes', () => {
-    const cluster = new CrmCluster(`${service('vip', 'meta guarantee=availability is-managed=false')}`, PAIR);
-    for (const name of PAIR) cluster.host(name).running.add('vip');
+    const cluster = new CrmCluster(service('vip', 'meta guarantee=availability is-managed=false'), PAIR);
+    for (const name of PAIR) cluster.host(name).active.add('vip');
     cluster.submit({ kind: 'cleanup', resource: 'vip', refresh: true, origin: 'test' });
     cluster.run(3000);
     const { isWell, problems } = assess(cluster.status());
