@@ -25,7 +25,7 @@ export function lossSentence(forecast: readonly LossForecast[], isWhole = true):
 
 /** Describes in one sentence the consequences of losing one node. */
 export function lossOf(loss: LossForecast): string {
-  const { member, proof, stops, availability } = loss;
+  const { member, proof, stops } = loss;
   if (costsNeededQuorum(loss))
     return `A failure of ${member} would leave the other nodes without quorum${exceptionOf(loss)}.`;
   if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
@@ -35,7 +35,10 @@ export function lossOf(loss: LossForecast): string {
     ...(stopped.length > 0 ? [`stop ${listed(stopped)}`] : []),
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
   ];
-  const cause = proof || availability === 'all' ? causeOf(stops) : `: ${member} cannot be fenced`;
+  const cause =
+    proof || stops.every((each) => each.prefersAvailability)
+      ? causeOf(stops)
+      : `: ${member} cannot be fenced`;
   return `A failure of ${member} would ${effects.join(' and ')}${cause}.`;
 }
 

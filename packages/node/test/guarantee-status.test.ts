@@ -1,5 +1,5 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
-import { assess, headlineOf } from '@holdfast/health';
+import { assess, headlineOf, lossOf } from '@holdfast/health';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { type ApiRequest, isHarmful, type StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
@@ -99,6 +99,14 @@ describe('the status of a cluster without fencing', () => {
   test('forecasts an outage if no other node may run the resource', () => {
     const status = forecasting(`${VIP}\nlocation ban vip -inf: n2`).status();
     expect(headlineOf(status)).toMatch(/A failure of n1 would stop vip.*ban/);
+  });
+
+  test('does not blame fencing for such an outage in a mixed cluster', () => {
+    const text = `${VIP}\n${service('db')}\nlocation db-n2 db 100: n2\nlocation ban vip rule -inf: #uname ne n1`;
+    const loss = forecasting(text, NODES)
+      .status()
+      .forecast?.find(({ member }) => member === 'n1');
+    expect(loss && lossOf(loss)).toMatch(/would stop vip.*ban/);
   });
 
   test.each([[PAIR], [NODES]])('forecasts and warns only about the exclusive resources on %j', (nodes) => {

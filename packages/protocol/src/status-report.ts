@@ -133,6 +133,8 @@ export interface LostService {
   readonly resource: string;
   /** Set if the resource keeps running, but without a promoted instance. */
   readonly unpromoted?: true;
+  /** Set if it has `guarantee=availability`, so that a lack of fencing or quorum is not the cause. */
+  readonly prefersAvailability?: true;
   /** The reason, for each node, that the resource cannot run there. */
   readonly reason?: string;
   readonly reasonParts?: ReasonParts;

@@ -128,7 +128,10 @@ export class LossForecaster {
       return;
     }
     round.blocked = undefined;
-    round.losses.push({ ...loss, stops: blocked ? [...blocked, ...stops.filter(isAvailable)] : stops });
+    const all = blocked ? [...blocked, ...stops.filter(isAvailable)] : stops;
+    const marked = (each: LostService): LostService =>
+      loss.availability && isAvailable(each) ? { ...each, prefersAvailability: true } : each;
+    round.losses.push({ ...loss, stops: all.map(marked) });
   }
 
   #simulateNext(round: Round): void {

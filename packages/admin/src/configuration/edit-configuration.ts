@@ -28,6 +28,7 @@ import { enabledUnitWarnings } from './enabled-units.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
+import { tiebreakerWarnings } from './tiebreaker-warnings.ts';
 import { clusterTimeMs } from './timed-edit.ts';
 
 /** Reads the configuration of the cluster with its revisions. @throws HoldfastError */
@@ -273,7 +274,8 @@ async function checkResult(
   const { errors, warnings } = validateConfiguration(after, options);
   const newErrors = errors.filter(isNew(old.errors));
   if (newErrors.length > 0) throw findingsError(newErrors);
-  return warnings.filter(isNew(old.warnings)).map(({ problem }) => problem);
+  const added = warnings.filter(isNew(old.warnings)).map(({ problem }) => problem);
+  return [...added, ...(await tiebreakerWarnings(client, before, after))];
 }
 
 /** Returns true if a location constraint names an unconfigured node, which may still be a cluster member. */

@@ -11,6 +11,7 @@ export const GUARANTEE = 'guarantee';
 
 /** With `exclusivity`, a resource never runs twice. With `availability`, it fails over without fencing or quorum. */
 export const GUARANTEES = ['exclusivity', 'availability'] as const;
+/** A value of the meta attribute `guarantee`. */
 export type Guarantee = (typeof GUARANTEES)[number];
 
 /** Lowest feature level at which every node knows `guarantee=availability`. */
