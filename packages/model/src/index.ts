@@ -41,7 +41,6 @@ export * from './configuration/constraint.ts';
 export {
   AVAILABILITY_LEVEL,
   GUARANTEE,
-  type Guarantee,
   type GuaranteeSplit,
   namedExclusive,
 } from './configuration/guarantee.ts';

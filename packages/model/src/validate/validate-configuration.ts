@@ -1,10 +1,10 @@
-import { type Entity, entitiesOf, entityKey } from '../change/entity.ts';
+import { entitiesOf, entityKey } from '../change/entity.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 import { namedExclusive } from '../configuration/guarantee.ts';
 import { FAILOVER_ALTERNATIVES } from '../configuration/no-effect.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
-import type { Primitive } from '../configuration/resource.ts';
+import type { Primitive, Resource } from '../configuration/resource.ts';
 import { LIMITS } from '../limits.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import { matchNodeName } from '../values/member-name.ts';
@@ -119,16 +119,11 @@ function fencingWarnings(configuration: Configuration): Finding[] {
   const effect = named
     ? `${named} will not be recovered from a lost node`
     : 'the resources of a lost node will not be recovered';
-  const despite = facts.value('fencing-enabled') ? '' : ', even with fencing-enabled=false';
-  return [
-    {
-      level: 'warning',
-      entity: entityKey({
-        kind: 'resource',
-        value: resources[0] as Extract<Entity, { kind: 'resource' }>['value'],
-      }),
-      id: 'fencing',
-      problem: `no fence device is configured: ${effect}${despite}; to fail over, ${FAILOVER_ALTERNATIVES}`,
-    },
-  ];
+  const problems = [`no fence device is configured: ${effect}; to fail over, ${FAILOVER_ALTERNATIVES}`];
+  if (!facts.value('fencing-enabled'))
+    problems.push(
+      'fencing-enabled=false gives no failover; set guarantee=availability on addresses and stateless services',
+    );
+  const entity = entityKey({ kind: 'resource', value: resources[0] as Resource });
+  return problems.map((problem) => ({ level: 'warning', entity, id: 'fencing', problem }));
 }
