@@ -43,7 +43,6 @@ export {
   AVAILABILITY_LEVEL,
   GUARANTEE,
   GUARANTEES,
-  type Guarantee,
   type GuaranteeSplit,
   namedExclusive,
 } from './configuration/guarantee.ts';

@@ -30,6 +30,7 @@ test.each([
   ].map(([agent, cause]) => [`primitive a ${agent} ${META}`, cause]),
   [`rsc_template t ocf:heartbeat:ZFS\nprimitive a @t ${META}`, 'storage'],
   [`primitive a Dummy\nprimitive fs Filesystem\ngroup g a fs ${META}`, 'fs is a filesystem'],
+  [`bundle a docker image=web ${META}`, 'bundle'],
   [`${CLONE} promotable=true`, 'promotable'],
   [`${CLONE} globally-unique=true`, 'counted'],
   [`${CLONE} clone-max=1`, 'counted'],

@@ -1,5 +1,5 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
-import { assess, headlineOf } from '@holdfast/health';
+import { assess, headlineOf, lossOf } from '@holdfast/health';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { type ApiRequest, isHarmful, type StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
@@ -101,6 +101,14 @@ describe('the status of a cluster without fencing', () => {
     expect(headlineOf(status)).toMatch(/A failure of n1 would stop vip.*ban/);
   });
 
+  test('does not blame fencing for such an outage in a mixed cluster', () => {
+    const text = `${VIP}\n${service('db')}\nlocation db-n2 db 100: n2\nlocation ban vip rule -inf: #uname ne n1`;
+    const loss = forecasting(text, NODES)
+      .status()
+      .forecast?.find(({ member }) => member === 'n1');
+    expect(loss && lossOf(loss)).toMatch(/would stop vip.*ban/);
+  });
+
   test.each([[PAIR], [NODES]])('forecasts and warns only about the exclusive resources on %j', (nodes) => {
     const status = forecasting(MIXED, nodes).status();
     const stops = status.forecast?.find(({ member }) => member === 'n1')?.stops;
@@ -133,8 +141,8 @@ describe('the status of a cluster without fencing', () => {
   });
 
   test('is not well while the resource is active on two nodes', () => {
-    const cluster = new CrmCluster(`${service('vip', 'meta guarantee=availability is-managed=false')}`, PAIR);
-    for (const name of PAIR) cluster.host(name).running.add('vip');
+    const cluster = new CrmCluster(service('vip', 'meta guarantee=availability is-managed=false'), PAIR);
+    for (const name of PAIR) cluster.host(name).active.add('vip');
     cluster.submit({ kind: 'cleanup', resource: 'vip', refresh: true, origin: 'test' });
     cluster.run(3000);
     const { isWell, problems } = assess(cluster.status());
