@@ -3,7 +3,6 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SupervisedProcess } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findInConfiguration } from '../vip/host-address.ts';
 import { canonicalAddress, isInNetwork } from '../vip/network.ts';
@@ -173,6 +172,7 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     await expect.poll(() => inside(one, 'ip link show eth0')).toContain('NO-CARRIER');
     const result = await agents.expectCode(`${one}:vip`, 'monitor', parameters, 1);
     expect(result.exitReason).toMatch(/^the link of eth0 is down/);
+    await agents.expectCode(`${one}:vip`, 'probe-address', parameters, 1);
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
     await agents.expectCode(`${one}:vip`, 'start', parameters, 1);
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
@@ -227,17 +227,48 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     const parameters = { ip: '10.8.0.82', arp_count: '1' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     inside(client, 'ping -c 1 -W 2 10.8.0.82');
-    // A monitor sends no announcement while that of the start is still in progress.
-    const announcer = new SupervisedProcess({
-      pidFile: join(agents.directory, 'run/vip-test-announcer.pid'),
-    });
-    await expect.poll(() => announcer.find()).toBeUndefined();
     // Simulate a client that learned the address from the losing side of a partition.
     inside(client, `ip neigh replace 10.8.0.82 lladdr ${hardwareAddress(two)} dev eth0 nud stale`);
     const monitor = await agents.run(`${one}:vip`, 'monitor', parameters, { intervalMs: 10_000 });
     expect(monitor.rcCode).toBe(0);
     await expect.poll(() => neighbour('10.8.0.82')).toBe(hardwareAddress(one));
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
+  });
+
+  test.each([
+    ['10.8.0.92', '24'],
+    ['fd08::92', '64 nodad'],
+  ])('%s is probed for and announced, with the parameters of IPaddr2', async (ip, prefix) => {
+    const parameters = { ip: `${ip}/24`, nic: 'eth0:1', cidr_netmask: '255.255.255.0' };
+    const startMs = performance.now();
+    await agents.expectCode(`${one}:vip`, 'probe-address', parameters, 7);
+    expect(performance.now() - startMs).toBeGreaterThan(150);
+    await agents.expectCode(`${one}:vip`, 'announce', parameters, 7);
+    sh(`ip -n ${two} addr add ${ip}/${prefix} dev eth0`);
+    await agents.expectCode(`${two}:vip`, 'probe-address', { ip }, 7);
+    inside(client, `ping -c 1 -W 2 ${ip}`);
+    // The daemon has decided that this node takes the address, so the start does not ask again.
+    const probed = {
+      ip,
+      arp_count: '0',
+      CRM_meta_guarantee: 'availability',
+      CRM_meta_address_probed: 'true',
+    };
+    await agents.expectCode(`${one}:vip`, 'start', probed, 0);
+    const { errorOutput } = await agents.expectCode(`${one}:vip`, 'probe-address', parameters, 0);
+    expect(errorOutput).toContain(`${ip} is in use by ${hardwareAddress(two)}`);
+    expect(neighbour(ip)).toBe(hardwareAddress(two));
+    await agents.expectCode(`${one}:vip`, 'announce', parameters, 0);
+    await expect.poll(() => neighbour(ip)).toBe(hardwareAddress(one));
+    sh(`ip -n ${two} addr del ${ip}/${prefix.slice(0, 2)} dev eth0`);
+    await agents.expectCode(`${one}:vip`, 'stop', probed, 0);
+  });
+
+  test('is not reported as free by a node that cannot ask', async () => {
+    await agents.expectCode(`${one}:vip`, 'probe-address', { ip: '10.8.0.93', nic: 'eth7' }, 2);
+    await agents.expectCode(`${one}:vip`, 'probe-address', { ip: '192.0.2.1' }, 2);
+    agents.wrap('weak', 'vip', `ip netns exec ${one} setpriv --bounding-set -net_raw`);
+    await agents.expectCode('weak:vip', 'probe-address', { ip: '10.8.0.93' }, 4);
   });
 
   test("is not removed on stop if it is the host's own leased address", async () => {
@@ -271,6 +302,11 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     const parameters = { ip: '10.8.0.87' };
     // A router that also has the host's own address is indistinguishable from one that uses proxy ARP.
     sh(`ip -n ${two} addr add 10.8.0.87/32 dev eth0; ip -n ${two} addr add 10.8.0.1/32 dev eth0`);
+    await agents.expectCode(`${one}:vip`, 'probe-address', parameters, 7);
+    // The router does not hide a host that really has the address.
+    sh(`ip -n ${client} addr add 10.8.0.87/32 dev eth0`);
+    await agents.expectCode(`${one}:vip`, 'probe-address', parameters, 0);
+    sh(`ip -n ${client} addr del 10.8.0.87/32 dev eth0`);
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     sh(`ip -n ${two} addr del 10.8.0.87/32 dev eth0; ip -n ${two} addr del 10.8.0.1/32 dev eth0`);
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);

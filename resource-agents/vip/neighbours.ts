@@ -1,102 +1,137 @@
-import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { type AgentContext, parameter, SupervisedProcess } from '@holdfast/agent-sdk';
-import type { NetworkInterface } from './network.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type AgentContext, AgentError, parameter, SupervisedProcess } from '@holdfast/agent-sdk';
+import { hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
+import { addressBytes, type NetworkInterface } from './network.ts';
 
 /** An address on an interface. */
 export interface AddressOnInterface {
   readonly address: string;
-  readonly nic: string;
+  readonly on: NetworkInterface;
 }
 
-/** Time that a start waits for an ARP reply. On the same network a reply takes a few milliseconds. */
-const PROBE_MS = 150;
-/** Allowance for starting `arping` on a busy host, as a multiple of the previous command's run time. */
-const STARTUP_FACTOR = 4;
+/** The first argument of the agent's program that makes it repeat an announcement. The second is the count. */
+export const REPEAT_ARGUMENT = 'repeat-announcement';
+
+/** Requests of one probe, and the time that each is given. On the same network a reply takes a few milliseconds. */
+const REQUESTS = 3;
+const REQUEST_MS = 50;
+const POLL_MS = 10;
 /** Time to wait for another host to release the address. A node that was just fenced may still reply. */
 const RELEASE_WAIT_MS = 3000;
-const DIRECTORY = '/usr/libexec/heartbeat';
 
 /** Returns the background process that announces a resource's address. Only one runs at a time. */
 export function announcer(context: AgentContext): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(context.runFolder, `vip-${context.instance}-announcer.pid`) });
 }
 
-/** Announces the address `times` times in the background, unless an earlier announcement is still running. */
-export async function announce(
-  context: AgentContext,
-  { address, nic }: AddressOnInterface,
-  times: number,
-): Promise<void> {
-  const background = announcer(context);
-  // A start does not look for an earlier announcement: the search reads every process, while clients are waiting.
-  if (times === 0 || (context.operation !== 'start' && background.find() !== undefined)) return;
-  const count = String(times);
-  const tools =
-    isIP(address) === 6
-      ? [{ command: `${DIRECTORY}/send_ua`, args: ['-i', '200', '-c', count, address, '64', nic] }]
-      : [
-          { command: 'arping', args: ['-U', '-q', '-c', count, '-I', nic, address] },
-          // Fall back to the tool from Debian's resource-agents package.
-          {
-            command: `${DIRECTORY}/send_arp`,
-            args: ['-i', '200', '-r', count, nic, address, 'auto', 'not_used', 'not_used'],
-          },
-        ];
-  for (const { command, args } of tools) {
-    try {
-      await background.start({ command, args, env: context.environment, logFile: '/dev/null' });
-      return;
-    } catch (error) {
-      context.log('debug', (error as Error).message);
-    }
-  }
-  // No warning for IPv6: the kernel announced the address when it was added, and neighbours re-resolve it.
-  if (isIP(address) === 4)
-    context.log(
-      // Warn only at start, or monitors would log this every few seconds.
-      context.operation === 'start' ? 'warn' : 'debug',
-      'cannot send gratuitous ARP: neither arping nor send_arp can be run',
-    );
+/** Sends one gratuitous ARP request or unsolicited neighbour advertisement. @throws AgentError */
+export async function announceOnce(target: AddressOnInterface): Promise<void> {
+  if (hasNeighbours(target.on)) await withProtocol(target, (protocol) => protocol.announce(target.address));
 }
 
-/** The facts about the local host that are needed to detect an address conflict. */
-export interface LocalHost {
-  readonly interfaces: readonly NetworkInterface[];
-  /** How long a small command currently takes to run on this host, in milliseconds. */
-  readonly programMs: number;
+/** Announces the address at once, and then once per second in the background. A failure is only logged. */
+export async function announce(
+  context: AgentContext,
+  target: AddressOnInterface,
+  times: number,
+): Promise<void> {
+  if (times === 0 || !hasNeighbours(target.on)) return;
+  const isStart = context.operation === 'start';
+  try {
+    await announceOnce(target);
+    // A start does not look for an earlier announcer: the search reads every process.
+    if (times === 1 || (!isStart && announcer(context).find() !== undefined)) return;
+    // The shell waits, so that the startup of Node.js does not compete with the rest of a failover.
+    const program = [process.execPath, process.argv[1] ?? '', REPEAT_ARGUMENT, String(times - 1)];
+    await announcer(context).start({
+      command: '/bin/sh',
+      args: ['-c', 'sleep 1; exec "$@"', 'sh', ...program],
+      env: { ...context.environment, OCF_RESKEY_nic: target.on.ifname },
+      logFile: '/dev/null',
+    });
+  } catch (error) {
+    // Warn only at start, or monitors would log this every few seconds.
+    context.log(isStart ? 'warn' : 'debug', `cannot announce ${target.address}: ${(error as Error).message}`);
+  }
 }
 
 /**
- * Probes for another host that uses an IPv4 address (RFC 5227). Returns undefined if there is none or probing is
- * impossible. Ignores a host that releases the address in time, a proxy ARP router, and any host under
- * `unsafe-recovery`.
+ * Returns the hardware address of another host that has the address, or undefined if none answers. A proxy ARP router
+ * does not count. @throws AgentError if this host cannot ask
  */
 export async function findOtherHolder(
+  target: AddressOnInterface,
+  interfaces: readonly NetworkInterface[],
+): Promise<string | undefined> {
+  const { address, on } = target;
+  if (!hasNeighbours(on)) return undefined;
+  // With several interfaces on one network, this host answers its own requests.
+  const ignored = new Set(interfaces.map((each) => each.address));
+  const own = on.addr_info.find(({ local }) => !local.includes(':') && local !== address)?.local;
+  const control = address.includes(':') ? undefined : own;
+  return withProtocol(target, async (protocol) => {
+    const candidates = new Set<string>();
+    for (let request = 0; request < REQUESTS; request++) {
+      protocol.ask(address);
+      // A host that also answers for this host's own address is a proxy.
+      const isChecking = control !== undefined && candidates.size > 0;
+      if (isChecking) protocol.ask(control);
+      const checked = control === undefined ? candidates : new Set(candidates);
+      await listen(protocol, (has, hardware) => {
+        if (control !== undefined && has(control)) ignored.add(hardware);
+        if (!has(address) || ignored.has(hardware) || candidates.has(hardware)) return false;
+        candidates.add(hardware);
+        return !isChecking;
+      });
+      const holder = [...(request === REQUESTS - 1 ? candidates : checked)].find(
+        (each) => !ignored.has(each),
+      );
+      if (holder !== undefined) return holder;
+    }
+    return undefined;
+  });
+}
+
+/** Passes on answers for the time of one request, or until `onAnswer` returns true. */
+async function listen(
+  protocol: NeighbourProtocol,
+  onAnswer: (has: (address: string) => boolean, hardware: string) => boolean,
+): Promise<void> {
+  const endMs = performance.now() + REQUEST_MS;
+  for (let isDone = false; !isDone && performance.now() < endMs; ) {
+    await sleep(Math.min(POLL_MS, endMs - performance.now() + 1));
+    for (const { address, hardware } of protocol.answers())
+      isDone = onAnswer((wanted) => address.equals(addressBytes(wanted)), hardware) || isDone;
+  }
+}
+
+/**
+ * Fails if another host has the address and does not release it in time, except under `unsafe-recovery`. Succeeds with
+ * a warning if this host cannot ask. @throws AgentError
+ */
+export async function rejectAddressInUse(
   context: AgentContext,
   target: AddressOnInterface,
-  { interfaces, programMs }: LocalHost,
-): Promise<string | undefined> {
-  const timeoutMs = PROBE_MS + STARTUP_FACTOR * programMs;
-  const isOwn = (hardware: string) => interfaces.some((each) => each.address?.toLowerCase() === hardware);
-  const here = interfaces.find(({ ifname }) => ifname === target.nic)?.addr_info ?? [];
-  const ownAddress = here.find(({ local }) => isIP(local) === 4)?.local;
+  interfaces: readonly NetworkInterface[],
+): Promise<void> {
   let holder: string | undefined;
   let mayStay: boolean | undefined;
   const isFree = await context.waitUntil(
     async () => {
-      holder = await arpProbe(context, target, timeoutMs);
-      if (holder === undefined || isOwn(holder)) return true;
-      // A host that also replies for one of this host's own addresses is a proxy ARP router, and no conflict.
-      mayStay ??=
-        (ownAddress !== undefined &&
-          (await arpProbe(context, { ...target, address: ownAddress }, timeoutMs)) === holder) ||
-        (await isUnsafe(context, target.address));
+      holder = await findOtherHolder(target, interfaces).catch((error: Error) => {
+        context.log('warn', `cannot check whether ${target.address} is in use: ${error.message}`);
+        return undefined;
+      });
+      if (holder === undefined) return true;
+      mayStay ??= await isUnsafe(context, target.address);
       return mayStay;
     },
     Math.min(RELEASE_WAIT_MS, context.remainingMs),
   );
-  return isFree || holder === undefined ? undefined : await describeHost(context, target, holder);
+  if (isFree || holder === undefined) return;
+  const host = await describeHost(context, target, holder);
+  throw new AgentError(`${target.address} is already in use by another host: ${host}`);
 }
 
 /** Returns true if `unsafe-recovery` allows taking the address from a lost node that may still have it. */
@@ -111,23 +146,13 @@ async function isUnsafe(context: AgentContext, address: string): Promise<boolean
   return true;
 }
 
-async function arpProbe(
-  context: AgentContext,
-  { address, nic }: AddressOnInterface,
-  timeoutMs: number,
-): Promise<string | undefined> {
-  const args = ['-D', '-c', '1', '-w', '1', '-I', nic, address];
-  const { stdout } = await context.run('arping', args, { timeoutMs });
-  return /reply from \S+ \[([\da-f:]+)\]/i.exec(stdout)?.[1]?.toLowerCase();
-}
-
 /** Describes a host by its MAC address and any other addresses it has in the neighbour cache. */
 async function describeHost(
   context: AgentContext,
-  { address, nic }: AddressOnInterface,
+  { address, on }: AddressOnInterface,
   hardware: string,
 ): Promise<string> {
-  const { code, stdout } = await context.run('ip', ['-json', 'neigh', 'show', 'dev', nic]);
+  const { code, stdout } = await context.run('ip', ['-json', 'neigh', 'show', 'dev', on.ifname]);
   const known = code === 0 ? (JSON.parse(stdout || '[]') as { dst?: string; lladdr?: string }[]) : [];
   const others = known
     .filter(({ dst, lladdr }) => lladdr?.toLowerCase() === hardware && dst !== address)

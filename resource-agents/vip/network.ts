@@ -17,10 +17,29 @@ export interface InterfaceAddress {
 /** An interface as `ip -json address show` prints it. */
 export interface NetworkInterface {
   readonly ifname: string;
+  readonly ifindex: number;
+  readonly link_type?: string;
   /** Hardware address. */
   readonly address?: string;
+  /** Hardware address that reaches all neighbours. */
+  readonly broadcast?: string;
   readonly flags: readonly string[];
   readonly addr_info: readonly InterfaceAddress[];
+}
+
+/** Parses the output of `ip -json address show`. */
+export function parseInterfaces(json: string): NetworkInterface[] {
+  // ip prints an empty object for each interface that a filter left out.
+  const all = JSON.parse(json) as Partial<NetworkInterface>[];
+  return all.filter((each): each is NetworkInterface => each.ifname !== undefined);
+}
+
+/** Returns the reason why an interface cannot carry traffic, if there is one. */
+export function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
+  if (!flags.includes('UP')) return `interface ${ifname} is down`;
+  return flags.includes('NO-CARRIER')
+    ? `the link of ${ifname} is down: check the cable and the switch`
+    : undefined;
 }
 
 /** Returns the canonical form of an IP address, or undefined if the string is not one. */
@@ -34,6 +53,12 @@ export function canonicalAddress(text: string): string | undefined {
 /** Compares address families without parsing. The first parse of an IPv6 address takes Node.js 10 ms. */
 export function isSameFamily(one: string, other: string): boolean {
   return one.includes(':') === other.includes(':');
+}
+
+/** Returns an IP address in network byte order. */
+export function addressBytes(address: string): Buffer {
+  const digits = address.includes(':') ? 32 : 8;
+  return Buffer.from(addressBits(address).toString(16).padStart(digits, '0'), 'hex');
 }
 
 function addressBits(address: string): bigint {

@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import {
@@ -12,21 +12,18 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { heldFile, recordHeld } from '../tracker/run-files.ts';
+import { announceAddress, probeAddress } from './address-actions.ts';
 import { ADDRESS_OPTIONS, addressArguments } from './address-options.ts';
 import { forgetAdded, hostAddressSource, recordAdded, updateMarker, wasAdded } from './host-address.ts';
-import {
-  type AddressOnInterface,
-  announce,
-  announcer,
-  findOtherHolder,
-  type LocalHost,
-} from './neighbours.ts';
+import { type AddressOnInterface, announce, announcer, rejectAddressInUse } from './neighbours.ts';
 import {
   canonicalAddress,
   type InterfaceAddress,
   isInNetwork,
   isSameFamily,
+  linkProblem,
   type NetworkInterface,
+  parseInterfaces,
 } from './network.ts';
 
 const PARAMETERS = {
@@ -91,7 +88,7 @@ const LINK_TIMEOUT_MS = 5000;
  * Each action's latest listing of the interfaces, until the action changes an address or waits for a change. A start
  * needs the listing four times before it adds the address, and each run of `ip` adds to the outage.
  */
-const listings = new WeakMap<Context, LocalHost>();
+const listings = new WeakMap<Context, readonly NetworkInterface[]>();
 
 /** Resource agent that adds a virtual IP to an interface and announces it to the neighbours. */
 export const vip = defineAgent({
@@ -100,9 +97,11 @@ export const vip = defineAgent({
   shortText: 'Virtual IP address',
   longText:
     'Adds an IPv4 or IPv6 address to an interface and announces it with gratuitous ARP or unsolicited neighbour ' +
-    'advertisements. Requires Linux, the ip command and the CAP_NET_ADMIN capability.',
+    'advertisements. Requires Linux, the ip command and the capabilities CAP_NET_ADMIN and CAP_NET_RAW.',
   parameters: PARAMETERS,
+  hosted: true,
   prestarted: true,
+  actions: { 'probe-address': probeAddress, announce: announceAddress },
   times: {
     start: { timeoutMs: 20_000 },
     stop: { timeoutMs: 20_000 },
@@ -126,16 +125,18 @@ export const vip = defineAgent({
   async start(context) {
     const address = addressOf(context);
     if (isOmitted(context)) return recordHeld(context.runFolder, address, true);
-    const host = await localHost(context);
-    const { nic, prefix } = resolveInterface(context, host.interfaces);
-    await waitForLink(context, nic);
-    if (isIP(address) === 6) await addIpv6(context, { address, nic, prefix });
+    const { nic, prefix } = resolveInterface(context, await interfaces(context));
+    const target = { address, on: await waitForLink(context, nic), prefix };
+    if (isIP(address) === 6) await addIpv6(context, target);
     else {
-      await rejectAddressInUse(context, { address, nic }, host);
+      // In a move or a failover the address was the cluster's own until a moment ago, and clients are waiting for it.
+      const isKnownFree = wasProbed(context) || context.meta('previous_node') !== undefined;
+      if (context.parameters.collision_detection && !isKnownFree)
+        await rejectAddressInUse(context, target, await interfaces(context));
       recordAdded(context);
-      await addAddress(context, { address, nic, prefix });
-      await announce(context, { address, nic }, context.parameters.arp_count);
+      await addAddress(context, target);
     }
+    await announce(context, target, context.parameters.arp_count);
     context.log('info', `added ${address}/${prefix} to ${nic}`);
   },
 
@@ -144,13 +145,16 @@ export const vip = defineAgent({
     // Kill the announcer first, or it could direct neighbours back to this node after the address has moved.
     await announcer(context).stop({ signal: 'SIGKILL', graceMs: 0 });
     listings.delete(context);
-    const host = await localHost(context);
-    const found = findAddress(context, host.interfaces);
+    const all = await interfaces(context);
+    const found = findAddress(context, all);
     if (found === undefined) return;
     try {
       await ip(context, deletion(found));
       // The kernel has confirmed the removal, and the next node is waiting. Other entries for the address stay listed.
-      listings.set(context, { ...host, interfaces: host.interfaces.map((on) => without(on, found.address)) });
+      listings.set(
+        context,
+        all.map((on) => without(on, found.address)),
+      );
     } catch (error) {
       // Ignore a failure if the address is gone: a concurrent stop under the resource's old name may have removed it.
       if (findAddress(context, await interfaces(context)) !== undefined) throw error;
@@ -169,7 +173,7 @@ async function addressState(context: Context): Promise<'running' | 'stopped'> {
     throw new AgentError(`${context.parameters.ip} is already in use by another host`);
   const problem = linkProblem(found.on);
   if (problem !== undefined) throw new AgentError(problem);
-  if (context.intervalMs > 0) await announceAgain(context, found.on.ifname);
+  if (context.intervalMs > 0) await announceAgain(context, found.on);
   return 'running';
 }
 
@@ -181,7 +185,8 @@ function isOmitted({ parameters: { nodes }, nodeName }: Context): boolean {
 
 async function addAddress(context: Context, target: AddressOnInterface & { prefix: number }): Promise<void> {
   const args = addressArguments(target.address, target.prefix, context.parameters);
-  await ip(context, ['address', 'add', ...args, 'dev', target.nic]);
+  if (isIP(target.address) === 6 && wasProbed(context)) args.push('nodad');
+  await ip(context, ['address', 'add', ...args, 'dev', target.on.ifname]);
 }
 
 /** Returns the arguments of `ip` that remove an address. The kernel matches an address together with its peer. */
@@ -195,21 +200,14 @@ function without(on: NetworkInterface, address: InterfaceAddress): NetworkInterf
   return { ...on, addr_info: on.addr_info.filter((each) => each !== address) };
 }
 
-async function announceAgain(context: Context, nic: string): Promise<void> {
+async function announceAgain(context: Context, on: NetworkInterface): Promise<void> {
   const { arp_count: count, arp_count_refresh: again } = context.parameters;
-  await announce(context, { address: addressOf(context), nic }, Math.min(count, again));
+  await announce(context, { address: addressOf(context), on }, Math.min(count, again));
 }
 
-async function rejectAddressInUse(
-  context: Context,
-  target: AddressOnInterface,
-  host: LocalHost,
-): Promise<void> {
-  // In a move or a failover the address was the cluster's own until a moment ago, and clients are waiting for it.
-  if (!context.parameters.collision_detection || context.meta('previous_node') !== undefined) return;
-  const holder = await findOtherHolder(context, target, host);
-  if (holder !== undefined)
-    throw new AgentError(`${target.address} is already in use by another host: ${holder}`);
+/** Whether the daemon has just run `probe-address` and found no other holder. */
+function wasProbed(context: Context): boolean {
+  return context.meta('guarantee') === 'availability' && context.meta('address_probed') === 'true';
 }
 
 /** Whether the address is the host's own. A stop keeps such an address, which may be the only way to the host. */
@@ -224,26 +222,21 @@ function isHostAddress(context: Context, address: InterfaceAddress): boolean {
   return true;
 }
 
-function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
-  if (!flags.includes('UP')) return `interface ${ifname} is down`;
-  return flags.includes('NO-CARRIER')
-    ? `the link of ${ifname} is down: check the cable and the switch`
-    : undefined;
-}
-
 /** Waits for a carrier, which takes a moment after link up. Fails without one, so that the resource moves. */
-async function waitForLink(context: Context, nic: string): Promise<void> {
+async function waitForLink(context: Context, nic: string): Promise<NetworkInterface> {
+  let on: NetworkInterface | undefined;
   let problem: string | undefined;
   const hasLink = await context.waitUntil(
     async () => {
-      const on = (await interfaces(context)).find(({ ifname }) => ifname === nic);
+      on = (await interfaces(context)).find(({ ifname }) => ifname === nic);
       problem = on === undefined ? `interface ${nic} no longer exists` : linkProblem(on);
       if (problem !== undefined) listings.delete(context);
       return problem === undefined;
     },
     Math.min(LINK_TIMEOUT_MS, context.remainingMs),
   );
-  if (!hasLink) throw new AgentError(problem ?? `the link of ${nic} is down`);
+  if (!hasLink || on === undefined) throw new AgentError(problem ?? `the link of ${nic} is down`);
+  return on;
 }
 
 function addressOf(context: Context): string {
@@ -274,19 +267,9 @@ function mayHoldAddress(context: Context): boolean {
 }
 
 async function interfaces(context: Context): Promise<readonly NetworkInterface[]> {
-  return (await localHost(context)).interfaces;
-}
-
-async function localHost(context: Context): Promise<LocalHost> {
-  const known = listings.get(context);
-  if (known) return known;
-  const startMs = performance.now();
-  const all = JSON.parse(await ip(context, ['-json', 'address', 'show'])) as Partial<NetworkInterface>[];
-  // ip prints an empty object for each interface that a filter left out.
-  const listed = all.filter((each): each is NetworkInterface => each.ifname !== undefined);
-  const host = { interfaces: listed, programMs: performance.now() - startMs };
-  listings.set(context, host);
-  return host;
+  const all = listings.get(context) ?? parseInterfaces(await ip(context, ['-json', 'address', 'show']));
+  listings.set(context, all);
+  return all;
 }
 
 function findAddress(
@@ -333,16 +316,7 @@ function resolveInterface(
 }
 
 async function addIpv6(context: Context, target: AddressOnInterface & { prefix: number }): Promise<void> {
-  const { address, nic } = target;
-  // With ndisc_notify, the kernel announces the address itself after duplicate address detection.
-  const notify = `/proc/sys/net/ipv6/conf/${nic}/ndisc_notify`;
-  if (context.parameters.arp_count > 0 && existsSync(notify)) {
-    try {
-      writeFileSync(notify, '1');
-    } catch (error) {
-      context.log('warn', `cannot enable neighbour advertisements: ${(error as Error).message}`);
-    }
-  }
+  const { address, on } = target;
   recordAdded(context);
   await addAddress(context, target);
   let failed = false;
@@ -359,6 +333,6 @@ async function addIpv6(context: Context, target: AddressOnInterface & { prefix: 
   const added = findAddress(context, await interfaces(context));
   if (added !== undefined) await context.run('ip', deletion(added));
   throw new AgentError(
-    failed ? `${address} is already in use by another host` : `${address} is still tentative on ${nic}`,
+    failed ? `${address} is already in use by another host` : `${address} is still tentative on ${on.ifname}`,
   );
 }

@@ -1,5 +1,6 @@
 import type { CopyReport } from '@holdfast/model';
 import type { AgentContext } from './agent-context.ts';
+import type { ActionResult } from './exit-code.ts';
 import type { Parameters } from './parameter.ts';
 
 /** Result of a monitor. For a failed resource, the monitor throws AgentError instead. */
@@ -60,6 +61,11 @@ export interface Agent<P extends Parameters = Parameters> {
   readonly inspect?: (context: AgentContext<P>) => Promise<Omit<CopyReport, 'node'>>;
   /** Applies changes to reloadable parameters. */
   readonly reload?: Handler<P>;
+  /**
+   * Further actions by name, which are not part of a resource's life cycle and are not listed in the metadata. They get
+   * no parsed parameters and read `context.environment` instead.
+   */
+  readonly actions?: Readonly<Record<string, (context: AgentContext) => Promise<ActionResult>>>;
 }
 
 /** Defines a resource agent. Parameter types are inferred from their definitions. */

@@ -2,20 +2,16 @@ import { replicaReportToText } from '@holdfast/model';
 import { recordActive, wasActive } from './active-marker.ts';
 import { AgentContext } from './agent-context.ts';
 import type { Agent, AgentState } from './define-agent.ts';
-import { AgentError, EXIT_CODE, NotConfiguredError, UnimplementedError } from './exit-code.ts';
+import {
+  type ActionResult,
+  AgentError,
+  EXIT_CODE,
+  NotConfiguredError,
+  UnimplementedError,
+} from './exit-code.ts';
 import { actionNames, metadataXml } from './metadata-xml.ts';
 import { type Parameters, readParameters } from './parameter.ts';
 import { SupervisedProcess } from './process/supervised-process.ts';
-
-/** Result of an action. */
-export interface ActionResult {
-  /** OCF exit code. */
-  readonly code: number;
-  /** Exit reason of a failed action, shown to the operator. */
-  readonly reason?: string;
-  /** Text for standard output. */
-  readonly output?: string;
-}
 
 /** The action to run, with its environment and logger. */
 export interface ActionOptions {
@@ -44,6 +40,8 @@ export async function executeAction<P extends Parameters>(
       const report = await agent.inspect(contextOf(agent, options));
       return { code: EXIT_CODE.ok, output: `${replicaReportToText({ ...report, node: '' })}\n` };
     }
+    const own = Object.hasOwn(agent.actions ?? {}, action) ? agent.actions?.[action] : undefined;
+    if (own) return await own(contextOf({ parameters: {} }, options));
     if (action === 'stop') return { code: await stopDespiteParameters(agent, options) };
     return { code: await perform(agent, action, contextOf(agent, options)) };
   } catch (error) {

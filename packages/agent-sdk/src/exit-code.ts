@@ -16,6 +16,16 @@ export const EXIT_CODE = {
   degradedPromoted: OCF.degradedPromoted,
 } as const;
 
+/** Result of an action. */
+export interface ActionResult {
+  /** OCF exit code. */
+  readonly code: number;
+  /** Exit reason of a failed action, shown to the operator. */
+  readonly reason?: string;
+  /** Text for standard output. */
+  readonly output?: string;
+}
+
 /** A failed action. The message is shown to the operator as the exit reason. */
 export class AgentError extends Error {
   override readonly name: string = 'AgentError';

@@ -1,8 +1,8 @@
 import { writeSync } from 'node:fs';
 import type { HostedRequest, HostedResponse } from '@holdfast/model';
 import type { Agent } from './define-agent.ts';
-import { type ActionResult, executeAction } from './execute-action.ts';
-import { EXIT_CODE } from './exit-code.ts';
+import { executeAction } from './execute-action.ts';
+import { type ActionResult, EXIT_CODE } from './exit-code.ts';
 import type { Parameters } from './parameter.ts';
 
 const RESPONSE_FD = 3;

@@ -11,7 +11,7 @@ export { AgentContext, type CommandOptions } from './agent-context.ts';
 export { Claim, type ClaimOwner } from './claim.ts';
 export { type ActionTimes, type Agent, type AgentState, defineAgent } from './define-agent.ts';
 export { defineFenceAgent, type FenceAgent, type FenceContext } from './define-fence-agent.ts';
-export { type ActionOptions, type ActionResult, executeAction } from './execute-action.ts';
+export { type ActionOptions, executeAction } from './execute-action.ts';
 export { executeFenceAction, type FenceActionResult, runFenceAgent } from './execute-fence-action.ts';
 export * from './exit-code.ts';
 export { fenceMetadataXml, metadataXml } from './metadata-xml.ts';

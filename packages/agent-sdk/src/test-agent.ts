@@ -1,7 +1,7 @@
 import { parseAgentMetadata } from '@holdfast/formats';
 import type { Agent } from './define-agent.ts';
-import { type ActionResult, executeAction } from './execute-action.ts';
-import { EXIT_CODE } from './exit-code.ts';
+import { executeAction } from './execute-action.ts';
+import { type ActionResult, EXIT_CODE } from './exit-code.ts';
 import { metadataXml } from './metadata-xml.ts';
 import type { Parameters } from './parameter.ts';
 

@@ -60,8 +60,10 @@ const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'p
 const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
+/** Actions of `ocf:holdfast:vip` that the daemon runs for any address with `guarantee=availability`. */
+const ADDRESS_ACTIONS = new Set(['probe-address', 'announce']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
-const STATELESS = new Set(['meta-data', 'validate-all']);
+const STATELESS = new Set(['meta-data', 'validate-all', ...ADDRESS_ACTIONS]);
 
 /** Runs resource agents as processes of this host. */
 export class HostAgentRunner implements AgentRunner {
@@ -183,7 +185,12 @@ export class HostAgentRunner implements AgentRunner {
     const maxOutputBytes =
       run.operation === 'meta-data' ? METADATA_MAX_BYTES : (this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
-    const reuse = { hosted: this.#isHosted(run), prestarted: this.#prestartCount(run) };
+    const keepsHost = ADDRESS_ACTIONS.has(run.operation);
+    const reuse = {
+      hosted: keepsHost || this.#isHosted(run),
+      keepsHost,
+      prestarted: this.#prestartCount(run),
+    };
     const isRepeatable = run.operation === 'monitor';
     entry.spawnId = this.#options.spawner.run(
       { file, args, env, timeoutMs, ...limits, maxOutputBytes, ...reuse, isRepeatable },
@@ -197,6 +204,7 @@ export class HostAgentRunner implements AgentRunner {
         }
         entry.spawnId = undefined;
         if (report.code === OCF.notRunning) void this.#prestartAfterProbe(run, file);
+        this.#prepareAddressActions(run);
         void this.#onReport(entry, invocation, report);
       },
     );
@@ -267,6 +275,14 @@ export class HostAgentRunner implements AgentRunner {
     await this.#options.metadata.read(run);
     const count = this.#prestartCount(run);
     if (count > 0) this.#options.spawner.prestart(file, count);
+  }
+
+  /** Starts the process that serves `probe-address` as soon as this node knows an address that may need it. */
+  #prepareAddressActions({ attributes, intervalMs }: AgentRun): void {
+    if (intervalMs > 0 || attributes.CRM_meta_guarantee !== 'availability') return;
+    if ((attributes.ip ?? attributes.ipv6addr) === undefined) return;
+    const file = this.#options.host.locator.ocf('holdfast', 'vip');
+    if (file !== undefined) this.#options.spawner.keepHost(file);
   }
 
   /**

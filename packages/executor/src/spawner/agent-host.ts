@@ -21,10 +21,11 @@ export class AgentHost {
   /** Operation marks of abandoned requests. Processes with these marks are killed together with this process. */
   readonly #abandoned: string[] = [];
   readonly #idle: NodeJS.Timeout;
+  #isKept = false;
   #state: 'starting' | 'open' | 'retired' | 'ended' = 'starting';
 
   constructor(file: string, environment: Readonly<Record<string, string>>) {
-    this.#idle = setTimeout(() => this.kill(), IDLE_MS);
+    this.#idle = setTimeout(() => this.#isKept || this.kill(), IDLE_MS);
     try {
       this.#child = this.#spawn(file, environment);
     } catch {
@@ -65,6 +66,11 @@ export class AgentHost {
   /** Lifecycle state. Requests are accepted only while it is `open`. */
   get state(): 'starting' | 'open' | 'retired' | 'ended' {
     return this.#state;
+  }
+
+  /** Keeps the process even while it is idle. */
+  keep(): void {
+    this.#isKept = true;
   }
 
   /** Sends a request. The callback gets undefined if the process exits before responding. */

@@ -51,12 +51,22 @@ export class HostedAgents {
   readonly #slowResources = new Set<string>();
   /** Monitors per minute of each agent, as of its latest monitor. */
   readonly #rates = new Map<string, { readonly perMinute: number; readonly atMs: number }>();
+  /** Agents whose process must be ready for a failover, however rarely it is used. */
+  readonly #kept = new Set<string>();
 
   constructor(options: HostedAgentsOptions) {
     this.#options = options;
   }
 
+  /** Starts the process of an agent and keeps it. */
+  keep(agent: Pick<SpawnRequest, 'file' | 'mark'>): void {
+    this.#kept.add(agent.file);
+    this.#hostOf(agent);
+    this.#hosts.get(agent.file)?.process.keep();
+  }
+
   run(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
+    if (request.keepsHost || this.#kept.has(request.file)) this.keep(request);
     const resource = `${request.file} ${request.env.OCF_RESOURCE_INSTANCE}`;
     const responseMs = Math.min(RESPONSE_TIMEOUT_MS, request.timeoutMs / 5);
     const fork = (spentMs: number) =>
@@ -105,6 +115,7 @@ export class HostedAgents {
 
   /** Counts a monitor of the agent, and returns true while the rate justifies a long-lived process. */
   #isWorthwhile(file: string): boolean {
+    if (this.#kept.has(file)) return true;
     const now = performance.now();
     const { perMinute, atMs } = this.#rates.get(file) ?? { perMinute: 0, atMs: now };
     // The rate decays exponentially, so old monitors count less.
@@ -119,11 +130,12 @@ export class HostedAgents {
     return false;
   }
 
-  #hostOf({ file, mark }: SpawnRequest): AgentHost | undefined {
+  #hostOf({ file, mark }: Pick<SpawnRequest, 'file' | 'mark'>): AgentHost | undefined {
     const version = fileVersion(file);
     const host = this.#hosts.get(file);
     const now = performance.now();
-    if (host?.version === version && now - host.startedAtMs < MAX_AGE_MS) {
+    // A kept process is not replaced for its age, which would happen just when a failover needs it.
+    if (host?.version === version && (this.#kept.has(file) || now - host.startedAtMs < MAX_AGE_MS)) {
       if (host.process.state === 'open') return host.process;
       if (host.process.state === 'starting' || now - host.startedAtMs < RESTART_MS) return undefined;
     }

@@ -18,6 +18,8 @@ export interface SpawnRequest {
   readonly cwd?: string;
   /** Whether a long-lived process of this agent may serve the request. */
   readonly hosted?: boolean;
+  /** Whether that process is kept from now on, however rarely it is used. */
+  readonly keepsHost?: boolean;
   /** How many processes of this agent to keep started, one of which may run the request. Absent or 0: none. */
   readonly prestarted?: number;
   /** Whether the program only observes, so that it may be run again if it could not fork. */
@@ -50,6 +52,8 @@ export type ToSpawner =
     }
   | SpawnRequest
   | PrestartRequest
+  /** Starts the long-lived process of an agent and keeps it. `mark` is any operation mark of this daemon. */
+  | { readonly type: 'keepHost'; readonly file: string; readonly mark: string }
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
   /** Requests a report when the process named in the pid file exits. */

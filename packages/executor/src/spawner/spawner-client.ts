@@ -155,6 +155,11 @@ export class SpawnerClient {
     if (this.#ready) this.#send({ type: 'prestart', file, count, mark: `${this.#markPrefix}-0` });
   }
 
+  /** Keeps the long-lived process of an agent started. A spawner that is restarted forgets this too. */
+  keepHost(file: string): void {
+    if (this.#ready) this.#send({ type: 'keepHost', file, mark: `${this.#markPrefix}-0` });
+  }
+
   /** Cancels a run, which still gets its report. Unknown ids are ignored. */
   cancel(id: number): void {
     const running = this.#inFlight.get(id);

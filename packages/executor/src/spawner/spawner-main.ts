@@ -69,6 +69,9 @@ function handle(frame: ToSpawner): void {
     case 'prestart':
       prestarted?.keep(frame);
       return;
+    case 'keepHost':
+      hosted?.keep(frame);
+      return;
     case 'cancel':
       running.get(frame.id)?.cancel();
       return;

@@ -1,0 +1,138 @@
+import { readFileSync } from 'node:fs';
+import { addressBytes, type NetworkInterface } from './network.ts';
+import { RawSocket } from './raw-socket.ts';
+
+/** ARP or neighbour discovery on one interface. */
+export interface NeighbourProtocol {
+  /** Asks who has an address, in a way that changes no neighbour's entry for it. */
+  ask(address: string): void;
+  /** Tells all neighbours that this host has the address. */
+  announce(address: string): void;
+  /** Returns the answers that have arrived since the last call. */
+  answers(): Answer[];
+}
+
+/** A host's statement that it has an address. */
+interface Answer {
+  readonly address: Buffer;
+  readonly hardware: string;
+}
+
+// Constants of Linux. Its structures are in the host's byte order, which is little-endian on every supported platform.
+const AF = { inet6: 10, packet: 17 } as const;
+const SOCK = { datagram: 2, raw: 3 } as const;
+const ETHERTYPE = { ipv4: 0x800, arp: 0x806 } as const;
+const ARP = { ethernet: 1, infiniband: 32, request: 1, headerBytes: 8 } as const;
+const IPV6 = { level: 41, multicastHops: 18, multicastLoop: 19 } as const;
+const ICMPV6 = { protocol: 58, filter: 1, solicitation: 135, advertisement: 136, headerBytes: 24 } as const;
+const FLAG = { router: 0x80, override: 0x20 } as const;
+const OPTION = { sourceHardware: 1, targetHardware: 2 } as const;
+
+/** Whether hosts on this interface resolve addresses at all. They do not on a tunnel or the loopback interface. */
+export function hasNeighbours({ flags }: NetworkInterface): boolean {
+  return !flags.some((flag) => ['NOARP', 'LOOPBACK', 'POINTOPOINT'].includes(flag));
+}
+
+/** Runs `use` with the protocol of an address's family. @throws AgentError */
+export async function withProtocol<T>(
+  { address, on }: { address: string; on: NetworkInterface },
+  use: (protocol: NeighbourProtocol) => T | Promise<T>,
+): Promise<T> {
+  const isIpv6 = address.includes(':');
+  const socket = isIpv6
+    ? new RawSocket(AF.inet6, SOCK.raw, ICMPV6.protocol)
+    : new RawSocket(AF.packet, SOCK.datagram, 0);
+  try {
+    return await use(isIpv6 ? neighbourDiscovery(socket, on) : arp(socket, on));
+  } finally {
+    socket.close();
+  }
+}
+
+/** The probes and announcements of RFC 5227. */
+function arp(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
+  const own = hardwareBytes(on.address);
+  // struct sockaddr_ll
+  const everyone = Buffer.concat([Buffer.alloc(12), hardwareBytes(on.broadcast), Buffer.alloc(2)]);
+  everyone.writeUInt16LE(AF.packet, 0);
+  everyone.writeUInt16BE(ETHERTYPE.arp, 2);
+  everyone.writeInt32LE(on.ifindex, 4);
+  everyone.writeUInt8(own.length, 11);
+  socket.bind(everyone);
+  const header = Buffer.from([0, 0, 0, 0, own.length, 4, 0, ARP.request]);
+  header.writeUInt16BE(on.link_type === 'infiniband' ? ARP.infiniband : ARP.ethernet, 0);
+  header.writeUInt16BE(ETHERTYPE.ipv4, 2);
+  const request = (sender: string, target: string) => {
+    const parts = [header, own, addressBytes(sender), Buffer.alloc(own.length), addressBytes(target)];
+    socket.send(Buffer.concat(parts), everyone);
+  };
+  const senderAt = ARP.headerBytes + own.length;
+  return {
+    ask: (address) => request('0.0.0.0', address),
+    announce: (address) => request(address, address),
+    // A request shows as well as a reply that its sender has the address.
+    answers: () =>
+      socket.receive().map((packet) => ({
+        address: packet.subarray(senderAt, senderAt + 4),
+        hardware: hardwareText(packet.subarray(ARP.headerBytes, senderAt)),
+      })),
+  };
+}
+
+/**
+ * The solicitations and advertisements of RFC 4861. The kernel adds the checksum and the link-local source address.
+ * The probe of duplicate address detection is not used, because it makes a host that is adding the address give it up.
+ */
+function neighbourDiscovery(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
+  socket.setOption(IPV6.level, IPV6.multicastHops, Buffer.from([255, 0, 0, 0]));
+  socket.setOption(IPV6.level, IPV6.multicastLoop, Buffer.alloc(4));
+  const blockedTypes = Buffer.alloc(32, 0xff);
+  blockedTypes.writeUInt8(0xff ^ (1 << (ICMPV6.advertisement & 7)), ICMPV6.advertisement >> 3);
+  socket.setOption(ICMPV6.protocol, ICMPV6.filter, blockedTypes);
+  const own = hardwareBytes(on.address);
+  // The hardware address ends its option, whose length is a multiple of 8 bytes.
+  const optionBytes = Math.ceil((own.length + 2) / 8) * 8;
+  const send = (message: { type: number; flags: number; option: number }, address: string, group: Buffer) => {
+    const header = Buffer.from([message.type, 0, 0, 0, message.flags, 0, 0, 0]);
+    const option = Buffer.alloc(optionBytes - own.length);
+    option.set([message.option, optionBytes / 8]);
+    // struct sockaddr_in6
+    const to = Buffer.concat([Buffer.alloc(8), group, Buffer.alloc(4)]);
+    to.writeUInt16LE(AF.inet6, 0);
+    to.writeUInt32LE(on.ifindex, 24);
+    socket.send(Buffer.concat([header, addressBytes(address), option, own]), to);
+  };
+  return {
+    ask(address) {
+      const group = addressBytes('ff02::1:ff00:0');
+      addressBytes(address).copy(group, 13, 13);
+      send({ type: ICMPV6.solicitation, flags: 0, option: OPTION.sourceHardware }, address, group);
+    },
+    announce(address) {
+      // Without the router flag, neighbours would drop their routes through the address.
+      const isRouter = readFileSync(`/proc/sys/net/ipv6/conf/${on.ifname}/forwarding`, 'utf8').trim() !== '0';
+      const flags = FLAG.override | (isRouter ? FLAG.router : 0);
+      const message = { type: ICMPV6.advertisement, flags, option: OPTION.targetHardware };
+      send(message, address, addressBytes('ff02::1'));
+    },
+    // A proxy does not set the override flag.
+    answers: () =>
+      socket
+        .receive()
+        .filter((packet) => packet[0] === ICMPV6.advertisement && (packet[4] ?? 0) & FLAG.override)
+        .map((packet) => ({
+          address: packet.subarray(8, ICMPV6.headerBytes),
+          hardware: hardwareText(
+            packet.subarray(ICMPV6.headerBytes).subarray(optionBytes - own.length, optionBytes),
+          ),
+        })),
+  };
+}
+
+function hardwareBytes(text = ''): Buffer {
+  return Buffer.from(text.replaceAll(':', ''), 'hex');
+}
+
+function hardwareText(bytes: Buffer): string {
+  return bytes.toString('hex').replace(/(..)(?!$)/g, '$1:');
+}
