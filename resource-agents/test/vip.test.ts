@@ -1,8 +1,9 @@
 // @module-tag system
 
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findInConfiguration } from '../vip/host-address.ts';
 import { canonicalAddress, isInNetwork } from '../vip/network.ts';
@@ -174,12 +175,32 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     expect(result.exitReason).toMatch(/^the link of eth0 is down/);
     await agents.expectCode(`${one}:vip`, 'probe-address', parameters, 1);
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
-    await agents.expectCode(`${one}:vip`, 'start', parameters, 1);
+    const { execTimeMs } = await agents.expectCode(`${one}:vip`, 'start', parameters, 1);
+    expect(execTimeMs, 'the restart after the failure does not wait for the link').toBeLessThan(4000);
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
+    // Any other start waits, as at boot.
     const back = agents.expectCode(`${one}:vip`, 'start', parameters, 0);
+    await sleep(500);
     sh(`ip -n ${id}sw link set port0 up`);
     await back;
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
+  });
+
+  test('clears the failure of its start when the link returns', async () => {
+    const calls = join(agents.directory, 'cleanups');
+    writeFileSync(calls, '');
+    writeFileSync(join(agents.directory, 'crm_resource'), `#!/bin/sh\necho "$*" >> ${calls}\n`, {
+      mode: 0o755,
+    });
+    agents.wrap('clearing', 'vip', `ip netns exec ${one} env PATH=${agents.directory}:$PATH`);
+    sh(`ip -n ${one} link add dead0 type veth peer name dead1; ip -n ${one} link set dead0 up`);
+    const parameters = { ip: '10.7.0.1', nic: 'dead0', CRM_meta_on_node: 'one', CRM_meta_timeout: '100' };
+    await agents.expectCode('clearing:vip', 'start', parameters, 1);
+    expect(readFileSync(calls, 'utf8')).toBe('');
+    sh(`ip -n ${one} link set dead1 up`);
+    await expect
+      .poll(() => readFileSync(calls, 'utf8'), { timeout: 10_000 })
+      .toBe('--cleanup --force --resource test --node one\n');
   });
 
   test('stops successfully if a concurrent stop has already removed the address', async () => {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type AgentContext,
   AgentError,
@@ -15,6 +16,7 @@ import { heldFile, recordHeld } from '../tracker/run-files.ts';
 import { announceAddress, probeAddress } from './address-actions.ts';
 import { ADDRESS_OPTIONS, addressArguments } from './address-options.ts';
 import { forgetAdded, hostAddressSource, recordAdded, updateMarker, wasAdded } from './host-address.ts';
+import { clearFailureWhenLinkReturns, recordLoss, stopWaitingForLink, takeLoss } from './link-loss.ts';
 import { type AddressOnInterface, announce, announcer, rejectAddressInUse } from './neighbours.ts';
 import {
   canonicalAddress,
@@ -83,6 +85,8 @@ type Context = AgentContext<typeof PARAMETERS>;
 /** Timeout of duplicate address detection, which takes the kernel about a second by default. */
 const DAD_TIMEOUT_MS = 8000;
 const LINK_TIMEOUT_MS = 5000;
+/** A link that returns within this time has not failed. Moving the address would interrupt clients for longer. */
+const FLAP_MS = 100;
 
 /**
  * Each action's latest listing of the interfaces, until the action changes an address or waits for a change. A start
@@ -125,8 +129,9 @@ export const vip = defineAgent({
   async start(context) {
     const address = addressOf(context);
     if (isOmitted(context)) return recordHeld(context.runFolder, address, true);
+    await stopWaitingForLink(context);
     const { nic, prefix } = resolveInterface(context, await interfaces(context));
-    const target = { address, on: await waitForLink(context, nic), prefix };
+    const target = { address, on: await requireLink(context, nic), prefix };
     if (isIP(address) === 6) await addIpv6(context, target);
     else {
       // In a move or a failover the address was the cluster's own until a moment ago, and clients are waiting for it.
@@ -143,7 +148,7 @@ export const vip = defineAgent({
   async stop(context) {
     if (isOmitted(context)) return recordHeld(context.runFolder, addressOf(context), false);
     // Kill the announcer first, or it could direct neighbours back to this node after the address has moved.
-    await announcer(context).stop({ signal: 'SIGKILL', graceMs: 0 });
+    if (announcer(context).find()) await announcer(context).stop({ signal: 'SIGKILL', graceMs: 0 });
     listings.delete(context);
     const all = await interfaces(context);
     const found = findAddress(context, all);
@@ -165,14 +170,18 @@ export const vip = defineAgent({
 async function addressState(context: Context): Promise<'running' | 'stopped'> {
   const found = findAddress(context, await interfaces(context));
   if (found === undefined) {
+    if (context.intervalMs > 0) recordLoss(context);
     forgetAdded(context);
     return 'stopped';
   }
   if (context.operation === 'stop' && isHostAddress(context, found.address)) return 'stopped';
   if (found.address.dadfailed)
     throw new AgentError(`${context.parameters.ip} is already in use by another host`);
-  const problem = linkProblem(found.on);
-  if (problem !== undefined) throw new AgentError(problem);
+  const link = await waitForLink(context, found.on.ifname, context.operation === 'monitor' ? FLAP_MS : 0);
+  if (typeof link === 'string') {
+    if (context.operation === 'monitor') recordLoss(context);
+    throw new AgentError(link);
+  }
   if (context.intervalMs > 0) await announceAgain(context, found.on);
   return 'running';
 }
@@ -222,21 +231,32 @@ function isHostAddress(context: Context, address: InterfaceAddress): boolean {
   return true;
 }
 
-/** Waits for a carrier, which takes a moment after link up. Fails without one, so that the resource moves. */
-async function waitForLink(context: Context, nic: string): Promise<NetworkInterface> {
-  let on: NetworkInterface | undefined;
-  let problem: string | undefined;
-  const hasLink = await context.waitUntil(
-    async () => {
-      on = (await interfaces(context)).find(({ ifname }) => ifname === nic);
-      problem = on === undefined ? `interface ${nic} no longer exists` : linkProblem(on);
-      if (problem !== undefined) listings.delete(context);
-      return problem === undefined;
-    },
-    Math.min(LINK_TIMEOUT_MS, context.remainingMs),
-  );
-  if (!hasLink || on === undefined) throw new AgentError(problem ?? `the link of ${nic} is down`);
-  return on;
+/**
+ * Waits for a carrier, which takes a moment at boot. Fails without one, so that the resource moves, and does so at once
+ * if the address has just failed here.
+ */
+async function requireLink(context: Context, nic: string): Promise<NetworkInterface> {
+  const link = await waitForLink(context, nic, takeLoss(context) ? 0 : LINK_TIMEOUT_MS);
+  if (typeof link !== 'string') return link;
+  await clearFailureWhenLinkReturns(context, nic);
+  throw new AgentError(link);
+}
+
+/** Returns the interface as soon as it has a carrier, or its problem after the timeout. */
+async function waitForLink(
+  context: Context,
+  nic: string,
+  timeoutMs: number,
+): Promise<NetworkInterface | string> {
+  const endMs = performance.now() + Math.min(timeoutMs, context.remainingMs);
+  for (;;) {
+    const isLast = performance.now() >= endMs;
+    const on = (await interfaces(context)).find(({ ifname }) => ifname === nic);
+    const link = on === undefined ? `interface ${nic} no longer exists` : (linkProblem(on) ?? on);
+    if (isLast || typeof link !== 'string') return link;
+    await sleep(Math.max(0, Math.min(FLAP_MS, endMs - performance.now() + 1)));
+    listings.delete(context);
+  }
 }
 
 function addressOf(context: Context): string {

@@ -18,7 +18,8 @@ const FRESH_MS = 1000;
 
 /**
  * Watches the main process of each resource whose agent declares a pid file. An exit only triggers an immediate monitor
- * and is not itself a failure, because processes are also replaced on purpose.
+ * and is not itself a failure, because processes are also replaced on purpose. The address of `ocf:holdfast:vip` is
+ * watched in the same way.
  */
 export class ResourceExitTracker {
   readonly #options: ResourceExitTrackerOptions;
@@ -72,6 +73,9 @@ export class ResourceExitTracker {
 
   async #follow(run: AgentRun): Promise<void> {
     const { metadata, spawner } = this.#options;
+    const { ip: address } = run.attributes;
+    if (run.provider === 'holdfast' && run.type === 'vip' && address !== undefined)
+      spawner.watch(run.resource, { address });
     this.#following.set(run.resource, run);
     const described = await metadata.read(run);
     // Do not set up the watch if a newer operation has started in the meantime, as it may have stopped the service.
@@ -79,7 +83,7 @@ export class ResourceExitTracker {
     this.#following.delete(run.resource);
     if (described === undefined) return;
     const pidFile = pidFileOf(described, { ...spawner.baseEnvironment, ...ocfEnvironment(run) });
-    if (pidFile !== undefined) spawner.watch(run.resource, pidFile);
+    if (pidFile !== undefined) spawner.watch(run.resource, { pidFile });
   }
 }
 

@@ -5,6 +5,8 @@ import type { ProcessExit } from './spawn-protocol.ts';
 export interface ExitWatcher {
   /** Calls back once when the process exits, or soon if it already has. Returns a function that cancels. */
   watch(pid: number, onExit: () => void): () => void;
+  /** Calls back once, at the next change of a link or an address of this host. Returns false if it cannot. */
+  onNextNetworkChange?(callback: () => void): boolean;
 }
 
 interface Watched {

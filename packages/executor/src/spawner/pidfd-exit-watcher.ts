@@ -14,6 +14,10 @@ const PIDFD_OPEN = 434;
 const EPOLL_CLOEXEC = 0x80000;
 const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
+const AF_NETLINK = 16;
+const SOCK_RAW_CLOEXEC = 0x80003;
+/** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
+const NETWORK_GROUPS = 0x111;
 /** struct epoll_event is packed only on x86-64. */
 const [EVENT_BYTES, DATA_OFFSET] = process.arch === 'x64' ? [12, 4] : [16, 8];
 const MAX_EVENTS = 64;
@@ -40,6 +44,8 @@ class PidfdExitWatcher implements ExitWatcher {
   readonly isSupported: boolean;
   readonly #syscall: Call;
   readonly #control: Call;
+  readonly #socket: Call;
+  readonly #bind: Call;
   readonly #wait: ReturnType<CLibrary['func']>;
   readonly #epoll: number;
   readonly #events = Buffer.alloc(MAX_EVENTS * EVENT_BYTES);
@@ -48,6 +54,8 @@ class PidfdExitWatcher implements ExitWatcher {
   constructor(library: CLibrary) {
     this.#syscall = library.func('long syscall(long, int, unsigned int)');
     this.#control = library.func('int epoll_ctl(int, int, int, uint8_t *)');
+    this.#socket = library.func('int socket(int, int, int)');
+    this.#bind = library.func('int bind(int, const uint8_t *, int)');
     this.#wait = library.func('int epoll_wait(int, _Out_ uint8_t *, int, int)');
     this.#epoll = library.func('int epoll_create1(int)')(EPOLL_CLOEXEC);
     const eventfd = library.func('int eventfd(unsigned int, int)');
@@ -71,6 +79,23 @@ class PidfdExitWatcher implements ExitWatcher {
     return () => {
       if (this.#waiting.delete(pidfd)) closeSync(pidfd);
     };
+  }
+
+  /** A netlink socket becomes readable at a change, as a pidfd does at an exit, so the same thread waits for it. */
+  onNextNetworkChange(callback: () => void): boolean {
+    const socket = this.#socket(AF_NETLINK, SOCK_RAW_CLOEXEC, 0);
+    if (socket < 0) return false;
+    // struct sockaddr_nl
+    const address = Buffer.alloc(12);
+    address.writeUInt16LE(AF_NETLINK, 0);
+    address.writeUInt32LE(NETWORK_GROUPS, 8);
+    if (this.#bind(socket, address, address.length) < 0) {
+      closeSync(socket);
+      return false;
+    }
+    this.#waiting.set(socket, callback);
+    this.#add(socket);
+    return true;
   }
 
   #open(pid: number): number {

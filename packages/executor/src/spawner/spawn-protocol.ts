@@ -43,6 +43,9 @@ export interface PrestartRequest {
   readonly mark: string;
 }
 
+/** What stands for a running resource: the process named in a pid file, or a virtual IP. */
+export type WatchTarget = { readonly pidFile: string } | { readonly address: string };
+
 export type ToSpawner =
   | {
       readonly type: 'base';
@@ -56,8 +59,8 @@ export type ToSpawner =
   | { readonly type: 'keepHost'; readonly file: string; readonly mark: string }
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
-  /** Requests a report when the process named in the pid file exits. */
-  | { readonly type: 'watch'; readonly resource: string; readonly pidFile: string }
+  /** Requests a report when the process exits or the address becomes unusable. */
+  | ({ readonly type: 'watch'; readonly resource: string } & WatchTarget)
   | { readonly type: 'unwatch'; readonly resource: string };
 
 /** Result of running a program. */
@@ -90,7 +93,7 @@ export type FromSpawner =
   | { readonly type: 'reaped'; readonly survivors: number }
   | ProcessExit;
 
-/** Notification that a watched process has exited. */
+/** Notification that a watched process has exited, or that a watched address has become unusable. */
 export interface ProcessExit {
   readonly type: 'processEnded';
   readonly resource: string;

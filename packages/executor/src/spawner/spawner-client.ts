@@ -12,6 +12,7 @@ import {
   type SpawnReport,
   type SpawnRequest,
   type ToSpawner,
+  type WatchTarget,
 } from './spawn-protocol.ts';
 import { isAsleep } from './startup-watch.ts';
 
@@ -96,8 +97,8 @@ export class SpawnerClient {
   #retryTimer: NodeJS.Timeout | undefined;
   /** Runs queued until the spawner is ready, or until their next attempt. */
   readonly #waiting = new Map<number, InFlight>();
-  /** Watched pid files, by resource. */
-  readonly #watched = new Map<string, string>();
+  /** Watched pid files and addresses, by resource. */
+  readonly #watched = new Map<string, WatchTarget>();
   onProcessEnded: ((ended: ProcessExit) => void) | undefined;
   /** Runs of a dead spawner, kept until the new spawner has killed their processes. */
   #orphans: InFlight[] = [];
@@ -174,14 +175,14 @@ export class SpawnerClient {
   }
 
   /**
-   * Watches the process named in a pid file and reports its exit once to `onProcessEnded`. Call it periodically, since
-   * a service may replace its process. An undefined file removes the watch.
+   * Watches a process or an address and reports its end once to `onProcessEnded`. Call it periodically, since a service
+   * may replace its process. An undefined target removes the watch.
    */
-  watch(resource: string, pidFile: string | undefined): void {
-    if (pidFile !== undefined) {
-      this.#watched.set(resource, pidFile);
+  watch(resource: string, target: WatchTarget | undefined): void {
+    if (target !== undefined) {
+      this.#watched.set(resource, target);
       this.#launchOnce();
-      if (this.#ready) this.#send({ type: 'watch', resource, pidFile });
+      if (this.#ready) this.#send({ type: 'watch', resource, ...target });
     } else if (this.#watched.delete(resource) && this.#ready) this.#send({ type: 'unwatch', resource });
   }
 
@@ -270,7 +271,7 @@ export class SpawnerClient {
       this.#isFailing = false;
       this.#readyWaitMs = READY_WAIT_MS;
       this.#sendWaiting();
-      for (const [resource, pidFile] of this.#watched) this.#send({ type: 'watch', resource, pidFile });
+      for (const [resource, target] of this.#watched) this.#send({ type: 'watch', resource, ...target });
     } else if (frame.type === 'processEnded') {
       if (this.#watched.has(frame.resource)) this.onProcessEnded?.(frame);
     } else if (frame.type === 'done') {

@@ -5,6 +5,7 @@
  */
 import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/model';
+import { AddressWatcher } from './address-watcher.ts';
 import { restorePriority } from './cpu-priority.ts';
 import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
@@ -35,8 +36,13 @@ const ABANDON_GRACE_MS = 1000;
 const running = new Map<number, RunningOperation>();
 let exits: ExitWatcher | undefined;
 let baseEnvironment: Readonly<Record<string, string>> = {};
+const exitWatcher = (): ExitWatcher => (exits ??= createPidfdExitWatcher() ?? new PollingExitWatcher());
+const addresses = new AddressWatcher({
+  onNextChange: (callback) => exitWatcher().onNextNetworkChange?.(callback) ?? false,
+  onLost: (resource) => send({ type: 'processEnded', resource }),
+});
 const watcher = new PidFileWatcher({
-  exitWatcher: () => (exits ??= createPidfdExitWatcher() ?? new PollingExitWatcher()),
+  exitWatcher,
   onExited: send,
   isLocalFile: (pidFile) => dirname(pidFile) === baseEnvironment.HA_RSCTMP,
 });
@@ -79,10 +85,12 @@ function handle(frame: ToSpawner): void {
       reap(frame.marks, REAP_ROUNDS);
       return;
     case 'watch':
-      watcher.watch(frame.resource, frame.pidFile);
+      if ('address' in frame) addresses.watch(frame.resource, frame.address);
+      else watcher.watch(frame.resource, frame.pidFile);
       return;
     case 'unwatch':
       watcher.forget(frame.resource);
+      addresses.forget(frame.resource);
       return;
     case 'run': {
       const own = frame.prestarted && frame.args[0] === 'notify' ? notify : fork;
