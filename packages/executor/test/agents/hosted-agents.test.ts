@@ -1,6 +1,15 @@
 // @module-tag system
 
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AgentResult } from '@holdfast/ports';
@@ -85,6 +94,20 @@ function runsOf(resource: string): string[] {
     .trim()
     .split('\n');
 }
+
+test("the first probe-address finds a process ready, after the probe of any agent's address", async () => {
+  mkdirSync(join(directory, 'ocf', 'holdfast'));
+  copyFileSync(join(directory, 'ocf', 'test', 'h'), join(directory, 'ocf', 'holdfast', 'vip'));
+  const attributes = { do: '', ip: '192.0.2.1', CRM_meta_guarantee: 'availability' };
+  await host.run('ocf:test:h', 'monitor', { resource: 'quick-address', attributes });
+  await expect.poll(() => host.processes(`${process.execPath} ${directory}/agent.mjs host`)).toHaveLength(2);
+  await expect
+    .poll(async () => {
+      await host.run('ocf:holdfast:vip', 'probe-address', { resource: 'address', attributes });
+      return runsOf('address').at(-1);
+    })
+    .toMatch(/hosted/);
+});
 
 describe('monitors of an agent that supports hosting', () => {
   test('are served by one process, with their exit codes and reasons', async () => {
