@@ -18,6 +18,8 @@ export interface SpawnRequest {
   readonly cwd?: string;
   /** Whether a long-lived process of this agent may serve the request. */
   readonly hosted?: boolean;
+  /** Whether that process is kept from now on, however rarely it is used. */
+  readonly keepsHost?: boolean;
   /** How many processes of this agent to keep started, one of which may run the request. Absent or 0: none. */
   readonly prestarted?: number;
   /** Whether the program only observes, so that it may be run again if it could not fork. */
@@ -41,6 +43,9 @@ export interface PrestartRequest {
   readonly mark: string;
 }
 
+/** What stands for a running resource: the process named in a pid file, or a virtual IP. */
+export type WatchTarget = { readonly pidFile: string } | { readonly address: string };
+
 export type ToSpawner =
   | {
       readonly type: 'base';
@@ -50,10 +55,12 @@ export type ToSpawner =
     }
   | SpawnRequest
   | PrestartRequest
+  /** Starts the long-lived process of an agent and keeps it. `mark` is any operation mark of this daemon. */
+  | { readonly type: 'keepHost'; readonly file: string; readonly mark: string }
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
-  /** Requests a report when the process named in the pid file exits. */
-  | { readonly type: 'watch'; readonly resource: string; readonly pidFile: string }
+  /** Requests a report when the process exits or the address becomes unusable. */
+  | ({ readonly type: 'watch'; readonly resource: string } & WatchTarget)
   | { readonly type: 'unwatch'; readonly resource: string };
 
 /** Result of running a program. */
@@ -86,7 +93,7 @@ export type FromSpawner =
   | { readonly type: 'reaped'; readonly survivors: number }
   | ProcessExit;
 
-/** Notification that a watched process has exited. */
+/** Notification that a watched process has exited, or that a watched address has become unusable. */
 export interface ProcessExit {
   readonly type: 'processEnded';
   readonly resource: string;
