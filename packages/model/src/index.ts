@@ -43,6 +43,7 @@ export {
   AVAILABILITY_LEVEL,
   GUARANTEE,
   GUARANTEES,
+  type Guarantee,
   type GuaranteeSplit,
   namedExclusive,
 } from './configuration/guarantee.ts';

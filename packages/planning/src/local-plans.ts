@@ -72,9 +72,11 @@ export function availableFamilies(
   const ids = new Set(configuration.resources.flatMap(resourceParts).map(({ id }) => id));
   const familyOf = (each: Constraint): string | undefined => {
     // A location that names a tag, a template, a pattern or a set may apply to any family.
-    if (each.kind === 'location') return ids.has(each.resource ?? '') ? families.of(each.resource ?? '') : ANY;
+    if (each.kind === 'location')
+      return ids.has(each.resource ?? '') ? families.of(each.resource ?? '') : ANY;
     if (isMandatoryDependency(each)) return families.ofConstraint(each.id);
-    const [first, then] = each.kind === 'order' ? [each.first, each.then].map((id) => id && families.of(id)) : [];
+    const [first, then] =
+      each.kind === 'order' ? [each.first, each.then].map((id) => id && families.of(id)) : [];
     return first === then ? first : undefined;
   };
   const constraintsOf = Map.groupBy(configuration.constraints, familyOf);

@@ -30,7 +30,13 @@ describe('peer envelopes', () => {
       life: 'd00d',
       parts: [
         { kind: 'leaseAsk', incarnation: 3, sentAtMs: 12.5 },
-        { kind: 'standings', incarnation: 3, sequence: 1, mode: 'acting', services: [{ id: 'vip', holds: true, score: null }] },
+        {
+          kind: 'standings',
+          incarnation: 3,
+          sequence: 1,
+          mode: 'acting',
+          services: [{ id: 'vip', holds: true, score: null }],
+        },
         { kind: 'hello', incarnation: 4, life: 'd00d', featureLevel: 1, watchdogMs: null, watchdogRound: 0 },
         {
           kind: 'command',

@@ -98,7 +98,8 @@ const SETUP_MS = 60_000;
 /** Runs one seed: starts a cluster, injects faults, waits through a quiet phase and checks the final state. */
 export function runSeed(options: SeedOptions): SeedResult {
   const random = new SeededRandom(options.seed);
-  const bare = options.available && options.seed % 4 === 0 ? ({ shape: 'pair', fencing: false } as const) : {};
+  const bare =
+    options.available && options.seed % 4 === 0 ? ({ shape: 'pair', fencing: false } as const) : {};
   const drawn = drawClusterDesign(random.fork(), { ...bare, ...options.design });
   const wide = options.wide ? drawExtras(options.seed, drawn) : undefined;
   const extras = { ...(wide?.extras ?? NO_EXTRAS), dlm: options.dlm ?? false };

@@ -24,7 +24,10 @@ import type { StatusView } from './status-view.ts';
 
 /** The inputs for the resource reports, keyed by primitive id. */
 export interface ResourceFacts {
-  readonly primitives: ReadonlyMap<string, { readonly parents: readonly string[] }>;
+  readonly primitives: ReadonlyMap<
+    string,
+    { readonly parents: readonly string[]; readonly prefersAvailability?: boolean }
+  >;
   /** Ids of the bundles, whose containers are not primitives in the configuration. */
   readonly bundles: readonly string[];
   readonly found: InstancesByResource;
@@ -250,8 +253,11 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     const waits = facts.waits.get(id);
     if (waits !== undefined) return { reason: waits, reasonParts: { waiting: true } };
     const planned = plannedReason(id, facts, facts.nextRetry(id));
-    if (planned.reason || mayRunOn.length === 0 || !facts.primitives.get(id)?.prefersAvailability) return planned;
-    return { reason: `it may still run on ${mayRunOn.join(', ')}, and is taken over when no address of it answers` };
+    if (planned.reason || mayRunOn.length === 0 || !facts.primitives.get(id)?.prefersAvailability)
+      return planned;
+    return {
+      reason: `it may still run on ${mayRunOn.join(', ')}, and is taken over when no address of it answers`,
+    };
   };
   return {
     ...report,

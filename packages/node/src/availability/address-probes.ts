@@ -7,6 +7,8 @@ import type { NodeContext } from '../node-context.ts';
 const PAUSE_MS = 200;
 const VALID_MS = 1000;
 const TIMEOUT_MS = 5000;
+/** How many probes in a row may fail before the last answer no longer counts. */
+const TOLERATED_ERRORS = 5;
 
 type Address = NonNullable<ReturnType<typeof addressParameters>>;
 
@@ -14,6 +16,7 @@ interface Probe {
   runId?: number | undefined;
   finding?: 'answers' | 'silent' | 'unknown';
   atMs: number;
+  errors?: number;
 }
 
 /**
@@ -66,6 +69,10 @@ export class AddressProbes {
       if (probe.runId !== runId) continue;
       const code = opStatus === OP_STATUS.done ? rcCode : OCF.error;
       const finding = code === OCF.ok ? 'answers' : code === OCF.notRunning ? 'silent' : 'unknown';
+      if (finding === 'unknown' && probe.finding === 'answers' && (probe.errors ?? 0) < TOLERATED_ERRORS) {
+        this.#probes.set(resource, { finding: 'answers', atMs: nowMs, errors: (probe.errors ?? 0) + 1 });
+        continue;
+      }
       if (finding === 'answers' && probe.finding !== finding) {
         const message = `not taking over ${resource}: another host still answers for its address`;
         outbox.log('info', 'takeover-withheld', message, { resource });

@@ -59,6 +59,17 @@ describe('a pair without fencing', () => {
     expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(600);
   });
 
+  test('does not take a failed probe for the end of an address that has just answered', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.cut('n1', 'n2');
+    cluster.run(5000);
+    cluster.probeError = 1;
+    cluster.run(800);
+    cluster.probeError = undefined;
+    cluster.run(5000);
+    expect(cluster.takeChanges()).toEqual([]);
+  });
+
   test('takes over with a warning if it cannot ask for the address', () => {
     const cluster = new FloatingCluster(FLOATING);
     cluster.probeError = 1;

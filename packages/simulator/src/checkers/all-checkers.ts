@@ -93,7 +93,8 @@ export class Checkers {
       livingIncarnation: options.livingIncarnation,
       identityOf: options.identityOf,
       bootOf: options.bootOf,
-      servicesOn: (host) => this.exclusive.servicesOn(host).filter((each) => !this.#design.available?.has(each)),
+      servicesOn: (host) =>
+        this.exclusive.servicesOn(host).filter((each) => !this.#design.available?.has(each)),
       report,
     });
   }

@@ -35,12 +35,16 @@ export function watchAvailability(world: World): void {
     for (const service of FLOATING) {
       const holders = design.hostNames.filter((name) => world.services.get(name)?.isActive(service));
       // The address of a group that has lost its daemon still answers, so nobody replaces the rest of the group.
-      const isStranded = design.hostNames.some((name) => !up.includes(name) && world.services.get(name)?.isActive('gate'));
+      const isStranded = design.hostNames.some(
+        (name) => !up.includes(name) && world.services.get(name)?.isActive('gate'),
+      );
       if (holders.length === 0 && !(service === 'relay' && isStranded))
-        for (const name of voters) note(`${service} runs nowhere although ${name} is up`, life(name), VACANT_MS);
+        for (const name of voters)
+          note(`${service} runs nowhere although ${name} is up`, life(name), VACANT_MS);
       for (const a of holders.filter((name) => voters.includes(name)))
         for (const b of holders.filter((name) => name !== a && up.includes(name)))
-          if (carries(a, b) && carries(b, a)) note(`${service} stays on ${a} and ${b}`, life(a, b), OVERLAP_MS);
+          if (carries(a, b) && carries(b, a))
+            note(`${service} stays on ${a} and ${b}`, life(a, b), OVERLAP_MS);
     }
     sinceMs = now;
     queue.after(1000, observe);
