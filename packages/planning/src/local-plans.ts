@@ -12,7 +12,7 @@ import {
   resourceParts,
 } from '@holdfast/model';
 import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
-import { exhaustedResources } from './answer/exhausted-resources.ts';
+import { barredByFailure } from './answer/exhausted-resources.ts';
 import { ownView } from './engine-input/own-view.ts';
 import { ban, withConstraints } from './engine-input/with-constraints.ts';
 import { ResourceFamilies } from './graph/independent-part.ts';
@@ -49,7 +49,7 @@ export interface Suitability {
 
 export interface LocalPlan {
   readonly services: ReadonlyMap<string, Suitability>;
-  /** The resources that only their failures keep from running here. */
+  /** The resources that their failures keep from running here, and that may be tried again. */
   readonly exhausted: readonly string[];
   /** Returns the actions that can begin now, if this node must not run the given services. */
   nextActions(forbidden: readonly FloatingService[]): readonly GraphAction[];
@@ -121,11 +121,12 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
   };
   const input = ownView(context, records, alone, { fencing: false, drained: state.drain.standbyNode });
   const result = computeTransition(input, { explain: true, scores: false, definitions });
-  const exhausted = Object.keys(exhaustedResources(result)).map((id) => holdingSubject(id).resource);
+  const barred = barredByFailure(result);
+  const broken = barred.map(({ id }) => id);
   const graphs = new Map([['', result.graph]]);
   return {
-    services: new Map(family.services.map((each) => [each.id, suitability(each, result, exhausted)])),
-    exhausted,
+    services: new Map(family.services.map((each) => [each.id, suitability(each, result, broken)])),
+    exhausted: barred.filter(({ isFinal }) => !isFinal).map(({ id }) => holdingSubject(id).resource),
     nextActions(forbidden) {
       const ids = forbidden.flatMap((service) => service.resources);
       const bans = ids.map((id) => ban(`holdfast-elsewhere-${id}`, id, name));
@@ -138,18 +139,14 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
   };
 }
 
-function suitability(
-  service: FloatingService,
-  result: PolicyResult,
-  exhausted: readonly string[],
-): Suitability {
+function suitability(service: FloatingService, result: PolicyResult, broken: readonly string[]): Suitability {
   const isOwn = (id = '') => service.primitives.includes(id);
   const blocked = new Set(result.decisions.flatMap((each) => (each.blocked ? each.subject : [])));
   const scores = result.explanation
     .filter(({ resource }) => isOwn(resource) && !blocked.has(resource))
     .flatMap(({ nodes }) => nodes.filter(({ chosen }) => chosen).map(({ score }) => score));
   // Unlike a leader, this node cannot know that no other node would do better, so it gives up a service that is broken.
-  const mayRun = scores.length > 0 && !exhausted.some(isOwn);
+  const mayRun = scores.length > 0 && !broken.some(isOwn);
   return {
     score: mayRun ? scores.reduce((sum, each) => sum + each) : null,
     isUnmanaged: result.instances.some(

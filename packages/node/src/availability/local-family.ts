@@ -1,4 +1,4 @@
-import type { GraphAction } from '@holdfast/model';
+import { type GraphAction, parseDurationMs } from '@holdfast/model';
 import { type AvailableFamily, type FloatingService, type LocalPlan, planLocally } from '@holdfast/planning';
 import type { OperationExecutor } from '../member/operation-executor.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
@@ -78,8 +78,11 @@ export class LocalFamily {
 
   /** Clears the failures that keep the family from running, because no leader will. */
   retryFailed(isNeeded: boolean): void {
-    const { nowMs, outbox } = this.#context;
-    const exhausted = (isNeeded && this.plan?.exhausted) || [];
+    const { nowMs, outbox, autonomy, options, replica } = this.#context;
+    const mayRetry = (id: string) =>
+      autonomy.mayRetryStart(id, options.name) &&
+      parseDurationMs(replica.facts.resolved.meta(id).get('start-retry-interval') ?? '1') !== 0;
+    const exhausted = (isNeeded && this.plan?.exhausted.filter(mayRetry)) || [];
     this.#exhaustedSinceMs = exhausted.length > 0 ? (this.#exhaustedSinceMs ?? nowMs) : undefined;
     if (this.#exhaustedSinceMs === undefined || this.isBusy) return;
     const isForgotten = this.#exhaustedSinceMs - this.#retry.atMs > RETRY_MS.forgotten;

@@ -193,6 +193,7 @@ describe('a node without contact', () => {
       name: 'check',
       value: 'failed',
       lifetime: 'reboot',
+      origin: 'test',
     });
     expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(1000);
   });

@@ -31,3 +31,14 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
   }
   return found;
 }
+
+/** Returns the instances that are not placed, and that a failure bars from a node. `isFinal` marks a failed stop. */
+export function barredByFailure({ explanation }: PolicyResult): { id: string; isFinal: boolean }[] {
+  return explanation.flatMap(({ resource, nodes }) => {
+    const failures = nodes
+      .flatMap(({ contributions }) => contributions)
+      .filter(({ source, score }) => score <= -INFINITY_SCORE && FAILURE_SOURCES.has(source));
+    if (failures.length === 0 || nodes.some(({ chosen }) => chosen)) return [];
+    return { id: resource, isFinal: failures.some(({ source }) => source === STOP_FAILED) };
+  });
+}
