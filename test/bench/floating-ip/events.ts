@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
-import { NETWORKS } from '../../harness/rack/switch.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { CHECK_SECONDS, killWithChildren, NGINX_PID_FILE, type Pair } from './pairs.ts';
 
@@ -24,6 +23,8 @@ interface Event {
   readonly needsClusterLink?: true;
 }
 
+/** The networks in use. They are switched one after the other, and clients notice a change first. */
+const NETWORKS = ['public', 'link0'] as const;
 const REQUESTS_PER_SECOND = 100;
 /** A longer time between two responses is an interruption. Shorter ones also occur on a busy host. */
 const INTERRUPTION_MS = 100;
