@@ -185,11 +185,11 @@ export class HostAgentRunner implements AgentRunner {
     const maxOutputBytes =
       run.operation === 'meta-data' ? METADATA_MAX_BYTES : (this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
-    const keepsHost = ADDRESS_ACTIONS.has(run.operation);
+    const keepsHost = ADDRESS_ACTIONS.has(run.operation) || isUrgentAddressChange(run);
     const reuse = {
       hosted: keepsHost || this.#isHosted(run),
       keepsHost,
-      prestarted: this.#prestartCount(run),
+      prestarted: keepsHost ? 0 : this.#prestartCount(run),
     };
     const isRepeatable = run.operation === 'monitor';
     entry.spawnId = this.#options.spawner.run(
@@ -415,4 +415,18 @@ function spawnFailure({ file, env }: Invocation, report: SpawnReport): SpawnFail
         exitReason: `cannot execute ${file}: ${report.error}`,
       };
   }
+}
+
+/**
+ * Returns true for a start or stop that the process kept for `probe-address` can serve, which is several times faster
+ * than a new one. Only an address that may run twice qualifies, because an abandoned request can still take effect.
+ */
+function isUrgentAddressChange({ provider, type, operation, attributes }: AgentRun): boolean {
+  const isAvailable = attributes.CRM_meta_guarantee === 'availability' && attributes.trace_ra === undefined;
+  return (
+    isAvailable &&
+    provider === 'holdfast' &&
+    type === 'vip' &&
+    (operation === 'start' || operation === 'stop')
+  );
 }

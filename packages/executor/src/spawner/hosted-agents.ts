@@ -76,7 +76,9 @@ export class HostedAgents {
         else this.#slowResources.delete(resource);
         onDone({ ...report, execTimeMs: execTimeMs + spentMs });
       });
-    const isHosted = this.#isWorthwhile(request.file) && !this.#slowResources.has(resource);
+    // A slow separate process, as at boot, is no reason to make a failover wait for another one.
+    const isHosted =
+      request.keepsHost || (this.#isWorthwhile(request.file) && !this.#slowResources.has(resource));
     const host = isHosted ? this.#hostOf(request) : undefined;
     if (host === undefined) return fork(0);
 

@@ -1,5 +1,6 @@
 import { type GraphAction, parseDurationMs } from '@holdfast/model';
 import { type AvailableFamily, type FloatingService, type LocalPlan, planLocally } from '@holdfast/planning';
+import { withAgentMeta } from '../member/agent-meta.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 
@@ -71,9 +72,9 @@ export class LocalFamily {
   }
 
   run(action: GraphAction): void {
-    const { nowMs, wallMs } = this.#context;
+    const { nowMs, wallMs, replica } = this.#context;
     this.#beganMs.set(action.operationKey, nowMs);
-    this.#operations.admit({ action, token: null }, nowMs, wallMs);
+    this.#operations.admit({ action: withAgentMeta(action, replica.facts), token: null }, nowMs, wallMs);
   }
 
   /** Clears the failures that keep the family from running, because no leader will. */

@@ -9,6 +9,7 @@ import type { NodeContext } from '../node-context.ts';
 import { requiredHolding } from '../replicated/start-gate.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
+import { withAgentMeta } from './agent-meta.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { MIGRATION_CHECK_LEVEL } from './migration-check.ts';
@@ -167,7 +168,11 @@ export class LocalMember implements MemberFacts {
   }
 
   command(from: string, command: Command): void {
-    this.operations.intake.accept(command, this.#context.nowMs);
+    const { replica, nowMs } = this.#context;
+    this.operations.intake.accept(
+      { ...command, action: withAgentMeta(command.action, replica.facts) },
+      nowMs,
+    );
     const { term, transition } = command.token;
     const known = this.#received.find((each) => each.to === from && each.transition === transition);
     if (known) known.actions.push(command.action.id);

@@ -22,6 +22,21 @@ describe('a pair without fencing', () => {
     expect(cluster.takeChanges()).toEqual([`${other} start vip`, `${other} start web`]);
   });
 
+  test('tells the executor and the agent about the guarantee, whoever orders the start', () => {
+    const cluster = new FloatingCluster(`${FLOATING}\nrsc_defaults start-retry-interval=0`);
+    const { onRun } = cluster;
+    const starts: unknown[] = [];
+    cluster.onRun = (host, run) => {
+      onRun(host, run);
+      if (run.operation === 'start') starts.push(run.attributes);
+    };
+    cluster.load('location move vip inf: n2');
+    cluster.kill('n2', true);
+    cluster.run(2000);
+    const meta = { CRM_meta_guarantee: 'availability', CRM_meta_start_retry_interval: '0' };
+    expect(starts).toMatchObject([meta, { ...meta, CRM_meta_address_probed: 'true' }]);
+  });
+
   test('keeps what the survivor runs, whatever no-quorum-policy and the watchdog say', () => {
     const cluster = new FloatingCluster(
       `${FLOATING}\nproperty no-quorum-policy=stop fencing-watchdog-timeout=5s`,
