@@ -93,6 +93,9 @@ export class MessageRouter {
         this.#to.leases.recordRequest(from, part, this.#context.replica.consensus.term, nowMs);
         if (this.#context.stalledReports.note(this.#context, from, part)) dirtyFlags.dirty = true;
         return;
+      case 'standings':
+        if (this.#to.failover.peers.receive(from, part)) dirtyFlags.dirty = true;
+        return;
       case 'lease':
         if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();
         return;
@@ -182,9 +185,6 @@ export class MessageRouter {
       case 'response':
         this.#to.statusPublisher.noteLeaderIndex(part.appliedIndex ?? 0);
         this.#to.requests.responded(part.id, part.response);
-        return;
-      case 'standings':
-        this.#to.failover.receive(from, part);
         return;
       case 'rosterAsk':
         this.#to.members.handleRosterRequest(from, part);

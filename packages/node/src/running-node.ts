@@ -260,7 +260,7 @@ export class RunningNode {
     this.#shutdown = shutdown;
     this.#rollback = rollback;
     const lifecycleDriver = new LifecycleDriver(context, { member, leaderRole });
-    this.#watches = [suspicion, rollback];
+    this.#watches = [suspicion, rollback, failover.peers.calls];
     this.#roles = [
       new TimingFollower(context, member),
       new Founder(context),

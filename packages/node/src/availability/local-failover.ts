@@ -23,9 +23,9 @@ const PLANS_PER_STEP = 4;
  * has no authority, and while two nodes run one service. A leader leaves them alone while its own node does this.
  */
 export class LocalFailover implements TimedPart {
+  readonly peers: PeerStandings;
   readonly #context: NodeContext;
   readonly #member: LocalMember;
-  readonly #peers: PeerStandings;
   readonly #probes: AddressProbes;
   readonly #bootMs: number;
   #families: readonly LocalFamily[] = [];
@@ -42,13 +42,9 @@ export class LocalFailover implements TimedPart {
   constructor(context: NodeContext, parts: { member: LocalMember; runIds: RunIds }) {
     this.#context = context;
     this.#member = parts.member;
-    this.#peers = new PeerStandings(context);
+    this.peers = new PeerStandings(context);
     this.#probes = new AddressProbes(context, parts.runIds);
     this.#bootMs = context.nowMs;
-  }
-
-  receive(from: string, message: Standings): void {
-    this.#peers.receive(from, message);
   }
 
   agentResult(result: AgentResult): void {
@@ -63,7 +59,7 @@ export class LocalFailover implements TimedPart {
     if (this.#families.length > 0 && !this.#context.autonomy.mustStopAll) this.#manage();
     else {
       this.#mode = 'idle';
-      this.#peers.stop();
+      this.peers.stop();
     }
     if (availability.isLocal === (this.#mode === 'acting')) return;
     availability.isLocal = !availability.isLocal;
@@ -72,7 +68,7 @@ export class LocalFailover implements TimedPart {
 
   nextDeadlineMs(): number {
     // Whenever this node is not idle, the repetition of its standings also provides the ticks for everything else.
-    return Math.min(this.#dueMs, this.#peers.nextDeadlineMs());
+    return Math.min(this.#dueMs, this.peers.nextDeadlineMs());
   }
 
   #followConfiguration(): void {
@@ -88,13 +84,13 @@ export class LocalFailover implements TimedPart {
     const { nowMs } = this.#context;
     const hasAuthority = this.#member.admitted && this.#member.lease.holds(nowMs);
     const { absent, isImminent, untilMs } = findAbsent(this.#context, this.#bootMs, hasAuthority);
-    const peers = this.#peers.current();
+    const peers = this.peers.current();
     const isAsked = [...peers.values()].some(({ message }) => message.mode !== 'idle');
     this.#dueMs = untilMs;
     const isLeaderless = this.#isLeaderless(hasAuthority);
     const wasIdle = this.#mode === 'idle';
     if (wasIdle && absent.length === 0 && !isImminent && !isLeaderless && !isAsked) {
-      this.#peers.stop();
+      this.peers.stop();
       return;
     }
     const active = new Set(this.#member.operations.slots.possiblyActive());
@@ -127,7 +123,7 @@ export class LocalFailover implements TimedPart {
     );
     // A node that has not planned everything yet would understate its scores.
     const isPlanned = this.#families.every(({ plan }) => plan);
-    this.#peers.send(isPlanned ? this.#mode : 'idle', [...standings.values()], absent);
+    this.peers.send(isPlanned ? this.#mode : 'idle', [...standings.values()], absent);
     // Without a leader, a move to a preferred node would ignore `move-back-after` and whatever else only a leader knows.
     const preempts = hasAuthority && absent.length > 0;
     for (const family of planned) this.#run(family, standings, preempts);
@@ -173,8 +169,8 @@ export class LocalFailover implements TimedPart {
   #run(family: LocalFamily, standings: ReadonlyMap<string, ServiceStanding>, preempts: boolean): void {
     const { options, replica } = this.#context;
     const { services } = family.definition;
-    const peers = [...this.#peers.current()];
-    const isAwaiting = this.#peers.isAwaiting(this.#askedMs);
+    const peers = [...this.peers.current()];
+    const isAwaiting = this.peers.isAwaiting(this.#askedMs);
     let isVacant = services.length === 0;
     const forbidden = services.filter((service) => {
       const own = { node: options.name, holds: false, score: null, ...standings.get(service.id) };

@@ -1,3 +1,4 @@
+import type { TimedPart } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
@@ -14,10 +15,20 @@ interface Received {
 
 /** Exchanges standings with the peers while any node prepares or acts without a leader. Silent at all other times. */
 export class PeerStandings {
+  /** Calls the absent peers. It is advanced on every input, so that the frequent calls wake no other component. */
+  readonly calls: Required<TimedPart> = {
+    advance: () => {
+      if (this.#context.nowMs < this.#callAtMs) return;
+      this.#callAtMs = this.#context.nowMs + CALL_INTERVAL_MS;
+      this.#sendTo(this.#called);
+    },
+    nextDeadlineMs: () => this.#callAtMs,
+  };
   readonly #context: NodeContext;
   readonly #received = new Map<string, Received>();
   #sequence = 0;
-  #sent = '';
+  #own: Pick<Standings, 'mode' | 'services'> | undefined;
+  #called: readonly string[] = [];
   #repeatAtMs = NEVER;
   #callAtMs = NEVER;
 
@@ -25,17 +36,19 @@ export class PeerStandings {
     this.#context = context;
   }
 
-  receive(from: string, message: Standings): void {
-    const known = this.#received.get(from)?.message;
-    if (known?.incarnation === message.incarnation && known.sequence >= message.sequence) return;
+  /** Returns whether the message says anything new. */
+  receive(from: string, message: Standings): boolean {
+    const known = this.#received.get(from);
+    if (known?.message.incarnation === message.incarnation && known.message.sequence >= message.sequence)
+      return false;
     const services = new Map(message.services.map((each) => [each.id, each]));
     this.#received.set(from, { message, services, atMs: this.#context.nowMs });
+    return !known || !this.#isCurrent(known) || !isSame(known.message, message);
   }
 
   /** Returns the peers' standings. They expire when the preparation for the sender's absence would begin. */
   current(): Map<string, Received> {
-    const sinceMs = this.#context.nowMs - this.#context.timing.detectionMs + leadMs(this.#context);
-    return new Map([...this.#received].filter(([, { atMs }]) => atMs > sinceMs));
+    return new Map([...this.#received].filter(([, each]) => this.#isCurrent(each)));
   }
 
   /** Returns true if a peer in contact has not stated its standings, and it is too early to give up on it. */
@@ -52,34 +65,45 @@ export class PeerStandings {
 
   /** Sends this node's standings when they have changed, and repeats them until `stop`. */
   send(mode: Standings['mode'], services: readonly ServiceStanding[], absent: readonly string[]): void {
-    const { outbox, incarnation, nowMs, timing } = this.#context;
-    const text = JSON.stringify([mode, services]);
-    const isDue = text !== this.#sent || nowMs >= this.#repeatAtMs;
-    const calls = absent.length > 0 && services.some(({ holds }) => holds);
-    if (!calls) this.#callAtMs = NEVER;
-    if (!isDue && !(calls && (this.#callAtMs === NEVER || nowMs >= this.#callAtMs))) return;
-    const message = { kind: 'standings', incarnation, sequence: ++this.#sequence, mode, services } as const;
-    for (const name of this.#peers()) if (isDue || absent.includes(name)) outbox.send(name, message);
-    this.#sent = text;
-    if (isDue) this.#repeatAtMs = nowMs + timing.detectionMs / 5;
-    if (calls) this.#callAtMs = nowMs + CALL_INTERVAL_MS;
+    const { nowMs, timing } = this.#context;
+    const isDue = !this.#own || !isSame(this.#own, { mode, services }) || nowMs >= this.#repeatAtMs;
+    this.#own = { mode, services };
+    this.#called = services.some(({ holds }) => holds) ? absent : [];
+    this.#callAtMs = this.#called.length > 0 ? Math.min(this.#callAtMs, nowMs + CALL_INTERVAL_MS) : NEVER;
+    if (!isDue) return;
+    this.#repeatAtMs = nowMs + timing.detectionMs / 5;
+    this.#sendTo(this.#peers());
   }
 
   stop(): void {
-    this.#sent = '';
+    this.#own = undefined;
     this.#repeatAtMs = NEVER;
     this.#callAtMs = NEVER;
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#repeatAtMs, this.#callAtMs);
+    return this.#repeatAtMs;
+  }
+
+  #sendTo(names: readonly string[]): void {
+    const { outbox, incarnation, mesh } = this.#context;
+    if (!this.#own) return;
+    const message = { kind: 'standings', incarnation, sequence: ++this.#sequence, ...this.#own } as const;
+    for (const name of names) if (mesh.monitors(name)) outbox.send(name, message);
+  }
+
+  #isCurrent({ atMs }: Received): boolean {
+    return atMs > this.#context.nowMs - this.#context.timing.detectionMs + leadMs(this.#context);
   }
 
   #peers(): string[] {
-    const { replica, mesh, options } = this.#context;
+    const { replica, options } = this.#context;
     return [...replica.state.members.values()]
       .filter(({ name, witness, status }) => name !== options.name && !witness && status !== 'new')
-      .map(({ name }) => name)
-      .filter((name) => mesh.monitors(name));
+      .map(({ name }) => name);
   }
+}
+
+function isSame(...[a, b]: readonly Pick<Standings, 'mode' | 'services'>[]): boolean {
+  return a?.mode === b?.mode && JSON.stringify(a?.services) === JSON.stringify(b?.services);
 }
