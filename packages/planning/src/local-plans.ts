@@ -47,6 +47,7 @@ export interface Suitability {
   readonly starts: readonly GraphAction[];
 }
 
+/** The policy engine's result for one family. */
 export interface LocalPlan {
   readonly services: ReadonlyMap<string, Suitability>;
   /** The resources that their failures keep from running here, and that may be tried again. */

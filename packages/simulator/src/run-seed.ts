@@ -62,7 +62,7 @@ export interface SeedOptions {
   readonly tolerant?: boolean;
   /** Whether operations have delays, and `shutdown-lock` and `stop-removed-resources` are drawn. Default false. */
   readonly settings?: boolean;
-  /** Whether the cluster also has resources that prefer availability. One seed in four is then a bare pair. Default false. */
+  /** Whether some resources prefer availability. One seed in four is then a pair without fencing. Default false. */
   readonly available?: boolean;
   /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;

@@ -34,7 +34,7 @@ export interface PlacedPrimitive {
   readonly max: number;
   /** How many instances may be promoted; 0 if it is not promotable. */
   readonly promotedMax: number;
-  /** Whether it has `guarantee=availability`. Its `max` is then Infinity, because nothing limits it in a partition. */
+  /** Whether it has `guarantee=availability`. Its `max` then binds a leader, but not the nodes in a partition. */
   readonly prefersAvailability: boolean;
 }
 
@@ -223,7 +223,7 @@ function limitsOf(top: Resource, context: ResolutionContext): Limits {
   // A primitive inside a bundle is never started (rule 24).
   if (top.kind === 'bundle') return UNLIMITED;
   if (prefersAvailability(top, context))
-    return { ...UNLIMITED, exclusive: top.kind !== 'clone', prefersAvailability: true };
+    return { ...(top.kind === 'clone' ? UNLIMITED : PLAIN), prefersAvailability: true };
   if (top.kind !== 'clone') return PLAIN;
   const { unique, max = UNLIMITED.max, promotedMax } = resolveClone(top, undefined, context);
   return { ...UNLIMITED, unique, max: unique ? 1 : max, promotedMax };

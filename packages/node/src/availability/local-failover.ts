@@ -54,8 +54,7 @@ export class LocalFailover implements TimedPart {
   advance(): void {
     const { availability, dirtyFlags, replica } = this.#context;
     this.#dueMs = NEVER;
-    if (replica.isBehind) return;
-    this.#followConfiguration();
+    if (!replica.isBehind) this.#followConfiguration();
     if (this.#families.length > 0 && !this.#context.autonomy.mustStopAll) this.#manage();
     else {
       this.#mode = 'idle';
@@ -231,7 +230,8 @@ export class LocalFailover implements TimedPart {
     const { outbox } = this.#context;
     const rivals = own.holds ? others.filter(({ holds }) => holds).map(({ node }) => node) : [];
     const isRecorded = this.#overlaps.get(service.id);
-    if (winner === own.node && own.holds && rivals.length > 0 === (isRecorded === undefined))
+    const hasBegunOrEnded = rivals.length > 0 !== this.#overlaps.has(service.id);
+    if (winner === own.node && own.holds && hasBegunOrEnded)
       for (const id of service.primitives) {
         const slot = this.#member.operations.slots.get(id);
         if (slot?.activeSince) this.#probes.announce(slot.lastAction);
@@ -239,7 +239,8 @@ export class LocalFailover implements TimedPart {
     const records = rivals.length > 0 && winner !== own.node && !isRecorded;
     if (records) {
       const nodes = [own.node, ...rivals].sort();
-      const message = `${service.id} ran on ${nodes.join(' and ')} at the same time; ${own.node} gives way`;
+      const outcome = own.score === PINNED_SCORE ? 'keeps it, because it is unmanaged' : 'gives way';
+      const message = `${service.id} ran on ${nodes.join(' and ')} at the same time; ${own.node} ${outcome}`;
       outbox.log('warn', 'overlap', message, { resource: service.id, node: own.node, nodes });
     }
     if (rivals.length === 0) this.#overlaps.delete(service.id);

@@ -68,6 +68,15 @@ describe('three nodes', () => {
     expect([cluster.where('a'), cluster.where('b')]).toEqual([[], ['n2']]);
   });
 
+  test('wait for the slow probe of a holder whose daemon has restarted', () => {
+    const cluster = new FloatingCluster(`${FLOATING}\nlocation top vip 500: n2`, NODES);
+    cluster.slow.set('n2 monitor vip', 8000);
+    cluster.kill('n2', false);
+    cluster.boot('n2');
+    cluster.run(20_000);
+    expect(cluster.takeChanges()).toEqual([]);
+  });
+
   test('change nothing when they only elect a new leader', () => {
     const cluster = new FloatingCluster(`${FLOATING}\nlocation top vip 500: n2`, NODES);
     expect(cluster.leader()?.name).toBe('n1');

@@ -74,7 +74,8 @@ export function heldBy(
   const held = new Set<string>();
   for (const { name, status } of state.members.values()) {
     for (const instance of status === absence ? state.holdings.heldAt(name) : []) {
-      if (absence === 'lost' && !facts.isExclusive(instance)) continue;
+      if (absence === 'lost' && (!facts.isExclusive(instance) || facts.prefersAvailability(instance)))
+        continue;
       held.add(instance);
       // The policy engine manages a clone as a whole, so one instance or role on an absent node makes all of it
       // unmanaged.

@@ -66,7 +66,8 @@ export class DiscoveredInstances {
       const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
       // An instance that an earlier incarnation owned was started by the cluster, under the limits of that time.
       const isNew = !holders.some(({ node }) => node === member);
-      if (isNew && facts.isExclusive(instance) && !isDeleted && !this.#granting.has(holdingName(holding)))
+      const mustBeAlone = facts.isExclusive(instance) && !facts.prefersAvailability(instance);
+      if (isNew && mustBeAlone && !isDeleted && !this.#granting.has(holdingName(holding)))
         this.#auditDuplicate(instance, member, holders);
     }
     this.#grant(member, found);
