@@ -128,6 +128,7 @@ export {
   isRunning,
   isStopped,
   knownNodeName,
+  mayStartAgain,
   mayStillRun,
   nodesOf,
   reportsOf,

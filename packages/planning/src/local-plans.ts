@@ -13,7 +13,7 @@ import {
 } from '@holdfast/model';
 import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
 import { barredByFailure } from './answer/exhausted-resources.ts';
-import { ownView } from './engine-input/own-view.ts';
+import { asAdmitted, ownView } from './engine-input/own-view.ts';
 import { ban, withConstraints } from './engine-input/with-constraints.ts';
 import { ResourceFamilies } from './graph/independent-part.ts';
 
@@ -41,6 +41,8 @@ export interface AvailableFamily {
 export interface Suitability {
   /** The sum of the placement scores of its primitives; null if this node cannot run it. */
   readonly score: number | null;
+  /** Whether an operation has shown that a part of it is active here. */
+  readonly isActive: boolean;
   /** Whether it is unmanaged or in maintenance here. */
   readonly isUnmanaged: boolean;
   /** The starts that it still needs. */
@@ -103,19 +105,18 @@ function primitiveIds(resources: readonly Resource[]): string[] {
 
 /** @param records this node's attributes, and its histories of the family */
 export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: AvailableFamily): LocalPlan {
-  const { replica, options, incarnation, lifecycle } = context;
+  const { replica, options, lifecycle } = context;
   const { state } = replica;
   const { name } = options;
   const definitions = state.configuration.configuration;
   const { resources, constraints } = family;
   const nodes = definitions.nodes.filter((each) => each.name === name);
   const configuration = { ...definitions, resources, constraints, nodes };
-  const record = state.members.get(name);
-  const own = { status: 'admitted', incarnation, leaving: lifecycle.isShuttingDown } as const;
+  const leaving = lifecycle.isShuttingDown;
   const { holders, holdings, retired, siteTickets } = state;
   const alone = {
     configuration: { ...state.configuration, configuration },
-    members: new Map(record ? [[name, { ...record, ...own }]] : []),
+    members: new Map(asAdmitted(context).map(([, record]) => [name, { ...record, leaving }])),
     // The log keeps this flag until a leader has admitted a node again, which a node that boots alone cannot wait for.
     stopAll: false,
     ...{ holders, holdings, retired, siteTickets },
@@ -150,6 +151,9 @@ function suitability(service: FloatingService, result: PolicyResult, broken: rea
   const mayRun = scores.length > 0 && !broken.some(isOwn);
   return {
     score: mayRun ? scores.reduce((sum, each) => sum + each) : null,
+    isActive: result.instances.some(
+      ({ resource, node, pending }) => isOwn(resource) && node !== null && !pending,
+    ),
     isUnmanaged: result.instances.some(
       ({ resource, managed, blocked }) => isOwn(resource) && !managed && !blocked,
     ),

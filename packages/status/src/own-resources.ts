@@ -1,6 +1,6 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
 import { holdingSubject } from '@holdfast/model';
-import { ownView, partOf } from '@holdfast/planning';
+import { asAdmitted, ownView, partOf } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
 import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
 import { withGuarantees } from './guarantees.ts';
@@ -14,8 +14,12 @@ import type { StatusView } from './status-view.ts';
  * that are not active here is reported as unknown.
  */
 export function ownResources(context: StatusView, operations: OwnRecords): ResourceReport[] {
-  const { facts } = context.replica;
-  const view = ownView(context, operations);
+  const { facts, state } = context.replica;
+  const { configuration, holders, holdings, stopAll, retired, siteTickets } = state;
+  // A node that has booted alone runs the resources that prefer availability without being admitted.
+  const members = new Map([...state.members, ...(context.availability.isLocal ? asAdmitted(context) : [])]);
+  const assumed = { configuration, members, holders, holdings, stopAll, retired, siteTickets };
+  const view = ownView(context, operations, assumed);
   const ids = new Set([...operations.slots.all()].map(({ id }) => holdingSubject(id).resource));
   const readOptions = { definitions: view.configuration };
   const reports = reportResources({

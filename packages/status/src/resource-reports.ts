@@ -247,7 +247,7 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     : isAway
       ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
       : undefined;
-  const why = (): Reason => {
+  const why = (): Reason & Partial<Pick<ResourceReport, 'role'>> => {
     const reason = absent ?? refused.get(id) ?? unusable ?? lockReason(report, facts);
     if (reason !== undefined) return { reason };
     const waits = facts.waits.get(id);
@@ -255,8 +255,10 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     const planned = plannedReason(id, facts, facts.nextRetry(id));
     if (planned.reason || mayRunOn.length === 0 || !facts.primitives.get(id)?.prefersAvailability)
       return planned;
+    const where = mayRunOn.join(', ');
     return {
-      reason: `it may still run on ${mayRunOn.join(', ')}, and is taken over when no address of it answers`,
+      role: 'Unknown',
+      reason: `it may run on ${where}, and is taken over when no address of it answers`,
     };
   };
   return {

@@ -7,6 +7,7 @@ import type { NewestReport } from './newest-report.ts';
 import { ownResources, withLastSeen } from './own-resources.ts';
 import { statusReport, unknownResources } from './status-report.ts';
 import type { StatusView } from './status-view.ts';
+import { failingChecks } from './tracked-check-warnings.ts';
 import { stalledStatusWarnings } from './vote-warnings.ts';
 
 /** Gossip topic on which the leader publishes the status. */
@@ -114,7 +115,8 @@ export class StatusPublisher {
     if (lacksMajority(own)) {
       const { appliedIndex } = received ?? own;
       const resources = withLastSeen(this.#ownResources(), own, received);
-      return { ...own, ageMs, appliedIndex, resources };
+      const checks = failingChecks(context.options.name, this.#sources.own.attributes.toRecord());
+      return { ...own, ...warningFields([...warningsOf(own), ...checks]), ageMs, appliedIndex, resources };
     }
     if (!received || received.term < own.term) return own;
     // The leadership moves away from a one-way path, so the leader does not know of it.

@@ -42,6 +42,13 @@ export function isStopped(status: StatusReport, id: string): boolean {
   );
 }
 
+/** Like `isStopped`, but does not wait for lost nodes where the resource may run twice anyway. */
+export function mayStartAgain(status: StatusReport, id: string): boolean {
+  const reports = reportsOf(status, id);
+  if (reports.some(({ guarantee }) => guarantee !== 'availability')) return isStopped(status, id);
+  return reports.every(({ role, nodes }) => role === 'Stopped' && nodes.length === 0);
+}
+
 /** Returns true if a resource shown nowhere may still run on a node that was lost or left in maintenance. */
 export function mayStillRun({ nodes, blocked, failed, mayRunOn }: ResourceReport): boolean {
   // An older leader only marks such a resource as blocked.

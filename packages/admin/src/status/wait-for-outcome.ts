@@ -59,10 +59,11 @@ function whyOpen(status: StatusReport, request: Accepted): string | undefined {
   if (!status.quorate || isUnheard(status)) return 'no current status is available from a leader';
   const [open] = openResources(status, request);
   if (open) return explainState(status, open.id);
+  const awaitsFencing = status.fencing.configured || !status.fencing.unneeded;
   const node = status.nodes.find(({ name, state, standby, witness }) =>
     request.online?.includes(name)
       ? state !== 'online' || standby
-      : !witness && (state === 'unclean' || state === 'unknown' || state === 'pending'),
+      : !witness && ((state === 'unclean' && awaitsFencing) || state === 'unknown' || state === 'pending'),
   );
   if (node) return `${node.name} is ${node.state === 'online' ? 'in standby' : node.state}`;
   // `blocked` is also the state between a change and its transition, and lasts only while a start is refused.

@@ -6,7 +6,7 @@ import {
   warningsOf,
 } from '@holdfast/client';
 import { resourceIdOf } from '@holdfast/model';
-import { explainState } from './resource-state.ts';
+import { explainState, mayStillRun } from './resource-state.ts';
 
 /** Why an awaited result cannot come without an operator. */
 export interface Obstacle {
@@ -93,7 +93,13 @@ function nodeObstacle(
   if (stalled) return stalled.text;
   const isOn = (name: string) => (each: ResourceReport) =>
     [...each.nodes, ...(each.mayRunOn ?? [])].includes(name);
-  const held = resources.find((each) => unfencedNode(status, (name) => isOn(name)(each)));
+  // A lost node hinders a resource that prefers availability only in being confirmed stopped.
+  const isAvailable = ({ guarantee }: ResourceReport) => guarantee === 'availability';
+  const unconfirmed = resources.find((each) => isAvailable(each) && each.disabled && mayStillRun(each));
+  if (unconfirmed && !status.fencing.configured) return explainState(status, unconfirmed.id);
+  const held = resources.find(
+    (each) => !isAvailable(each) && unfencedNode(status, (name) => isOn(name)(each)),
+  );
   return held && `${explainState(status, held.id)}; ${unfencedNode(status, (name) => isOn(name)(held))}`;
 }
 

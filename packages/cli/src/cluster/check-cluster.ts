@@ -158,7 +158,7 @@ function checkSharedNetworks({ status, machines }: CheckInput): Finding[] {
     .map((network) => ({
       level: 'advice',
       subject: 'links',
-      text: `both nodes are on ${network}, which is not a link: a cut cable gets a node fenced needlessly`,
+      text: `both nodes are on ${network}, which is not a link: a cut cable makes a node count as lost needlessly`,
       action: `add it: ${ADD_LINK}`,
     }));
 }
@@ -223,7 +223,7 @@ function checkTiming({ status, machines: { machines } }: CheckInput): Finding[] 
 }
 
 function checkTolerance({ status: { timing, fencing } }: CheckInput): Finding[] {
-  if (!timing || fencing.unsafe) return [];
+  if (!timing || fencing.unsafe || (fencing.unneeded && !fencing.configured)) return [];
   const subject = 'timing';
   const { initial } = SILENCE_TOLERANCE_MS;
   const { toleranceMs, detectionMs } = timing;

@@ -45,6 +45,8 @@ export function possiblyActiveOn(
   const outlastsWatchdog =
     member.status === 'fenced' && member.featureLevel < ALL_OWNERS_LEVEL && isMerelyExpired(proofs.get(node));
   if (member.status !== 'lost' && !outlastsWatchdog) return found;
+  // A lost node may have taken these over without any record (rule 30).
+  for (const [id, { prefersAvailability }] of facts.primitives) if (prefersAvailability) found.push(id);
   // A forced recovery may have discarded grants (rule 10). A node that has joined since then is not affected.
   const isBarred = recovery?.barred.includes(node) === true && (member.sinceMs ?? 0) <= recovery.atMs;
   if (!isBarred && featureLevel >= ALL_OWNERS_LEVEL) return found;

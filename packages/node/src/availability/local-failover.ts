@@ -156,6 +156,8 @@ export class LocalFailover implements TimedPart {
   #standing({ plan }: LocalFamily, { id }: FloatingService, holds: boolean): ServiceStanding {
     const { mesh, replica, options } = this.#context;
     const suitability = this.#mode === 'idle' ? undefined : plan?.services.get(id);
+    // What an earlier incarnation left may be gone. It blocks a takeover until its probe, but displaces no holder.
+    if (holds && !suitability?.isActive) return { id, holds, score: null };
     if (suitability?.isUnmanaged) return { id, holds, score: holds ? PINNED_SCORE : null };
     // Non-voters do not hear each other, so one of several cannot know whether a service runs.
     const isUninformed =
@@ -182,7 +184,8 @@ export class LocalFailover implements TimedPart {
       });
       const winner = elect([own, ...others], preempts);
       isVacant ||= !others.some(({ holds }) => holds);
-      this.#followOverlap(service, own, others, winner);
+      if (!own.holds || family.plan?.services.get(service.id)?.isActive)
+        this.#followOverlap(service, own, others, winner);
       if (winner !== options.name) return true;
       if (own.holds) return false;
       const areFree = this.#probes.areFree(family.plan?.services.get(service.id)?.starts ?? []);

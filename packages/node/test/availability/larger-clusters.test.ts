@@ -31,7 +31,7 @@ describe('three nodes', () => {
     (option) => {
       const cluster = new FloatingCluster(`${THREE}\n${option}`, NODES);
       cluster.isolate('n1');
-      cluster.run(60_000);
+      cluster.run(30_000);
       expect(cluster.takeChanges()).toEqual([]);
       expect(cluster.where('vip')).toEqual(['n1']);
       expect(cluster.resource('vip')?.managed).toBe(true);
@@ -58,6 +58,13 @@ describe('three nodes', () => {
     cluster.stopDaemon('n2');
     expect([cluster.where('vip'), cluster.where('web')]).toEqual([['n3'], ['n3']]);
     expect(cluster.logged('overlap')).toEqual([]);
+  });
+
+  test('do not count a resource as stopped that a lost node may have taken over', () => {
+    const cluster = new FloatingCluster(THREE, NODES);
+    cluster.isolate('n2');
+    cluster.run(15_000);
+    expect(cluster.resource('vip')).toMatchObject({ nodes: ['n1'], mayRunOn: ['n2'] });
   });
 
   test('stop a deleted and start a renamed resource while one node is lost', () => {

@@ -1,3 +1,4 @@
+import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { service } from '../crm-cluster.ts';
 import { AVAILABLE, FLOATING, FloatingCluster, PAIR, PREFERS_N1, VIP, WEB } from './floating-cluster.ts';
@@ -9,7 +10,7 @@ describe('a pair without fencing', () => {
     const cluster = new FloatingCluster(`${FLOATING}\n${service('db')}\nlocation db-first db 100: n1`);
     cluster.kill('n1', true);
     expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(1100);
-    cluster.run(60_000);
+    cluster.run(30_000);
     expect(cluster.takeChanges()).toEqual(['n2 start vip']);
     expect(cluster.logged('takeover')).toHaveLength(1);
   });
@@ -109,6 +110,19 @@ describe('a pair without fencing', () => {
     expect(cluster.holdings()).toEqual(['vip@n1', 'web@n1', 'web@n2']);
   });
 
+  test('sees no overlap in an address that was lost while the daemon of its holder was down', () => {
+    const cluster = new FloatingCluster(`${FLOATING}\nrsc_defaults resource-stickiness=1000`);
+    cluster.kill('n1', false);
+    cluster.host('n1').active.delete('vip');
+    cluster.run(5000);
+    cluster.takeChanges();
+    cluster.slow.set('n1 monitor vip', 500);
+    cluster.boot('n1');
+    cluster.run(10_000);
+    expect(cluster.logged('overlap')).toEqual([]);
+    expect(cluster.takeChanges().filter((line) => line.startsWith('n2'))).toEqual([]);
+  });
+
   test('keeps one holder after a pause', () => {
     const cluster = new FloatingCluster(FLOATING);
     cluster.pause('n1');
@@ -129,8 +143,14 @@ describe('a pair without fencing', () => {
     cluster.takeChanges();
     cluster.boot('n2');
     expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(800);
-    cluster.run(30_000);
+    cluster.run(10_000);
     expect(cluster.takeChanges()).toEqual(['n2 start web', 'n2 start vip']);
+    const reports = cluster.host('n2').node?.status()?.resources ?? [];
+    expect(reports.map(({ id, role, nodes }) => `${id} ${role} ${nodes}`).sort()).toEqual([
+      'db Unknown ',
+      'vip Started n2',
+      'web Started n2',
+    ]);
   });
 
   test('adopts what it runs when its daemon restarts alone from a snapshot', () => {
@@ -196,6 +216,25 @@ describe('a node without contact', () => {
     const starts = cluster.takeChanges().filter((line) => line === 'n1 start web');
     expect(starts.length).toBeGreaterThan(10);
     expect(starts.length).toBeLessThanOrEqual(20);
+  });
+
+  test('reports its own failing check', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.kill('n2', true);
+    cluster.run(3000);
+    const name = privateAttribute(`${FAILING_CHECKS_PREFIX}tracker`);
+    cluster.request('n1', {
+      kind: 'attribute',
+      node: 'n1',
+      name,
+      value: 'nginx',
+      lifetime: 'reboot',
+      origin: 'test',
+    });
+    cluster.run(100);
+    expect(cluster.host('n1').node?.status()?.warnings).toContainEqual(
+      expect.stringContaining('failing on n1: nginx'),
+    );
   });
 
   test('follows a rule on an attribute that a local check sets', () => {

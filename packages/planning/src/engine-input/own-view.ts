@@ -1,4 +1,10 @@
-import { type OwnRecords, type ReadOnlyNode, ReportRegistry, utcOffsetOf } from '@holdfast/cluster-state';
+import {
+  type MemberRecord,
+  type OwnRecords,
+  type ReadOnlyNode,
+  ReportRegistry,
+  utcOffsetOf,
+} from '@holdfast/cluster-state';
 import { bundleOfPart, type ClusterInformation, holdingSubject, primitivesOf } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { type FenceBans, fenceBans } from '../answer/fence-bans.ts';
@@ -49,6 +55,12 @@ export function ownView(
     utcOffsetSeconds: utcOffsetOf(context),
     ...assumed,
   });
+}
+
+/** Returns this node's record as if a leader had admitted this incarnation, which the log may not show. */
+export function asAdmitted({ replica, options, incarnation }: ReadOnlyNode): [string, MemberRecord][] {
+  const record = replica.state.members.get(options.name);
+  return record ? [[record.name, { ...record, status: 'admitted', incarnation }]] : [];
 }
 
 /** Returns the nodes from which location constraints ban each fence device, as a leader would compute them. */

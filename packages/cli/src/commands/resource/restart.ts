@@ -3,7 +3,7 @@ import {
   fetchConfiguration,
   isFullyRunning,
   isPromoted,
-  isStopped,
+  mayStartAgain,
   TemporaryStop,
 } from '@holdfast/admin';
 import { ConfigurationDraft, commandTarget, setResourceValue } from '@holdfast/formats';
@@ -43,7 +43,7 @@ export class ResourceRestart extends ResourceCommand {
     const signal = await orInterrupted(async () => {
       await stop.begin(waitMs + MARGIN_MS);
       await this.waitFor(client, waitMs, args.id, `stopping ${args.id}`, (status) =>
-        isStopped(status, args.id),
+        mayStartAgain(status, args.id),
       );
       this.printLines(`${args.id} is stopped`);
     }).finally(() =>
