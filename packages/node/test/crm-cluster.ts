@@ -79,7 +79,7 @@ export class CrmCluster extends InMemoryWorld {
 
   /** Returns the operations other than monitors since the last call, in the form `n1 start web`. */
   takeOperations(): string[] {
-    return this.trail.splice(0).map((line) => line.replace(/^\d+ /, ''));
+    return this.trail.splice(0).map((line) => line.replace(/^[\d.]+ /, ''));
   }
 
   holdings(): string[] {

@@ -20,7 +20,7 @@ const PLANS_PER_STEP = 4;
 
 /**
  * Runs the resources that prefer availability while a leader cannot (rule 30): while a peer is absent, while this node
- * has no authority, and while two nodes run one service. A leader leaves them alone while its own node does this.
+ * has no authority, and while two nodes run one service. While the leader's node does this, so do all others.
  */
 export class LocalFailover implements TimedPart {
   readonly peers: PeerStandings;
@@ -103,7 +103,8 @@ export class LocalFailover implements TimedPart {
     // The extra timeout lets returning nodes settle their overlaps before a leader sees them and chooses differently.
     if (absent.length > 0 || isLeaderless || hasRival)
       this.#actsUntilMs = nowMs + this.#context.timing.detectionMs;
-    this.#mode = nowMs < this.#actsUntilMs ? 'acting' : isImminent ? 'preparing' : 'idle';
+    const isDelegated = peers.get(this.#context.replica.consensus.leader ?? '')?.message.mode === 'acting';
+    this.#mode = nowMs < this.#actsUntilMs || isDelegated ? 'acting' : isImminent ? 'preparing' : 'idle';
     if (wasIdle) this.#askedMs = nowMs;
     if (this.#member.record?.witness !== false) {
       this.#dueMs = Math.min(
@@ -128,11 +129,14 @@ export class LocalFailover implements TimedPart {
     for (const family of planned) this.#run(family, standings, preempts);
   }
 
-  /** Returns true if this node has had no authority for longer than an election takes. */
+  /** Returns true if this node has had no authority for longer than an election takes, or leads but cannot commit. */
   #isLeaderless(hasAuthority: boolean): boolean {
-    const { nowMs, timing } = this.#context;
+    const { nowMs, timing, replica } = this.#context;
     this.#unauthorizedSinceMs = hasAuthority ? undefined : (this.#unauthorizedSinceMs ?? nowMs);
-    const atMs = (this.#unauthorizedSinceMs ?? NEVER) + ELECTION_DETECTIONS * timing.detectionMs;
+    const atMs = Math.min(
+      (this.#unauthorizedSinceMs ?? NEVER) + ELECTION_DETECTIONS * timing.detectionMs,
+      (replica.consensus.commitStalledSinceMs ?? NEVER) + timing.detectionMs,
+    );
     if (nowMs < atMs) this.#dueMs = Math.min(this.#dueMs, atMs);
     return nowMs >= atMs;
   }

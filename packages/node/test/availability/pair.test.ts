@@ -123,6 +123,23 @@ describe('a pair without fencing', () => {
     expect(cluster.takeChanges().filter((line) => line.startsWith('n2'))).toEqual([]);
   });
 
+  test('moves the address away from a dead server while nothing can be committed', () => {
+    const cluster = new FloatingCluster(FLOATING);
+    cluster.decode = (_, envelope) => ({
+      ...envelope,
+      parts: envelope.parts.filter(
+        (part) => part.kind !== 'consensus' || (part.body as { type: string }).type !== 'append-reply',
+      ),
+    });
+    cluster.faults.set('n1 start web', 1);
+    cluster.host('n1').active.delete('web');
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(3000);
+    cluster.takeChanges();
+    cluster.decode = (_, envelope) => envelope;
+    cluster.run(10_000);
+    expect(cluster.takeChanges().filter((line) => line.endsWith('vip'))).toEqual([]);
+  });
+
   test('keeps one holder after a pause', () => {
     const cluster = new FloatingCluster(FLOATING);
     cluster.pause('n1');

@@ -151,7 +151,8 @@ export class World implements PowerSwitch {
     const { nowMs } = this.queue;
     this.observeQuorum();
     for (const host of this.hosts.values()) {
-      if (!host.node || host.paused) {
+      // A daemon has no voter list, and does nothing, until its disk has accepted the new incarnation (rule 3).
+      if (!host.node?.inspect().voters.length || host.paused) {
         this.#aliveSinceMs.set(host.name, nowMs);
         continue;
       }
