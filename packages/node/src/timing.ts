@@ -6,6 +6,9 @@ import type { MemberTiming } from '@holdfast/protocol';
 /** Lowest feature level at which the log records the timing of the cluster and of each node. */
 export const RECORDED_TIMING_LEVEL = 8;
 
+/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
+export const ELECTION_DETECTIONS = 3;
+
 /**
  * Timeouts and grace periods, all in milliseconds. T is the detection timeout. A wait for the protocol is a multiple of
  * T. A wait for hardware, such as a boot or a switch port, does not shrink with T. docs/reference/timing.md lists

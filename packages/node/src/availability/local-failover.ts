@@ -7,14 +7,13 @@ import { isProbe } from '@holdfast/transition';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
+import { ELECTION_DETECTIONS } from '../timing.ts';
 import { findAbsent } from './absent-peers.ts';
 import { AddressProbes } from './address-probes.ts';
 import { type Candidate, elect, PINNED_SCORE } from './election.ts';
 import { LocalFamily } from './local-family.ts';
 import { PeerStandings } from './peer-standings.ts';
 
-/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
-const ELECTION_DETECTIONS = 3;
 /** The number of runs of the policy engine in one step, so that many services cannot delay a heartbeat. */
 const PLANS_PER_STEP = 4;
 

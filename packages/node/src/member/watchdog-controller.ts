@@ -1,10 +1,8 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import { toleranceOf } from '../timing.ts';
+import { ELECTION_DETECTIONS, toleranceOf } from '../timing.ts';
 
-/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
-const ELECTION_DETECTIONS = 3;
 /** The number of times that the device is fed within its timeout. */
 const FEEDINGS = 8;
 
