@@ -4,7 +4,7 @@ import { RawSocket } from './raw-socket.ts';
 
 /** ARP or neighbour discovery on one interface. */
 export interface NeighbourProtocol {
-  /** Asks who has an address, in a way that changes no neighbour's entry for it. */
+  /** Sends a probe for an address, which changes no neighbour's cache entry. */
   ask(address: string): void;
   /** Tells all neighbours that this host has the address. */
   announce(address: string): void;

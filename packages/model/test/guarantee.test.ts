@@ -54,6 +54,7 @@ test.each([
 test.each([
   ['colocation x inf: vip db', 'tied to db'],
   ['colocation x -inf: db vip', 'tied to db'],
+  [`primitive c Dummy ${META}\ncolocation x -inf: c vip`, 'off the last node'],
   ['order x Mandatory: db vip', 'tied to db'],
   ['order x vip db', 'tied to db'],
   ['order x Serialize: vip db', 'tied to db'],
