@@ -49,6 +49,8 @@ interface Entry extends QueuedRun {
   isCancelled?: true;
   /** The run's parameters with their secrets; absent if they contain no reference. */
   resolved?: ResolvedParameters;
+  /** The main process of the service, if the run has reported it. */
+  mainPid?: number | undefined;
 }
 
 /** Output limit for `meta-data`, which in large agents exceeds the limit for other operations. */
@@ -58,6 +60,8 @@ const LOGGED_ERROR_LENGTH = 4096;
 const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'promote', 'demote', 'notify'];
 /** Delay between a probe and reading the agent's metadata, so that the starts that follow the probe come first. */
 const PRESTART_DELAY_MS = 500;
+/** The pause before a monitor is repeated while systemd handles the exit of a unit's main process. */
+const SETTLING_POLL_MS = 50;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
 /** Actions of `ocf:holdfast:vip` that the daemon runs for any address with `guarantee=availability`. */
@@ -203,6 +207,11 @@ export class HostAgentRunner implements AgentRunner {
           return;
         }
         entry.spawnId = undefined;
+        entry.mainPid = invocation.mainPid?.(report);
+        if (this.#isPremature(entry, invocation, report)) {
+          setTimeout(() => this.#repeat(entry), SETTLING_POLL_MS);
+          return;
+        }
         if (report.code === OCF.notRunning) void this.#prestartAfterProbe(run, file);
         this.#prepareAddressActions(run);
         void this.#onReport(entry, invocation, report);
@@ -245,11 +254,23 @@ export class HostAgentRunner implements AgentRunner {
     const result = problem === undefined ? outcome : outcomeWithoutSecret(run, problem, outcome);
     const repetition = resolved && this.#secrets.repetitionOf(run, resolved, result);
     if (!repetition) this.#finish(entry, result);
-    else if (entry.isCancelled) this.#finish(entry, cancelled());
     else {
       entry.resolved = repetition;
-      this.#spawn(entry, remainingMs(entry));
+      this.#repeat(entry);
     }
+  }
+
+  #repeat(entry: Entry): void {
+    if (entry.isCancelled) this.#finish(entry, cancelled());
+    else this.#spawn(entry, remainingMs(entry));
+  }
+
+  /** Whether a monitor has found a unit running only because systemd is still handling an exit, and has time to wait. */
+  #isPremature(entry: Entry, invocation: Invocation, report: SpawnReport): boolean {
+    const { run, mainPid } = entry;
+    if (mainPid === undefined || !this.#watch?.isSettling(run.resource, mainPid)) return false;
+    const isRunning = report.code !== undefined && invocation.exitCode(report.code, report) === OCF.ok;
+    return isRunning && remainingMs(entry) > run.timeoutMs / 2;
   }
 
   /** Whether to use a long-lived process. Only recurring monitors are safe to retry and frequent enough for one. */
@@ -297,7 +318,7 @@ export class HostAgentRunner implements AgentRunner {
     this.#running.delete(entry.run.runId);
     this.#queue.release(entry);
     this.#secrets.finished(entry.run, outcome);
-    if (entry.key !== undefined) this.#watch?.operationFinished(withSecrets(entry), outcome);
+    if (entry.key !== undefined) this.#watch?.operationFinished(withSecrets(entry), outcome, entry.mainPid);
     this.#reportResult(entry, outcome);
     this.#pump();
     if (this.#running.size === 0) this.#idle?.();

@@ -14,6 +14,8 @@ export interface Invocation {
   readonly exitCode: (code: number, report: SpawnReport) => number;
   /** Adds an exit reason and output to the report of a run that timed out or did not result in "ok". */
   readonly explain?: (report: SpawnReport, query: Query) => Promise<SpawnReport>;
+  /** Returns the main process that the report of a monitor names; 0 if the service has none now. */
+  readonly mainPid?: (report: SpawnReport) => number;
 }
 
 /** Runs a program without side effects and returns its standard output; empty if it fails or is too slow. */

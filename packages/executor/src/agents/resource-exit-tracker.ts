@@ -15,11 +15,13 @@ export interface ResourceExitTrackerOptions {
 const STOPPING_OPERATIONS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
 /** Milliseconds for which an observed exit can stand in for a monitor. Short, since a manual start may follow. */
 const FRESH_MS = 1000;
+/** Milliseconds after the exit of a unit's main process for which systemd is given time to show the consequence. */
+const SETTLING_MS = 5000;
 
 /**
- * Watches the main process of each resource whose agent declares a pid file. An exit only triggers an immediate monitor
- * and is not itself a failure, because processes are also replaced on purpose. The address of `ocf:holdfast:vip` is
- * watched in the same way.
+ * Watches the main process of each systemd unit, and of each resource whose agent declares a pid file. An exit only
+ * triggers an immediate monitor and is not itself a failure, because processes are also replaced on purpose. The address
+ * of `ocf:holdfast:vip` is watched in the same way.
  */
 export class ResourceExitTracker {
   readonly #options: ResourceExitTrackerOptions;
@@ -29,10 +31,16 @@ export class ResourceExitTracker {
   readonly #following = new Map<string, AgentRun>();
   /** Processes that have exited and have not been replaced, by resource. */
   readonly #exited = new Map<string, { readonly pid: number; readonly atMs: number }>();
+  /** The main process that systemd has named last for each unit, by resource. */
+  readonly #units = new Map<string, { readonly pid: number; exitedAtMs?: number }>();
 
   constructor(options: ResourceExitTrackerOptions) {
     this.#options = options;
-    options.spawner.onProcessEnded = ({ resource, pid }) => this.#processExited(resource, pid);
+    options.spawner.onProcessEnded = ({ resource, pid }) => {
+      const unit = this.#units.get(resource);
+      if (unit) unit.exitedAtMs ??= performance.now();
+      this.#processExited(resource, pid);
+    };
   }
 
   /**
@@ -44,22 +52,41 @@ export class ResourceExitTracker {
     this.#exited.delete(resource);
     this.#busy.set(resource, false);
     this.#following.delete(resource);
-    if (operation !== 'monitor') this.#options.spawner.watch(resource, undefined);
+    if (operation !== 'monitor') this.#unwatch(resource);
     return gone && performance.now() - gone.atMs < FRESH_MS ? gone.pid : undefined;
   }
 
   /** Records the result of an operation. The caller delivers that result in the same event loop turn. */
-  operationFinished(run: AgentRun, result: Pick<AgentResult, 'opStatus' | 'rcCode'>): void {
+  operationFinished(run: AgentRun, result: Pick<AgentResult, 'opStatus' | 'rcCode'>, mainPid?: number): void {
     const { resource } = run;
     const exitedMeanwhile = this.#busy.get(resource) === true;
     this.#busy.delete(resource);
     if (shouldStopWatching(run, result)) {
-      this.#options.spawner.watch(resource, undefined);
+      this.#unwatch(resource);
       return;
     }
     // Trigger another monitor: this one may have checked before the exit, or may have been killed.
     if (exitedMeanwhile) setImmediate(() => this.#processExited(resource));
-    void this.#follow(run);
+    if (mainPid === undefined) void this.#follow(run);
+    else if (mainPid > 0) {
+      if (this.#units.get(resource)?.pid !== mainPid) this.#units.set(resource, { pid: mainPid });
+      this.#options.spawner.watch(resource, { pid: mainPid });
+    }
+  }
+
+  /**
+   * Returns true if a unit's main process has just exited and has no successor. systemd may learn of the exit later than
+   * this process does, and shows the unit as running until it has stopped the other processes.
+   */
+  isSettling(resource: string, mainPid: number): boolean {
+    const { pid, exitedAtMs } = this.#units.get(resource) ?? {};
+    if (exitedAtMs === undefined || (mainPid > 0 && mainPid !== pid)) return false;
+    return performance.now() - exitedAtMs < SETTLING_MS;
+  }
+
+  #unwatch(resource: string): void {
+    this.#units.delete(resource);
+    this.#options.spawner.watch(resource, undefined);
   }
 
   #processExited(resource: string, pid?: number): void {

@@ -1,5 +1,6 @@
 import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
+import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
 import { explainUnitFailure, SHOW_UNIT, unitProperty } from './systemd-failure.ts';
 
@@ -17,21 +18,33 @@ const DROP_IN = '50-holdfast.conf';
 const NO_SUCH_UNIT = 5;
 
 /**
+ * Shell test of whether systemd has the drop-in. systemd reads the files of an inactive unit whenever it is asked about
+ * it, unless another unit refers to it. That usually spares a failover the reload, which may take seconds.
+ */
+const HAS_DROP_IN = `"$1" show --property=DropInPaths -- "$2" | grep -qF "/$4"`;
+
+/**
  * Script that starts a unit with a drop-in that puts it under cluster control. With the drop-in, systemd does not
  * restart the unit, so the cluster sees failures. At shutdown, systemd stops the unit only after holdfastd has moved
  * the resource away. The unit starts even if the drop-in cannot be written. $1 systemctl, $2 unit, $3 directory, $4
  * drop-in name, $5 drop-in content.
  */
 const START = `
-if [ -d "$3" ] && mkdir -p "$3/$2.d" && printf %s "$5" > "$3/$2.d/$4"; then "$1" daemon-reload; fi 2>/dev/null
+if [ -d "$3" ] && mkdir -p "$3/$2.d" && printf %s "$5" > "$3/$2.d/$4"; then
+  ${HAS_DROP_IN} || "$1" daemon-reload
+fi 2>/dev/null
 exec "$1" start -- "$2"`;
 
 /**
  * Script that removes the drop-in and stops a unit. The drop-in must go first: while systemd is stopping holdfastd, its
- * ordering would make the unit's stop wait for the daemon, which is itself waiting for that stop.
+ * ordering would make the unit's stop wait for the daemon, which is itself waiting for that stop. systemd forgets the
+ * files of a failed unit once the failure, which the cluster has recorded, is reset.
  */
 const STOP = `
-if rm "$3/$2.d/$4"; then rmdir "$3/$2.d"; "$1" daemon-reload; fi 2>/dev/null
+if rm "$3/$2.d/$4"; then
+  rmdir "$3/$2.d"
+  { "$1" is-failed --quiet -- "$2" && "$1" reset-failed -- "$2" && ! ${HAS_DROP_IN}; } || "$1" daemon-reload
+fi 2>/dev/null
 exec "$1" stop -- "$2"`;
 
 /** Returns the full name of a unit, which is a service unless its suffix says otherwise. */
@@ -75,6 +88,9 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     explain,
     exitCode: (code, report) =>
       run.operation === 'monitor' ? stateCode(code, report.stdout) : exitCode(code),
+    ...(run.operation === 'monitor' && {
+      mainPid: ({ stdout }: SpawnReport) => Number(unitProperty(stdout, 'MainPID')),
+    }),
   };
 }
 

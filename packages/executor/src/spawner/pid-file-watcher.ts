@@ -10,7 +10,7 @@ export interface ExitWatcher {
 }
 
 interface Watched {
-  readonly pidFile: string;
+  readonly pidFile?: string;
   /** Pid and mtime of the pid file. While they are unchanged, the exit is not reported again. */
   readonly version: string;
   isAlive: boolean;
@@ -24,7 +24,7 @@ export interface PidFileWatcherOptions {
   readonly isLocalFile: (pidFile: string) => boolean;
 }
 
-/** Watches the main processes of resources through their pid files. */
+/** Watches the main processes of resources through their pid files, or by their pids. */
 export class PidFileWatcher {
   readonly #options: PidFileWatcherOptions;
   readonly #watched = new Map<string, Watched>();
@@ -53,6 +53,16 @@ export class PidFileWatcher {
     });
     const watched: Watched = { pidFile, version, isAlive: true, forget };
     this.#watched.set(resource, watched);
+  }
+
+  /** Watches a process whose pid is known, replacing the resource's previous watch. Its exit is reported once. */
+  watchPid(resource: string, pid: number): void {
+    const version = String(pid);
+    if (this.#watched.get(resource)?.version === version) return;
+    this.forget(resource);
+    const { exitWatcher, onExited } = this.#options;
+    const forget = exitWatcher().watch(pid, () => onExited({ type: 'processEnded', resource }));
+    this.#watched.set(resource, { version, isAlive: true, forget });
   }
 
   forget(resource: string): void {

@@ -44,7 +44,10 @@ export interface PrestartRequest {
 }
 
 /** What stands for a running resource: the process named in a pid file, or a virtual IP. */
-export type WatchTarget = { readonly pidFile: string } | { readonly address: string };
+export type WatchTarget =
+  | { readonly pidFile: string }
+  | { readonly pid: number }
+  | { readonly address: string };
 
 export type ToSpawner =
   | {

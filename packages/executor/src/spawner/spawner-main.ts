@@ -86,6 +86,7 @@ function handle(frame: ToSpawner): void {
       return;
     case 'watch':
       if ('address' in frame) addresses.watch(frame.resource, frame.address);
+      else if ('pid' in frame) watcher.watchPid(frame.resource, frame.pid);
       else watcher.watch(frame.resource, frame.pidFile);
       return;
     case 'unwatch':

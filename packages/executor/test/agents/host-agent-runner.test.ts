@@ -211,6 +211,7 @@ state=${directory}/state
 case "$1" in
   start) [ "$3" = web.service ] || exit 5; echo active > $state;;
   stop) [ "$3" = web.service ] || exit 5; echo inactive > $state;;
+  is-failed) exit 1;;
   daemon-reload) echo reload >> ${directory}/reloads;;
   show) for unit; do :; done
         [ "$unit" = web.service ] && load=loaded || load=not-found
