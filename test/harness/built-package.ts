@@ -20,6 +20,11 @@ export function buildPackage(arch: string = process.arch): BuiltPackage {
   // The parent process is the test runner, so its start time is the start of this run.
   const beganMs = statSync(`/proc/${process.ppid}`).ctimeMs;
   if (found && statSync(found.archive).mtimeMs > beganMs) return found;
+  return rebuildPackage(arch);
+}
+
+/** Runs `npm run package`. */
+export function rebuildPackage(arch: string = process.arch): BuiltPackage {
   const env = { ...process.env, NODE_OPTIONS: '' };
   execFileSync(process.execPath, [join(ROOT, 'scripts/run.mjs'), 'package', '--arch', arch], {
     cwd: ROOT,

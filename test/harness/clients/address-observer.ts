@@ -23,20 +23,21 @@ export class AddressObserver {
   /** Time of the newest line that has been read from the probe. */
   #lastLineMs: number | undefined;
 
-  constructor(network: Switch, address: string) {
+  /** @param from the interface and the source address of the ARP requests */
+  constructor(
+    network: Switch,
+    address: string,
+    from: readonly [string, string] = ['public', CLIENT_ADDRESS],
+  ) {
     const probe = fileURLToPath(new URL('./address_probe.py', import.meta.url));
-    this.#child = network.followClient(
-      'python3',
-      ['-S', probe, 'public', CLIENT_ADDRESS, address],
-      (line) => {
-        const [atMs, kind, mac] = line.split(' ');
-        const [fromMs, toMs] = [this.#lastLineMs ?? Number(atMs), Number(atMs)];
-        if (toMs - fromMs > STALL_MS) this.#stalls.push({ fromMs, toMs });
-        this.#lastLineMs = toMs;
-        if (kind === 'ping') this.pings.push(Number(atMs));
-        else if (mac) this.arp.push({ atMs: Number(atMs), mac });
-      },
-    );
+    this.#child = network.followClient('python3', ['-S', probe, ...from, address], (line) => {
+      const [atMs, kind, mac] = line.split(' ');
+      const [fromMs, toMs] = [this.#lastLineMs ?? Number(atMs), Number(atMs)];
+      if (toMs - fromMs > STALL_MS) this.#stalls.push({ fromMs, toMs });
+      this.#lastLineMs = toMs;
+      if (kind === 'ping') this.pings.push(Number(atMs));
+      else if (mac) this.arp.push({ atMs: Number(atMs), mac });
+    });
   }
 
   /** False if the probe has exited, in which case nothing is being observed. */

@@ -3,7 +3,7 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { viewSince } from '../clients/client-view.ts';
 import type { Machine } from '../namespaces/machine.ts';
 import { freeze } from '../rack/freeze.ts';
-import { CLIENT_ADDRESS } from '../rack/switch.ts';
+import { CLIENT_ADDRESS, type Switch } from '../rack/switch.ts';
 import { pause, until } from '../timing.ts';
 import type { HoldfastCluster } from './holdfast-cluster.ts';
 import type { ResourceCluster, Setup } from './product-cluster.ts';
@@ -49,7 +49,10 @@ export interface Fault {
  * Makes the switch drop the frames that match any of these nftables expressions. Unlike a change of its ports, this
  * does not wait for the kernel's network lock, which other clusters can hold for seconds.
  */
-async function drop({ network }: ResourceCluster, ...matches: string[]): Promise<() => Promise<void>> {
+export async function drop(
+  { network }: { network: Switch },
+  ...matches: string[]
+): Promise<() => Promise<void>> {
   const rules = matches.map((match) => `${match} counter drop;`).join(' ');
   const chains = ['forward', 'input'].map(
     (hook) => `chain ${hook} { type filter hook ${hook} priority 0; ${rules} };`,
@@ -91,7 +94,7 @@ function cut(durationMs: number): Fault {
 }
 
 /** Admits every new flow, but no TCP packet of an unknown one. A new zone has an empty table of connections. */
-function strictFirewall(zone: number): string {
+export function strictFirewall(zone: number): string {
   const chains = [
     ...['prerouting', 'output'].map((hook) => `hook ${hook} priority raw; ct zone set ${zone}`),
     ...['input', 'output'].map((hook) => `hook ${hook} priority 0; ct state invalid drop`),

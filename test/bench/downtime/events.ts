@@ -1,0 +1,131 @@
+// What each kind of event does to the hosts.
+import { randomInt } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import { drop, strictFirewall } from '../../harness/products/faults.ts';
+import { freeze } from '../../harness/rack/freeze.ts';
+import { pause, until } from '../../harness/timing.ts';
+import type { Host, Hosts } from './hosts.ts';
+import type { Product } from './products.ts';
+import type { Event } from './schedule.ts';
+
+/** The cluster that an event happens to. */
+export interface Site {
+  readonly hosts: Hosts;
+  readonly product: Product;
+  /** Waits until the cluster has recovered. Returns false if it does not without a person. */
+  recovers(): Promise<boolean>;
+}
+
+/** A host that has lost power or hangs is reset after this time, unless it has been fenced. */
+const DEAD_MS = 20_000;
+const CLOCK_STEP_SECONDS = 3600;
+const CPUS = availableParallelism();
+
+/** Takes every block, and again whenever one becomes free, as a runaway log does. */
+const FILL = `fallocate -l $(df --output=avail -k / | tail -1)K /var/log/filler
+setsid --fork sh -c 'echo $$ > /run/filler; while sleep 0.2; do cat /dev/zero >> /var/log/filler; done' > /dev/null 2>&1`;
+const FREE = 'pkill -s "$(cat /run/filler)"; rm /var/log/filler';
+
+const pin = (cpus: string) =>
+  `for pid in $(ps -e -o pid=); do taskset -a -c -p ${cpus} $pid; done > /dev/null 2>&1; true`;
+/** The host gets one core, on which each of 20 loops has a session of its own and so a share like that of a daemon. */
+const OVERLOAD = `${pin(`${CPUS - 1}`)}
+for body in : /bin/true; do for each in $(seq 10); do
+  setsid --fork sh -c "while [ ! -e /run/calm ]; do $body; done" > /dev/null 2>&1
+done; done`;
+const CALM = `touch /run/calm; ${pin(`0-${CPUS - 1}`)}; sleep 0.5; rm /run/calm`;
+
+const portsOf = ({ name }: Host) => `"${name}-*"`;
+const isolation = (host: Host) => [`iifname ${portsOf(host)}`, `oifname ${portsOf(host)}`];
+
+/** Returns a check that a host is still in its present boot. */
+function sameBoot(hosts: Hosts, host: Host): () => boolean {
+  const { pid } = host;
+  return () => hosts.isUp(host) && host.pid === pid;
+}
+
+/** Applies an event to these hosts, and returns when the fault has ended. */
+export async function applyEvent(site: Site, event: Event, targets: readonly Host[]): Promise<void> {
+  const { hosts, product } = site;
+  const [host] = targets as [Host];
+  const isUp = sameBoot(hosts, host);
+  const lasting = async (begin: Promise<() => Promise<unknown>>) => {
+    const end = await begin;
+    if ('seconds' in event) await pause(event.seconds * 1000);
+    await end();
+  };
+  const between = (begin: string, end: string) =>
+    Promise.all(
+      targets.map((each) => {
+        const isStillUp = sameBoot(hosts, each);
+        return lasting(each.type(begin).then(() => async () => isStillUp() && each.type(end)));
+      }),
+    ).then(() => undefined);
+  const dropping = (...matches: string[]) => lasting(drop(hosts, ...matches));
+
+  switch (event.kind) {
+    case 'power loss':
+    case 'hang':
+      return stayDead(hosts, host, event.kind === 'hang');
+    case 'service crash':
+      return void (await host.type('systemctl kill -s KILL nginx'));
+    case 'daemon crash':
+      return void (await host.type(`kill -KILL $(${product.daemons[event.daemon]})`));
+    case 'pause':
+      freeze(host.pid);
+      return dropping(...isolation(host)).finally(() => isUp() && freeze(host.pid, 'SIGCONT'));
+    case 'short cut':
+      if (event.from === 'everything') return dropping(...isolation(host));
+      return dropping(`iifname ${portsOf(host)} oifname "m*"`, `iifname "m*" oifname ${portsOf(host)}`);
+    case 'packet loss':
+      return dropping(`iifname "m*" oifname "m*" numgen random mod 100 < ${event.percent}`);
+    case 'firewall reload':
+      return between(strictFirewall(randomInt(1, 65_536)), 'nft delete table ip wall');
+    case 'carrier loss': {
+      const set = (state: string) => hosts.network.run('ip', 'link', 'set', `${host.name}-public`, state);
+      return lasting(set('down').then(() => async () => isUp() && set('up')));
+    }
+    case 'full disk':
+      return between(FILL, FREE);
+    case 'overload':
+      return between(OVERLOAD, CALM);
+    case 'clock step':
+      return stepClock(hosts, host, event.seconds);
+    case 'rolling reboot':
+      return rebootInTurn(site);
+    case 'configuration change':
+      for (const command of product.changes[event.change]) {
+        for (const each of product.isConfiguredPerHost ? targets : [host]) await each.type(command);
+        if (!(await site.recovers())) return;
+      }
+  }
+}
+
+async function stayDead(hosts: Hosts, host: Host, hangs: boolean): Promise<void> {
+  const beganMs = Date.now();
+  await (hangs ? hosts.hang(host) : hosts.powerOff(host));
+  const isFenced = () =>
+    hangs
+      ? hosts.power.executed.some(({ machine, atMs }) => machine === host.name && atMs >= beganMs)
+      : hosts.bmcs.get(host)?.isOn;
+  while (!isFenced() && Date.now() < beganMs + DEAD_MS) await pause(100);
+  if (!isFenced()) await hosts.pressReset(host);
+}
+
+async function stepClock(hosts: Hosts, host: Host, seconds: number): Promise<void> {
+  hosts.setClock(host, CLOCK_STEP_SECONDS);
+  const stepSeconds = Number(await host.exec('date', '+%s')) - Date.now() / 1000;
+  if (stepSeconds < CLOCK_STEP_SECONDS / 2) throw new Error(`the clock of ${host.name} has not moved`);
+  await pause(seconds * 1000);
+  hosts.setClock(host, 0);
+}
+
+async function rebootInTurn({ hosts, product, recovers }: Site): Promise<void> {
+  for (const host of hosts.machines) {
+    const isUp = sameBoot(hosts, host);
+    // The shutdown would wait for a process whose parent is outside of the container.
+    await host.exec('systemd-run', '--unit=maintenance', 'sh', '-c', product.reboot);
+    await until(`the reboot of ${host.name}`, 120_000, () => !isUp());
+    if (!(await recovers())) return;
+  }
+}

@@ -1,0 +1,129 @@
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { changeImage, removeContainerCgroup } from '../../../packages/lab/src/machines/systemd-container.ts';
+import { SystemdCluster, type SystemdContainer } from '../../harness/containers/systemd-cluster.ts';
+import { freeze } from '../../harness/rack/freeze.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
+import { run } from '../../harness/run-command.ts';
+import { pause } from '../../harness/timing.ts';
+
+export type Host = SystemdContainer;
+
+/** The time from power-on to the start of systemd. */
+const FIRMWARE_MS = 5000;
+const MAKE_DISK = 'mkdir "$1" && mkfs.ext4 -q -m 0 "$0" 512M && mount -o loop "$0" "$1"';
+
+/** Does what a kernel and a network manager of the host's own would do. */
+const BOOT_UNIT = `[Unit]
+Before=network-online.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+WorkingDirectory=/proc/sys/kernel/random
+ExecStart=sh -c "cat uuid > /run/boot-id && mount --bind /run/boot-id boot_id"
+ExecStart=sh -c "until ip address show eth2 | grep -q 'inet '; do sleep 0.05; done 2> /dev/null"
+[Install]
+WantedBy=network-online.target multi-user.target
+`;
+
+/** systemd would start this machine's init scripts, and convert them into units at each reload. */
+const IMAGE = `
+rm -f /etc/init.d/* /etc/rc?.d/*
+cp /mnt/shared/boot.service /etc/systemd/system/
+systemctl enable boot.service
+cat /mnt/shared/hosts > /etc/hosts
+echo ok > /var/www/html/index.html
+install /mnt/shared/stepped_clock.so /usr/lib/
+echo /usr/lib/stepped_clock.so > /etc/ld.so.preload`;
+
+/** Hosts with systemd, a disk, a clock and a BMC each. They boot again after a reboot, but not after a power loss. */
+export class Hosts extends SystemdCluster {
+  /** The hosts that have rebooted by themselves, with the time in epoch milliseconds. */
+  readonly reboots: { readonly machine: string; readonly atMs: number }[] = [];
+  /** The hosts that have booted and have not been switched off. */
+  readonly #up = new Set<Host>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(count: number) {
+    super(Array.from({ length: count }, (_, at) => `m${at + 1}`));
+    this.bootMs = FIRMWARE_MS;
+  }
+
+  /** Boots the hosts from this machine's root file system, with a Debian package installed if one is given. */
+  async openWith(debianPackage: string | undefined): Promise<void> {
+    const { shared, disks, machines } = this;
+    for (const directory of [shared, disks.directory]) mkdirSync(directory);
+    await run('mount', ['-t', 'tmpfs', '-o', 'size=1g', 'tmpfs', disks.directory]);
+    for (const { name } of machines)
+      await run('sh', ['-c', MAKE_DISK, join(this.directory, `${name}.img`), join(disks.directory, name)]);
+    const names = machines.map(({ name }, at) => `${addressOf('link0', at + 1)} ${name}\n`);
+    writeFileSync(join(shared, 'hosts'), `127.0.0.1 localhost\n${names.join('')}`);
+    writeFileSync(join(shared, 'boot.service'), BOOT_UNIT);
+    const clock = ['-o', join(shared, 'stepped_clock.so'), join(import.meta.dirname, 'stepped_clock.c')];
+    await run('gcc', ['-D_GNU_SOURCE', '-O2', '-shared', '-fPIC', ...clock], 60_000);
+    if (debianPackage) copyFileSync(debianPackage, join(shared, 'holdfast.deb'));
+    await changeImage(disks, `${debianPackage ? 'dpkg -i /mnt/shared/holdfast.deb' : ''}${IMAGE}`);
+    for (const { name } of machines) {
+      mkdirSync(join(disks.directory, name, 'upper'));
+      writeFileSync(this.#clockOf(name), Buffer.alloc(8));
+    }
+    await this.powerUp();
+    await this.startBmcs();
+    this.#timer = setInterval(() => this.#restartRebooted(), 200);
+  }
+
+  /** Sets the difference between a host's wall clock and the true time. */
+  setClock({ name }: Host, seconds: number): void {
+    writeFileSync(this.#clockOf(name), new BigInt64Array([BigInt(seconds)]), { flag: 'r+' });
+  }
+
+  /** Whether a host has completed its boot, and has not gone down since. */
+  isUp(host: Host): boolean {
+    return host.poweredOn && this.#up.has(host);
+  }
+
+  /** Resets a host as a person or a hardware watchdog would. */
+  async pressReset(host: Host): Promise<void> {
+    await this.powerOff(host);
+    await pause(FIRMWARE_MS);
+    await this.boot(host);
+  }
+
+  override async close(): Promise<void> {
+    clearInterval(this.#timer);
+    await super.close();
+    for (const { name } of this.machines) await removeContainerCgroup(this.disks, name);
+  }
+
+  protected override async switchOn(host: Host, connect: () => Promise<void>): Promise<void> {
+    await super.switchOn(host, connect);
+    this.#up.add(host);
+  }
+
+  /** Freezes the host first, so that none of its programs reacts to the loss of its links. */
+  protected override async switchOff(host: Host): Promise<void> {
+    this.#up.delete(host);
+    if (host.poweredOn) freeze(host.pid);
+    await super.switchOff(host);
+  }
+
+  #clockOf(name: string): string {
+    return join(this.disks.directory, name, 'upper/clock-offset');
+  }
+
+  #restartRebooted(): void {
+    for (const host of this.#up) {
+      if (host.poweredOn) continue;
+      this.#up.delete(host);
+      this.reboots.push({ machine: host.name, atMs: Date.now() });
+      this.#reboot(host).catch(console.error);
+    }
+  }
+
+  /** The BMC reports "on" throughout, unless the host is fenced meanwhile. */
+  async #reboot(host: Host): Promise<void> {
+    await this.network.disconnect(host);
+    await pause(FIRMWARE_MS);
+    if (this.bmcs.get(host)?.isOn) await this.boot(host);
+  }
+}

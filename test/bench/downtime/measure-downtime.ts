@@ -1,0 +1,120 @@
+// Takes Holdfast and its peers through the same schedule of faults. README.md describes the method and the options.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpus } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { rebuildPackage } from '../../harness/built-package.ts';
+import { installedMachinesSkipReason } from '../../harness/containers/systemd-cluster.ts';
+import { enterPrivateNetwork } from '../../harness/private-network.ts';
+import { productSkipReason } from '../../harness/products/products.ts';
+import { bmcSkipReason } from '../../harness/rack/bmc.ts';
+import { chartOf } from './chart.ts';
+import { Hosts } from './hosts.ts';
+import { type Product, WORKLOADS, type Workload } from './products.ts';
+import { runSchedule } from './run-schedule.ts';
+import { KINDS, scheduleOf } from './schedule.ts';
+import { type Run, tablesOf } from './tables.ts';
+
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seed: { type: 'string', multiple: true, default: ['1'] },
+    only: { type: 'string' },
+    kind: { type: 'string', multiple: true },
+    together: { type: 'string', default: '2' },
+    package: { type: 'string' },
+    out: { type: 'string', default: join(import.meta.dirname, 'dist') },
+  },
+});
+
+function refuse(problem: string): never {
+  console.error(problem);
+  process.exit(2);
+}
+
+function oneOf<Name extends string>(names: readonly Name[], name: string): Name {
+  return names.find((each) => each === name) ?? refuse(`"${name}" is none of: ${names.join(', ')}`);
+}
+
+const ALL_WORKLOADS = Object.keys(WORKLOADS) as Workload[];
+const workloads =
+  positionals.length > 0 ? positionals.map((name) => oneOf(ALL_WORKLOADS, name)) : ALL_WORKLOADS;
+const kinds = flags.kind?.map((name) => oneOf(KINDS, name)) ?? KINDS;
+const only = flags.only && oneOf(['holdfast', 'peer'], flags.only);
+if (![...flags.seed, flags.together].every((each) => /^[1-9]\d{0,8}$/.test(each)))
+  refuse('--seed and --together must be positive integers');
+const reason =
+  installedMachinesSkipReason() ??
+  bmcSkipReason() ??
+  productSkipReason('pacemaker') ??
+  productSkipReason('keepalived');
+if (reason) refuse(`cannot run the benchmark: ${reason}`);
+
+const debianPackage = flags.package ?? rebuildPackage().debian;
+enterPrivateNetwork();
+
+const jobs = flags.seed.flatMap((seed) =>
+  workloads.flatMap((workload) =>
+    Object.entries<Product>(WORKLOADS[workload].products)
+      .filter(([name]) => !only || (name === 'Holdfast') === (only === 'holdfast'))
+      .map(([name, product]) => ({
+        product,
+        run: { seed: Number(seed), workload, name, outcomes: [] } as Run,
+      })),
+  ),
+);
+const runs = jobs.map(({ run }) => run);
+const open = new Set<Hosts>();
+
+async function execute(run: Run, product: Product): Promise<void> {
+  const schedule = scheduleOf(run.seed).filter(({ event }) => kinds.includes(event.kind));
+  const hosts = new Hosts(WORKLOADS[run.workload].nodes);
+  const label = `seed ${run.seed}, ${run.workload}, ${run.name}`;
+  open.add(hosts);
+  console.error(`${label}: setting up in ${hosts.directory}`);
+  try {
+    await hosts.openWith(run.name === 'Holdfast' ? debianPackage : undefined);
+    for await (const outcome of runSchedule(hosts, product, schedule)) {
+      run.outcomes.push(outcome);
+      console.error(`${label}, ${run.outcomes.length} of ${schedule.length}: ${JSON.stringify(outcome)}`);
+    }
+  } catch (error) {
+    run.failure = String(error);
+    console.error(`${label} failed:`, error);
+    process.exitCode = 1;
+  } finally {
+    open.delete(hosts);
+    await hosts.close();
+  }
+}
+
+/** Returns the milliseconds that all cores have spent working, and in all. */
+function cpuTimes(): [number, number] {
+  const sum = (values: number[]) => values.reduce((a, b) => a + b, 0);
+  const total = sum(cpus().flatMap(({ times }) => Object.values(times)));
+  return [total - sum(cpus().map(({ times }) => times.idle)), total];
+}
+
+// The containers would outlive an interrupted benchmark.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.once(signal, () => {
+    jobs.length = 0;
+    void Promise.allSettled([...open].map((hosts) => hosts.close())).then(() => process.exit(1));
+  });
+const [busyBeforeMs, totalBeforeMs] = cpuTimes();
+await Promise.all(
+  Array.from({ length: Number(flags.together) }, async () => {
+    for (let job = jobs.shift(); job; job = jobs.shift()) await execute(job.run, job.product);
+  }),
+);
+const [busyMs, totalMs] = cpuTimes();
+
+const tables = tablesOf(runs);
+mkdirSync(flags.out, { recursive: true });
+writeFileSync(join(flags.out, 'results.json'), `${JSON.stringify(runs, null, 1)}\n`);
+writeFileSync(join(flags.out, 'tables.md'), tables);
+if (!process.exitCode) writeFileSync(join(flags.out, 'downtime.svg'), chartOf(runs));
+console.log(tables);
+console.log(
+  `The cores were ${Math.round((100 * (busyMs - busyBeforeMs)) / (totalMs - totalBeforeMs))} % busy.`,
+);

@@ -1,0 +1,202 @@
+// How each product is set up and operated. Nothing here changes a default of its timing.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ControlClient, DEFAULT_SOCKET } from '../../../packages/client/src/index.ts';
+import { cibOf, corosyncConf, startPacemaker } from '../../harness/products/pacemaker-machines.ts';
+import { bmcParameters } from '../../harness/rack/bmc.ts';
+import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
+import { addressOf, CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
+import type { Host, Hosts } from './hosts.ts';
+
+/** All strings are shell commands. */
+export interface Product {
+  setUp(hosts: Hosts): Promise<void>;
+  /** Whether all nodes take part and nothing is left to do. May throw otherwise. */
+  isWhole(hosts: Hosts): Promise<boolean>;
+  /** Prints the PID of the process that sends the heartbeats, and of the one that manages the resources. */
+  readonly daemons: { readonly heartbeats: string; readonly manager: string };
+  readonly reboot: string;
+  /** What a person tries first on each host. */
+  readonly repair: string;
+  /** Each change, and then its reversal. */
+  readonly changes: Readonly<Record<'second address' | 'check timeout', readonly [string, string]>>;
+  /** Whether a change must be made on every host. */
+  readonly isConfiguredPerHost?: true;
+}
+
+const SECOND_ADDRESS = addressOf('public', 101);
+const MONITOR = 'op monitor interval=10s timeout=20s';
+
+/** The configuration of examples/hot-standby, which both cluster managers read. */
+function hotStandby({ machines }: Hosts, addressAgent: string, delay = ''): string {
+  const devices = machines.map(({ name }, at) => {
+    const parameters = Object.entries(bmcParameters(at + 1)).map((pair) => pair.join('='));
+    return `primitive power-${name} stonith:fence_ipmilan params pcmk_host_list=${name} ${parameters.join(' ')} \
+${at === 0 ? delay : ''} op monitor interval=5min timeout=60s`;
+  });
+  return `${devices.join('\n')}
+primitive address ${addressAgent} params ip=${VIRTUAL_IP} cidr_netmask=24 ${MONITOR}
+primitive server systemd:nginx ${MONITOR} op start timeout=100s op stop timeout=100s
+group service address server
+`;
+}
+
+function changesWith(program: string, addressAgent: string, remove: string): Product['changes'] {
+  const timeout = (from: number, to: number) =>
+    `${program} configure show server | sed s/timeout=${from}s/timeout=${to}s/ > server.crm &&
+     ${program} configure load update server.crm`;
+  return {
+    'second address': [
+      `${program} configure primitive second ${addressAgent} params ip=${SECOND_ADDRESS} cidr_netmask=24 ${MONITOR}`,
+      remove,
+    ],
+    'check timeout': [timeout(20, 30), timeout(30, 20)],
+  };
+}
+
+const mainPid = (unit: string) => `systemctl show --value --property MainPID ${unit}`;
+const first = ({ machines }: Hosts) => machines[0] as Host;
+
+function holdfast(configure: (hosts: Hosts) => string): Product {
+  return {
+    async setUp(hosts) {
+      const [founder, ...others] = hosts.machines as [Host, ...Host[]];
+      await founder.type(`holdfast cluster init --name bench --address ${addressOf('link0', 1)}`);
+      await founder.type('holdfast cluster token --machines 2 > /mnt/shared/token');
+      for (const host of others) await host.type('holdfast cluster join < /mnt/shared/token');
+      await founder.type(configure(hosts));
+    },
+    async isWhole(hosts) {
+      const client = new ControlClient({ socketPath: `/proc/${first(hosts).pid}/root${DEFAULT_SOCKET}` });
+      const { nodes, transition, resources } = await client.status({ timeoutMs: 5000 });
+      const isBusy = transition?.state === 'computing' || transition?.state === 'running';
+      const takesPart = nodes.every(({ state, voter, standby }) => state === 'online' && voter && !standby);
+      return takesPart && !isBusy && resources.every(({ role }) => role !== 'Stopped');
+    },
+    daemons: { heartbeats: mainPid('holdfastd'), manager: mainPid('holdfastd') },
+    reboot: 'holdfast node drain -- systemctl reboot',
+    repair: 'systemctl start holdfastd; holdfast node drain --clear; holdfast resource cleanup',
+    changes: changesWith('holdfast', 'ocf:holdfast:vip', 'holdfast configure delete second --yes'),
+  };
+}
+
+const HOLDFAST = holdfast((hosts) => {
+  writeFileSync(join(hosts.shared, 'cluster.crm'), hotStandby(hosts, 'ocf:holdfast:vip'));
+  return 'holdfast configure load /mnt/shared/cluster.crm';
+});
+
+/** The command of docs/floating-ip.md. */
+const HOLDFAST_WITHOUT_FENCING = holdfast(
+  () => `holdfast example hot-standby --set address=${VIRTUAL_IP} --set unit=nginx \
+--set guarantee=availability --load`,
+);
+
+/** `IPaddr2` does not notice a lost carrier. Pacemaker's manual has `ping` move resources in that case. */
+const PACEMAKER_ADDITIONS = `primitive ping ocf:pacemaker:ping params host_list=${CLIENT_ADDRESS} \
+op monitor interval=10s timeout=60s op start timeout=60s
+clone pings ping
+location connected service rule -inf: not_defined pingd or pingd lt 1
+rsc_defaults resource-stickiness=100
+`;
+
+const PACEMAKER: Product = {
+  async setUp(hosts) {
+    const count = hosts.machines.length;
+    const write = (name: string, text: string) => writeFileSync(join(hosts.shared, name), text);
+    write(
+      'corosync.conf',
+      corosyncConf(count, {
+        links: ['link0'],
+        totem: { cluster_name: 'bench', transport: 'knet' },
+        quorum: count === 2 ? { two_node: 1 } : {},
+        logging: { to_syslog: 'yes' },
+      }),
+    );
+    write('cib.xml', cibOf(count, '', '', { properties: { 'cluster-name': 'bench' }, defaults: '' }));
+    // Without a delay, two nodes may fence each other at the same time.
+    const delay = count === 2 ? 'pcmk_delay_base=5s' : '';
+    write('cluster.crm', hotStandby(hosts, 'ocf:heartbeat:IPaddr2', delay) + PACEMAKER_ADDITIONS);
+    await startPacemaker(hosts.machines);
+    await first(hosts).type(`until crm_mon -1 | grep -q 'DC: m'; do sleep 1; done
+      crm --force configure load update /mnt/shared/cluster.crm`);
+  },
+  async isWhole(hosts) {
+    const status = await first(hosts).exec('crm_mon', '-1', '--output-as=xml');
+    const online = status.match(/<node name="\S+" id="\d+" online="true" standby="false"/g) ?? [];
+    const leader = /<current_dc [^>]*name="(\w+)"/.exec(status)?.[1];
+    if (!leader || online.length < hosts.machines.length || /pending="true"|active="false"/.test(status))
+      return false;
+    return (await first(hosts).type(`crmadmin -t 5 -S ${leader}`)).includes('S_IDLE');
+  },
+  daemons: { heartbeats: mainPid('corosync'), manager: 'pidof pacemaker-controld' },
+  reboot: 'crm_standby --lifetime reboot -v on && crm_resource --wait && systemctl reboot',
+  repair: 'systemctl start pacemaker; crm_resource --cleanup',
+  changes: changesWith(
+    'crm --force',
+    'ocf:heartbeat:IPaddr2',
+    'crm --wait resource stop second && crm configure delete second',
+  ),
+};
+
+/**
+ * The highest priorities give keepalived its shortest failover, 3 s. Without `vrrp_higher_prio_send_advert`, the
+ * remaining master may not announce the address when a partition ends.
+ */
+const keepalivedConf = (priority: number) => `global_defs {
+  script_user root
+  enable_script_security
+  vrrp_higher_prio_send_advert true
+}
+vrrp_script nginx {
+  script "/usr/bin/pgrep -x nginx"
+  timeout 20
+}
+vrrp_instance web {
+  interface eth2
+  virtual_router_id 77
+  priority ${priority}
+  virtual_ipaddress {
+    ${VIRTUAL_IP}/24
+  }
+  track_script {
+    nginx
+  }
+}
+`;
+
+const edit = (script: string) =>
+  `sed -i '${script}' /etc/keepalived/keepalived.conf && systemctl reload keepalived`;
+/** keepalived's main process starts this one again. Nothing would restart the main process. */
+const VRRP_PROCESS = 'cat /run/vrrp.pid';
+
+const KEEPALIVED: Product = {
+  async setUp({ machines, shared }) {
+    for (const [at, host] of machines.entries()) {
+      writeFileSync(join(shared, 'keepalived.conf'), keepalivedConf(254 - at));
+      await host.type(`install -m 644 /mnt/shared/keepalived.conf /etc/keepalived/
+        systemctl enable --now nginx keepalived`);
+    }
+  },
+  /** The first host takes the address back whenever it can. */
+  async isWhole(hosts) {
+    for (const host of hosts.machines) await host.type('pgrep -x nginx && pgrep -x keepalived');
+    return (await first(hosts).exec('ip', 'address')).includes(` ${VIRTUAL_IP}/`);
+  },
+  daemons: { heartbeats: VRRP_PROCESS, manager: VRRP_PROCESS },
+  reboot: 'systemctl stop keepalived && sleep 1 && systemctl reboot',
+  repair: 'systemctl start nginx keepalived',
+  changes: {
+    'second address': [edit(`/${VIRTUAL_IP}/a ${SECOND_ADDRESS}/24`), edit(`/${SECOND_ADDRESS}/d`)],
+    'check timeout': [edit('s/timeout 20/timeout 30/'), edit('s/timeout 30/timeout 20/')],
+  },
+  isConfiguredPerHost: true,
+};
+
+/** Holdfast and its peer in each workload. */
+export const WORKLOADS = {
+  'three-nodes': { nodes: 3, products: { Holdfast: HOLDFAST, Pacemaker: PACEMAKER } },
+  'two-nodes': { nodes: 2, products: { Holdfast: HOLDFAST, Pacemaker: PACEMAKER } },
+  'no-fencing': { nodes: 2, products: { Holdfast: HOLDFAST_WITHOUT_FENCING, keepalived: KEEPALIVED } },
+} as const;
+
+export type Workload = keyof typeof WORKLOADS;

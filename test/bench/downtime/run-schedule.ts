@@ -1,0 +1,131 @@
+// Takes one product through a schedule, and records what each event cost.
+import { pause, until } from '../../harness/timing.ts';
+import { applyEvent } from './events.ts';
+import type { Host, Hosts } from './hosts.ts';
+import { OutsideClient, REQUEST_LIMIT_MS } from './outside-client.ts';
+import type { Product } from './products.ts';
+import type { Event, ScheduledEvent } from './schedule.ts';
+
+export interface Cost {
+  readonly downtimeMs: number;
+  readonly healthyResets: number;
+  readonly twoHoldersMs: number;
+  /** 1 if the cluster did not recover by itself. */
+  readonly persons: number;
+}
+
+export interface Outcome extends Cost {
+  readonly event: Event;
+  readonly hosts: readonly string[];
+  readonly beganAt: string;
+}
+
+/** A cluster has recovered once it has been whole, and has served with one holder, for this long. */
+const STEADY_MS = 3000;
+/** An event is watched for longer than a monitor interval, and than the time that any product takes to lose a node. */
+const MIN_WATCH_MS = 12_000;
+/** A person steps in if the cluster has not recovered this long after the end of a fault. */
+const PATIENCE_MS = 60_000;
+
+/** A product on its hosts, as a client sees it. */
+class Installation {
+  readonly hosts: Hosts;
+  readonly product: Product;
+  readonly client: OutsideClient;
+  needsPerson = false;
+
+  constructor(hosts: Hosts, product: Product, client: OutsideClient) {
+    this.hosts = hosts;
+    this.product = product;
+    this.client = client;
+  }
+
+  readonly recovers = async (): Promise<boolean> => {
+    const endMs = Date.now() + PATIENCE_MS;
+    let sinceMs = Date.now();
+    while (!this.needsPerson) {
+      await pause(1000);
+      if (!(await this.#isSound())) sinceMs = Date.now();
+      if (Date.now() - sinceMs >= STEADY_MS) return true;
+      this.needsPerson = sinceMs > endMs;
+    }
+    return false;
+  };
+
+  /** Does what a person would, from the mildest remedy to the most drastic. */
+  async repair(): Promise<void> {
+    const { hosts, product } = this;
+    const remedies = [
+      (host: Host) => (hosts.isUp(host) ? host.type(product.repair).catch(String) : hosts.pressReset(host)),
+      (host: Host) => hosts.pressReset(host),
+    ];
+    for (const remedy of remedies) {
+      this.needsPerson = false;
+      await Promise.all(hosts.machines.map(remedy));
+      if (await this.recovers()) return;
+    }
+    throw new Error('the cluster has not recovered after a reset of all hosts');
+  }
+
+  async #isSound(): Promise<boolean> {
+    const { hosts, product, client } = this;
+    const toMs = Date.now() - REQUEST_LIMIT_MS;
+    const fromMs = toMs - 1000;
+    if (!hosts.machines.every((host) => hosts.isUp(host))) return false;
+    if (client.downtimeMs(fromMs, toMs) + client.twoHoldersMs(fromMs, Date.now()) > 0) return false;
+    return product.isWhole(hosts).catch(() => false);
+  }
+}
+
+async function measure(site: Installation, { event, delayMs, choice }: ScheduledEvent): Promise<Outcome> {
+  const { hosts, client } = site;
+  const beganMs = Date.now();
+  await pause(delayMs);
+  const idle = hosts.machines.filter(({ name }) => name !== client.holder);
+  const targets = {
+    all: hosts.machines,
+    active: [hosts.machine(client.holder ?? '')],
+    idle: [idle[choice % idle.length] as Host],
+  }[event.target];
+  await applyEvent(site, event, targets);
+  await pause(Math.max(0, beganMs + delayMs + MIN_WATCH_MS - STEADY_MS - Date.now()));
+  await site.recovers();
+  const endedMs = Date.now();
+  await pause(REQUEST_LIMIT_MS + 100);
+  const names = targets.map(({ name }) => name);
+  const isDead = event.kind === 'power loss' || event.kind === 'hang';
+  const resets = [
+    ...hosts.power.executed.filter(({ machine }) => !(isDead && names.includes(machine))),
+    ...(event.kind === 'rolling reboot' ? [] : hosts.reboots),
+  ];
+  return {
+    event,
+    hosts: names,
+    beganAt: new Date(beganMs + delayMs).toISOString(),
+    downtimeMs: client.downtimeMs(beganMs, endedMs),
+    healthyResets: resets.filter(({ atMs }) => atMs >= beganMs).length,
+    twoHoldersMs: client.twoHoldersMs(beganMs, endedMs),
+    persons: Number(site.needsPerson),
+  };
+}
+
+/** Sets a product up on booted hosts, and yields the outcome of each event. */
+export async function* runSchedule(
+  hosts: Hosts,
+  product: Product,
+  schedule: readonly ScheduledEvent[],
+): AsyncGenerator<Outcome> {
+  const client = await OutsideClient.start(hosts.network);
+  try {
+    await product.setUp(hosts);
+    await until('the first start of the service', 180_000, () => product.isWhole(hosts));
+    const site = new Installation(hosts, product, client);
+    if (!(await site.recovers())) throw new Error('the service has not started');
+    for (const scheduled of schedule) {
+      yield await measure(site, scheduled);
+      if (site.needsPerson) await site.repair();
+    }
+  } finally {
+    client.stop();
+  }
+}

@@ -1,0 +1,71 @@
+// Sums the outcomes of runs, and prints them as Markdown.
+import type { Workload } from './products.ts';
+import type { Cost, Outcome } from './run-schedule.ts';
+import { KINDS, type Kind } from './schedule.ts';
+
+/** One product's way through one schedule. */
+export interface Run {
+  readonly seed: number;
+  readonly workload: Workload;
+  readonly name: string;
+  readonly outcomes: Outcome[];
+  /** Why the run ended before its last event. */
+  failure?: string;
+}
+
+export const TITLES: Readonly<Record<Workload, string>> = {
+  'three-nodes': 'Three nodes',
+  'two-nodes': 'Two nodes',
+  'no-fencing': 'Two nodes without fencing',
+};
+
+/** Sums one figure over the events of these kinds. */
+export function sumOf(runs: readonly Run[], figure: keyof Cost, kinds: readonly Kind[] = KINDS): number {
+  return runs
+    .flatMap(({ outcomes }) => outcomes)
+    .reduce((sum, outcome) => (kinds.includes(outcome.event.kind) ? sum + outcome[figure] : sum), 0);
+}
+
+const seconds = (ms: number) => (ms / 1000).toFixed(1);
+
+/** The downtime, followed by whatever else the events have cost. */
+function cell(run: Run, kinds: readonly Kind[]): string {
+  if (run.failure) return 'incomplete';
+  const sum = (figure: keyof Cost) => sumOf([run], figure, kinds);
+  const notes = [
+    sum('healthyResets') > 0 && `R ${sum('healthyResets')}`,
+    sum('twoHoldersMs') > 0 && `H ${seconds(Math.max(100, sum('twoHoldersMs')))}`,
+    sum('persons') > 0 && `P ${sum('persons')}`,
+  ].filter(Boolean);
+  return seconds(sum('downtimeMs')) + (notes.length > 0 ? ` (${notes.join(', ')})` : '');
+}
+
+function tableOf(runs: readonly Run[]): string {
+  const kinds = KINDS.filter((kind) =>
+    runs.some(({ outcomes }) => outcomes.some((o) => o.event.kind === kind)),
+  );
+  const ratioOf = (run: Run) => {
+    const peer = runs.find((each) => each.seed === run.seed && each !== run);
+    if (run.name !== 'Holdfast' || !peer || run.failure || peer.failure) return '';
+    return (sumOf([run], 'downtimeMs') / sumOf([peer], 'downtimeMs')).toFixed(2);
+  };
+  return [
+    ['event', ...runs.map(({ name, seed }) => `${name}, seed ${seed}`)],
+    ['---', ...runs.map(() => '--:')],
+    ...kinds.map((kind) => [kind, ...runs.map((run) => cell(run, [kind]))]),
+    ['**total**', ...runs.map((run) => `**${cell(run, KINDS)}**`)],
+    ['ratio', ...runs.map(ratioOf)],
+  ]
+    .map((cells) => `| ${cells.join(' | ')} |\n`)
+    .join('');
+}
+
+export function tablesOf(runs: readonly Run[]): string {
+  const tables = [...Map.groupBy(runs, ({ workload }) => workload)].map(
+    ([workload, own]) => `### ${TITLES[workload]}\n\n${tableOf(own)}`,
+  );
+  const legend =
+    'Seconds without service. In parentheses: healthy nodes reset (R), seconds with two holders (H), and events that ' +
+    'needed a person (P).\n';
+  return [legend, ...tables].join('\n');
+}
