@@ -50,8 +50,9 @@ export async function applyEvent(site: Site, event: Event, targets: readonly Hos
   const [host] = targets as [Host];
   const isUp = sameBoot(hosts, host);
   const lasting = async (begin: Promise<() => Promise<unknown>>) => {
+    const endMs = Date.now() + ('seconds' in event ? event.seconds * 1000 : 0);
     const end = await begin;
-    if ('seconds' in event) await pause(event.seconds * 1000);
+    await pause(Math.max(0, endMs - Date.now()));
     await end();
   };
   const between = (begin: string, end: string) =>

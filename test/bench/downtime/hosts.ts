@@ -42,6 +42,7 @@ export class Hosts extends SystemdCluster {
   readonly reboots: { readonly machine: string; readonly atMs: number }[] = [];
   /** The hosts that have booted and have not been switched off. */
   readonly #up = new Set<Host>();
+  readonly #switchingOff = new Map<Host, Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(count: number) {
@@ -101,10 +102,13 @@ export class Hosts extends SystemdCluster {
   }
 
   /** Freezes the host first, so that none of its programs reacts to the loss of its links. */
-  protected override async switchOff(host: Host): Promise<void> {
+  protected override switchOff(host: Host): Promise<void> {
     this.#up.delete(host);
     if (host.poweredOn) freeze(host.pid);
-    await super.switchOff(host);
+    const off =
+      this.#switchingOff.get(host) ?? super.switchOff(host).finally(() => this.#switchingOff.delete(host));
+    this.#switchingOff.set(host, off);
+    return off;
   }
 
   #clockOf(name: string): string {

@@ -74,10 +74,10 @@ async function execute(run: Run, product: Product): Promise<void> {
   console.error(`${label}: setting up in ${hosts.directory}`);
   try {
     await hosts.openWith(run.name === 'Holdfast' ? debianPackage : undefined);
-    for await (const outcome of runSchedule(hosts, product, schedule)) {
+    run.toleratedSeconds = await runSchedule(hosts, product, schedule, (outcome) => {
       run.outcomes.push(outcome);
       console.error(`${label}, ${run.outcomes.length} of ${schedule.length}: ${JSON.stringify(outcome)}`);
-    }
+    });
   } catch (error) {
     run.failure = String(error);
     console.error(`${label} failed:`, error);
@@ -96,8 +96,9 @@ function cpuTimes(): [number, number] {
 }
 
 // The containers would outlive an interrupted benchmark.
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
-  process.once(signal, () => {
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'uncaughtException'])
+  process.once(signal, (cause) => {
+    console.error('stopping after', cause);
     jobs.length = 0;
     void Promise.allSettled([...open].map((hosts) => hosts.close())).then(() => process.exit(1));
   });

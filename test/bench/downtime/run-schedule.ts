@@ -4,7 +4,7 @@ import { applyEvent } from './events.ts';
 import type { Host, Hosts } from './hosts.ts';
 import { OutsideClient, REQUEST_LIMIT_MS } from './outside-client.ts';
 import type { Product } from './products.ts';
-import type { Event, ScheduledEvent } from './schedule.ts';
+import { type Event, MIX, type ScheduledEvent } from './schedule.ts';
 
 export interface Cost {
   readonly downtimeMs: number;
@@ -18,6 +18,8 @@ export interface Outcome extends Cost {
   readonly event: Event;
   readonly hosts: readonly string[];
   readonly beganAt: string;
+  /** How long the fault or the operation really took. */
+  readonly lastedMs: number;
 }
 
 /** A cluster has recovered once it has been whole, and has served with one holder, for this long. */
@@ -26,6 +28,7 @@ const STEADY_MS = 3000;
 const MIN_WATCH_MS = 12_000;
 /** A person steps in if the cluster has not recovered this long after the end of a fault. */
 const PATIENCE_MS = 60_000;
+const SILENCE_SECONDS = [0.5, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 
 /** A product on its hosts, as a client sees it. */
 class Installation {
@@ -45,7 +48,7 @@ class Installation {
     let sinceMs = Date.now();
     while (!this.needsPerson) {
       await pause(1000);
-      if (!(await this.#isSound())) sinceMs = Date.now();
+      if (!(await this.#isSound().catch(() => false))) sinceMs = Date.now();
       if (Date.now() - sinceMs >= STEADY_MS) return true;
       this.needsPerson = sinceMs > endMs;
     }
@@ -73,7 +76,7 @@ class Installation {
     const fromMs = toMs - 1000;
     if (!hosts.machines.every((host) => hosts.isUp(host))) return false;
     if (client.downtimeMs(fromMs, toMs) + client.twoHoldersMs(fromMs, Date.now()) > 0) return false;
-    return product.isWhole(hosts).catch(() => false);
+    return product.isWhole(hosts);
   }
 }
 
@@ -88,6 +91,7 @@ async function measure(site: Installation, { event, delayMs, choice }: Scheduled
     idle: [idle[choice % idle.length] as Host],
   }[event.target];
   await applyEvent(site, event, targets);
+  const lastedMs = Date.now() - beganMs - delayMs;
   await pause(Math.max(0, beganMs + delayMs + MIN_WATCH_MS - STEADY_MS - Date.now()));
   await site.recovers();
   const endedMs = Date.now();
@@ -102,6 +106,7 @@ async function measure(site: Installation, { event, delayMs, choice }: Scheduled
     event,
     hosts: names,
     beganAt: new Date(beganMs + delayMs).toISOString(),
+    lastedMs,
     downtimeMs: client.downtimeMs(beganMs, endedMs),
     healthyResets: resets.filter(({ atMs }) => atMs >= beganMs).length,
     twoHoldersMs: client.twoHoldersMs(beganMs, endedMs),
@@ -109,12 +114,25 @@ async function measure(site: Installation, { event, delayMs, choice }: Scheduled
   };
 }
 
-/** Sets a product up on booted hosts, and yields the outcome of each event. */
-export async function* runSchedule(
+/** Returns the longest cut of the active host from its peers that has no effect, in seconds. */
+async function toleratedSilence(site: Installation): Promise<number> {
+  let tolerated = 0;
+  for (const seconds of SILENCE_SECONDS) {
+    const event = { kind: 'short cut', target: 'active', from: 'peers', seconds } as const;
+    const cost = await measure(site, { event, delayMs: 0, choice: 0 });
+    if (cost.downtimeMs + cost.healthyResets + cost.twoHoldersMs + cost.persons > 0) break;
+    tolerated = seconds;
+  }
+  return tolerated;
+}
+
+/** Sets a product up on booted hosts, and reports each event. Returns the tolerated silence after a whole schedule. */
+export async function runSchedule(
   hosts: Hosts,
   product: Product,
   schedule: readonly ScheduledEvent[],
-): AsyncGenerator<Outcome> {
+  onOutcome: (outcome: Outcome) => void,
+): Promise<number | undefined> {
   const client = await OutsideClient.start(hosts.network);
   try {
     await product.setUp(hosts);
@@ -122,9 +140,10 @@ export async function* runSchedule(
     const site = new Installation(hosts, product, client);
     if (!(await site.recovers())) throw new Error('the service has not started');
     for (const scheduled of schedule) {
-      yield await measure(site, scheduled);
+      onOutcome(await measure(site, scheduled));
       if (site.needsPerson) await site.repair();
     }
+    return schedule.length === MIX.length ? await toleratedSilence(site) : undefined;
   } finally {
     client.stop();
   }

@@ -9,6 +9,7 @@ export interface Run {
   readonly workload: Workload;
   readonly name: string;
   readonly outcomes: Outcome[];
+  toleratedSeconds?: number | undefined;
   /** Why the run ended before its last event. */
   failure?: string;
 }
@@ -49,15 +50,39 @@ function tableOf(runs: readonly Run[]): string {
     if (run.name !== 'Holdfast' || !peer || run.failure || peer.failure) return '';
     return (sumOf([run], 'downtimeMs') / sumOf([peer], 'downtimeMs')).toFixed(2);
   };
-  return [
+  return markdown([
     ['event', ...runs.map(({ name, seed }) => `${name}, seed ${seed}`)],
-    ['---', ...runs.map(() => '--:')],
     ...kinds.map((kind) => [kind, ...runs.map((run) => cell(run, [kind]))]),
     ['**total**', ...runs.map((run) => `**${cell(run, KINDS)}**`)],
     ['ratio', ...runs.map(ratioOf)],
-  ]
-    .map((cells) => `| ${cells.join(' | ')} |\n`)
-    .join('');
+  ]);
+}
+
+/** Returns the median downtime of the events of one kind that hit the active host. */
+function medianOutage(runs: readonly Run[], kind: Kind): string {
+  const sorted = runs
+    .flatMap(({ outcomes }) => outcomes)
+    .filter(({ event }) => event.kind === kind && event.target === 'active')
+    .map(({ downtimeMs }) => downtimeMs)
+    .sort((a, b) => a - b);
+  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  return low === undefined || high === undefined ? '' : `${seconds((low + high) / 2)} s`;
+}
+
+function failoverTableOf(runs: readonly Run[]): string {
+  const kinds: readonly Kind[] = ['power loss', 'hang', 'service crash'];
+  const products = Map.groupBy(runs, ({ workload, name }) => `${TITLES[workload]}, ${name}`);
+  const rows = [...products].map(([title, own]) => {
+    const tolerated = own.flatMap(({ toleratedSeconds }) => toleratedSeconds ?? []);
+    const silence = tolerated.length > 0 ? `${Math.min(...tolerated)} s` : '';
+    return [title, silence, ...kinds.map((kind) => medianOutage(own, kind))];
+  });
+  return markdown([['cluster', 'tolerated silence', ...kinds], ...rows]);
+}
+
+function markdown([header = [], ...rows]: readonly string[][]): string {
+  const rule = header.map((_, at) => (at === 0 ? '---' : '--:'));
+  return [header, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
 export function tablesOf(runs: readonly Run[]): string {
@@ -67,5 +92,5 @@ export function tablesOf(runs: readonly Run[]): string {
   const legend =
     'Seconds without service. In parentheses: healthy nodes reset (R), seconds with two holders (H), and events that ' +
     'needed a person (P).\n';
-  return [legend, ...tables].join('\n');
+  return [legend, ...tables, `### Tolerance and failover\n\n${failoverTableOf(runs)}`].join('\n');
 }
