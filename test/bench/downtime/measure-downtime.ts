@@ -83,8 +83,8 @@ async function execute(run: Run, product: Product): Promise<void> {
     console.error(`${label} failed:`, error);
     process.exitCode = 1;
   } finally {
-    open.delete(hosts);
     await hosts.close();
+    open.delete(hosts);
   }
 }
 
