@@ -88,6 +88,7 @@ beforeEach(() => {
     onExit: ({ reason }) => void done.push(`exit ${reason}`),
     onFatal: (error) => void done.push(`fatal ${(error as Error).message}`),
     guard: (_part, work) => work(),
+    onStatus: () => undefined,
     onActivity: () => void done.push('activity'),
     onConfigured: () => undefined,
   });

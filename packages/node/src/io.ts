@@ -12,7 +12,7 @@ import type {
   StoreOperation,
   TransportPeer,
 } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, AuditRecord, LostService } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, AuditRecord, LostService, StatusReport } from '@holdfast/protocol';
 import type { RememberedPeer } from './incarnations/peer-memory.ts';
 
 /**
@@ -109,6 +109,8 @@ export type NodeOutput =
   /** One envelope with all of this step's messages for a peer and link. Without `link`, the best link is used. */
   | { readonly kind: 'send'; readonly to: string; readonly link?: number; readonly message: unknown }
   | { readonly kind: 'gossip'; readonly topic: string; readonly payload: unknown }
+  /** A status report that this node has published as the leader, or received from the leader. */
+  | { readonly kind: 'status'; readonly report: StatusReport }
   /** Write and fsync, then feed back `persisted` with the token. Batches complete in order. */
   | { readonly kind: 'persist'; readonly token: number; readonly batch: readonly StoreOperation[] }
   | { readonly kind: 'runAgent'; readonly run: AgentRun }

@@ -186,6 +186,10 @@ export class MessageRouter {
         this.#to.statusPublisher.noteLeaderIndex(part.appliedIndex ?? 0);
         this.#to.requests.responded(part.id, part.response);
         return;
+      case 'statusAsk':
+      case 'wholeStatus':
+        this.#to.statusPublisher.receive(from, part);
+        return;
       case 'rosterAsk':
         this.#to.members.handleRosterRequest(from, part);
         return;

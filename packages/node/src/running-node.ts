@@ -206,8 +206,10 @@ export class RunningNode {
       },
       own: member.operations,
       newest,
-      progress: outbox as Pick<Outbox, 'step' | 'hasMessages'>,
+      progress: outbox as Pick<Outbox, 'step' | 'hasMessages' | 'life'>,
       publish: (payload) => outbox.emit({ kind: 'gossip', topic: STATUS_TOPIC, payload }),
+      send: (to, message) => outbox.send(to, message),
+      observe: (report) => outbox.emit({ kind: 'status', report }),
     });
     const suspicion = new LeaderSuspicion(context);
     const members = new MemberList(context, first);
@@ -308,7 +310,7 @@ export class RunningNode {
         this.#messages.receive(input.from, input.link, input.message as Envelope);
         break;
       case 'gossip':
-        this.#statusPublisher.receiveGossip(input.topic, input.payload);
+        this.#statusPublisher.receiveGossip(input.from, input.topic, input.payload);
         break;
       case 'agentResult':
         this.#failover.agentResult(input.result);

@@ -30,6 +30,8 @@ describe('peer envelopes', () => {
       life: 'd00d',
       parts: [
         { kind: 'leaseAsk', incarnation: 3, sentAtMs: 12.5 },
+        { kind: 'statusAsk' },
+        { kind: 'wholeStatus', term: 2, life: 'n1-1', sequence: 7, body: { hasForecast: false } },
         {
           kind: 'standings',
           incarnation: 3,

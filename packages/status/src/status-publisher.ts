@@ -1,11 +1,12 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import { isOutdated, lacksMajority, type StatusReport, warningFields, warningsOf } from '@holdfast/protocol';
+import { isOutdated, lacksMajority, type StatusAsk, type StatusReport, type WholeStatus, warningFields, warningsOf } from '@holdfast/protocol';
 import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { NewestReport } from './newest-report.ts';
 import { ownResources, withLastSeen } from './own-resources.ts';
 import { statusReport, unknownResources } from './status-report.ts';
+import { StatusReceiver, StatusSender, type StatusUpdate } from './status-stream.ts';
 import type { StatusView } from './status-view.ts';
 import { failingChecks } from './tracked-check-warnings.ts';
 import { stalledStatusWarnings } from './vote-warnings.ts';
@@ -23,16 +24,25 @@ const MAX_TIME_SHARE = 1 / 20;
 const MAX_AGE_PER_RESOURCE_MS = 5;
 /** Interval at which an unchanged status is published again, so that its age stays small. Milliseconds. */
 const REPEAT_MS = 5000;
+/** Lowest feature level at which the leader publishes changes. Older nodes understand only whole reports. */
+const STATUS_CHANGES_LEVEL = 8;
+/** Minimum time between a node's requests for the whole status, which may be slow to arrive. Milliseconds. */
+const ASK_INTERVAL_MS = 1000;
+/** If more than this share of the nodes ask for the whole status, it is encoded once and gossiped to all. */
+const MAX_ASKING_SHARE = 1 / 4;
 
 /** The components from which a node's status is built. */
 export interface StatusSources {
   readonly leaderRole: { readonly leadership: LeaderView | undefined };
   readonly own: OwnRecords;
   readonly newest: NewestReport;
-  /** The number of the current step, and whether it has a message for another node. */
-  readonly progress: { readonly step: number; readonly hasMessages: boolean };
-  /** Gossips a report to the other nodes. */
-  readonly publish: (report: StatusReport) => void;
+  /** The number of the current step, and whether it has a message for another node, and the incarnation's id. */
+  readonly progress: { readonly step: number; readonly hasMessages: boolean; readonly life: string };
+  /** Gossips a report, or its changes, to the other nodes. */
+  readonly publish: (payload: StatusReport | StatusUpdate) => void;
+  readonly send: (to: string, message: StatusAsk | WholeStatus) => void;
+  /** Called with each report that this node publishes or receives. */
+  readonly observe: (report: StatusReport) => void;
 }
 
 /** Publishes the status on the leader, and serves the newest received status on the other nodes. */
@@ -51,18 +61,44 @@ export class StatusPublisher {
   #resources = 0;
   /** The leader's applied index when it last responded to a request from this node. */
   #answeredIndex = 0;
+  #sender: StatusSender | undefined;
+  /** The nodes that get the whole status with the next publication. */
+  readonly #asking = new Set<string>();
+  readonly #receiver = new StatusReceiver((report, atMs) => this.#accept(report, atMs));
+  #askedMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: StatusView, sources: StatusSources) {
     this.#context = context;
     this.#sources = sources;
   }
 
-  receiveGossip(topic: string, payload: unknown): void {
-    const report = payload as StatusReport | null;
-    if (topic !== STATUS_TOPIC || typeof report?.term !== 'number' || !Array.isArray(report.nodes)) return;
-    const known = this.#sources.newest.report;
-    if (known && isOutdated(report, known)) return;
-    this.#sources.newest.keep(report, this.#context.nowMs);
+  receiveGossip(from: string, topic: string, payload: unknown): void {
+    const { nowMs } = this.#context;
+    const gossip = payload as StatusReport | StatusUpdate | null;
+    if (topic !== STATUS_TOPIC || typeof gossip?.term !== 'number') return;
+    if (!('sequence' in gossip)) {
+      this.#accept(gossip, nowMs);
+      return;
+    }
+    this.#receiver.receiveUpdate(gossip, nowMs);
+    if (!this.#receiver.isBehind(gossip) || nowMs < this.#askedMs + ASK_INTERVAL_MS) return;
+    this.#askedMs = nowMs;
+    this.#sources.send(from, { kind: 'statusAsk' });
+  }
+
+  receive(from: string, message: StatusAsk | WholeStatus): void {
+    if (message.kind === 'wholeStatus') this.#receiver.receiveWhole(message);
+    else if (this.#sender) {
+      this.#asking.add(from);
+      this.markChanged();
+    }
+  }
+
+  #accept(report: StatusReport, atMs: number): void {
+    const { newest, observe } = this.#sources;
+    if (!Array.isArray(report.nodes) || (newest.report && isOutdated(report, newest.report))) return;
+    newest.keep(report, atMs);
+    observe(report);
   }
 
   noteLeaderIndex(appliedIndex: number): void {
@@ -151,10 +187,11 @@ export class StatusPublisher {
       this.#builtInStep = undefined;
       this.#dueMs = NEVER;
       this.#index = -1;
+      this.#sender = undefined;
       return;
     }
     const { nowMs, replica } = this.#context;
-    const { progress, publish } = this.#sources;
+    const { progress, newest, observe } = this.#sources;
     // The log does not record that a node has fallen silent, or is back.
     const { unreached } = this.#context.membership;
     if (replica.appliedIndex !== this.#index || unreached !== this.#unreached) {
@@ -177,11 +214,25 @@ export class StatusPublisher {
     }
     this.#lastMs = nowMs;
     this.#dueMs = nowMs + REPEAT_MS;
-    const payload = statusReport(this.#context, leadership);
-    this.#resources = payload.resources.length;
+    const report = statusReport(this.#context, leadership);
+    this.#resources = report.resources.length;
     this.#builtInStep = step;
-    this.#sources.newest.keep(payload, nowMs);
-    publish(payload);
+    newest.keep(report, nowMs);
+    this.#publish(report);
+    observe(report);
+  }
+
+  #publish(report: StatusReport): void {
+    const { progress, publish, send } = this.#sources;
+    if (this.#context.replica.state.featureLevel < STATUS_CHANGES_LEVEL) {
+      publish(report);
+      return;
+    }
+    if (this.#sender?.term !== report.term) this.#sender = new StatusSender(report.term, progress.life);
+    const isWhole = this.#asking.size > MAX_ASKING_SHARE * report.nodes.length;
+    publish(this.#sender.update(report, { isWhole }));
+    if (!isWhole) for (const name of this.#asking) send(name, this.#sender.whole());
+    this.#asking.clear();
   }
 
   nextDeadlineMs(): number {

@@ -164,13 +164,7 @@ export class Member implements MeasuredMember {
         objects: new ObjectStore(first.name),
         probe: new PeerProbe((peer) => this.#peerRequests.addressesOf(peer), logger),
         policy: this.#policy,
-        peers: {
-          ...peers,
-          publish: (topic, payload) => {
-            peers.publish(topic, payload);
-            this.observers.onPublished(topic, payload);
-          },
-        },
+        peers,
         logger: {
           log: (record) => {
             if (record.event === 'tick-late') this.early.late(Number(record.fields.durationMs));
@@ -182,6 +176,7 @@ export class Member implements MeasuredMember {
       onExit: options.onExit,
       onFatal: options.onFatal,
       guard: (part, work) => faults.guard(part, work),
+      onStatus: (report) => this.observers.onStatus(report),
       onActivity: () => {
         this.observers.onActivity();
         this.#completeUpgrade();

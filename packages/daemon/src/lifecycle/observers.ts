@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { SPARSE_MESH_LEVEL, STATUS_TOPIC } from '@holdfast/node';
+import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import {
   AlertDispatcher,
   DrillCoordinator,
@@ -13,7 +13,6 @@ import {
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
 import {
-  isOutdated,
   type StatusReport,
   type StatusWarning,
   warningFields,
@@ -45,7 +44,6 @@ export class Observers {
   readonly #all: readonly (readonly [string, Observer])[];
   readonly #options: MemberOptions;
   readonly #node: ObservedNode;
-  #newest: StatusReport | undefined;
   #unsubscribe: (() => void) | undefined;
 
   constructor(options: MemberOptions, node: ObservedNode) {
@@ -160,20 +158,12 @@ export class Observers {
 
   /** Takes what another node has published. */
   onGossip(from: string, topic: string, payload: unknown): void {
-    this.onPublished(topic, payload);
     this.#each((each) => each.onGossip?.(from, topic, payload));
   }
 
-  /** Takes what this node or another has published. */
-  onPublished(topic: string, payload: unknown): void {
-    const status = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
-    if (
-      !status ||
-      this.#options.faults.guard('gossip', () => this.#newest && isOutdated(status, this.#newest))
-    )
-      return;
-    this.#newest = status;
-    this.#each((each) => each.onStatus?.(status));
+  /** Takes a status report that this node has published or received. */
+  onStatus(status: StatusReport): void {
+    if (isWellFormed(status)) this.#each((each) => each.onStatus?.(status));
   }
 
   #warnings(): StatusWarning[] {
@@ -185,14 +175,11 @@ export class Observers {
   }
 }
 
-/** Returns the status report in a peer's gossip payload, or undefined if it is malformed. */
-function reportIn(payload: unknown): StatusReport | undefined {
-  const report = payload as Partial<StatusReport> | null;
-  const isReport =
-    typeof report?.term === 'number' &&
-    Array.isArray(report.nodes) &&
-    Array.isArray(report.resources) &&
-    report.nodes.every((node) => Array.isArray(node?.links)) &&
-    report.resources.every((each) => typeof each?.agent === 'string' && Array.isArray(each.nodes));
-  return isReport ? (report as StatusReport) : undefined;
+/** The node core checks only the fields of a peer's report that it needs itself. */
+function isWellFormed({ nodes, resources }: StatusReport): boolean {
+  return (
+    Array.isArray(resources) &&
+    nodes.every((node) => Array.isArray(node?.links)) &&
+    resources.every((each) => typeof each?.agent === 'string' && Array.isArray(each.nodes))
+  );
 }

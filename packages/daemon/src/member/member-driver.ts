@@ -18,7 +18,7 @@ import {
   type TransportPeer,
   type Watchdog,
 } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
 import type { DaemonClock } from './monotonic-clock.ts';
 import type { NodeCore } from './node-core.ts';
 import { PersistQueue } from './persist-queue.ts';
@@ -41,7 +41,7 @@ const AFFECTS_STATUS: ReadonlySet<string> = new Set([
   'fenceResult',
   'computed',
   'foreseen',
-  'gossip',
+  'status',
   'persist',
   'runAgent',
   'runFence',
@@ -58,6 +58,7 @@ const BATCHED: ReadonlySet<string> = new Set(['message', 'request', 'persisted']
 /** The outputs that the node core can do without, with the parts that carry them out. */
 const SIDE_OUTPUTS: ReadonlyMap<NodeOutput['kind'], string> = new Map([
   ['gossip', 'gossip'],
+  ['status', 'gossip'],
   ['log', 'the log'],
   ['configured', 'the history'],
   ['keepInput', 'the history'],
@@ -104,6 +105,8 @@ export interface MemberDriverOptions {
   readonly guard: (part: string, work: () => void) => void;
   /** Called after processing anything that may have changed the status. */
   readonly onActivity: () => void;
+  /** Called with each status report that this node publishes or receives. */
+  readonly onStatus: (report: StatusReport) => void;
   /** Called when a configuration change has been applied. */
   readonly onConfigured: (change: CommittedChange) => void;
 }
@@ -270,6 +273,9 @@ export class MemberDriver {
         break;
       case 'gossip':
         ports.peers.publish(output.topic, output.payload);
+        break;
+      case 'status':
+        this.#options.onStatus(output.report);
         break;
       case 'persist':
         this.#persist.add(output.token, output.batch);

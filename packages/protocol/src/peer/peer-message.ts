@@ -308,6 +308,8 @@ export type PeerMessage =
   | OutdatedStore
   | RosterAsk
   | RosterNews
+  | StatusAsk
+  | WholeStatus
   | Standings;
 
 /** A node's durable Raft state (term, vote, acknowledged index); see `Pledge` in `consensus`. */
@@ -356,6 +358,26 @@ export interface RosterAsk {
   readonly kind: 'rosterAsk';
   /** Index up to which the sender has applied its log. */
   readonly index: number;
+}
+
+/** Requests the whole status from the leader, because the sender cannot apply a change of it. Feature level 8. */
+export interface StatusAsk {
+  readonly kind: 'statusAsk';
+}
+
+/** Identifies one publication of the status. */
+export interface StatusVersion {
+  readonly term: number;
+  /** The random id of the leader's incarnation. */
+  readonly life: string;
+  /** Counts the publications of the term. */
+  readonly sequence: number;
+}
+
+/** The response to `StatusAsk`. The `status` package defines and validates the body. */
+export interface WholeStatus extends StatusVersion {
+  readonly kind: 'wholeStatus';
+  readonly body: unknown;
 }
 
 /** The member list as of a log index that the receiver has not reached. */

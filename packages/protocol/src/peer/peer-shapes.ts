@@ -162,6 +162,8 @@ const message = byField('kind', {
     index: count,
     members: list(lenient({ name, peerId: name, addresses: list(name, 16) })),
   }),
+  statusAsk: lenient({}),
+  wholeStatus: lenient({ term: count, life: name, sequence: count, body: lenient({}) }),
   standings: lenient({
     incarnation: count,
     sequence: count,
