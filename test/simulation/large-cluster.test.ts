@@ -3,6 +3,7 @@
 import type { ApiResponse, MemberVoteAnswer } from '@holdfast/protocol';
 import { runSeed, Scenario } from '@holdfast/simulator';
 import { describe, expect, test } from 'vitest';
+import { measureChanges } from './change-costs.ts';
 import { computePolicy } from './compute-policy.ts';
 import { largeCluster, measureFrames, nodesWith } from './large-cluster.ts';
 
@@ -172,4 +173,13 @@ describe('a change of votes', () => {
     expect(vote(scenario, 'n2', false, 'n1')).toContain('witnesses would hold half of the votes');
     expect(vote(scenario, 'n3', false, 'n1')).toContain('holdfast cluster remove n3');
   });
+});
+
+test('the bytes of a change grow in proportion to the number of nodes', () => {
+  const [small, large] = [12, 24].map((size) => measureChanges(largeCluster(size)));
+  expect(small?.size).toBe(4);
+  for (const [change, { bytes }] of small ?? []) {
+    expect(bytes, change).toBeGreaterThan(0);
+    expect(large?.get(change)?.bytes, change).toBeLessThan(2.4 * bytes);
+  }
 });

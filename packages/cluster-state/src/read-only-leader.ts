@@ -19,7 +19,7 @@ export interface ReadOnlyLeader {
   };
   readonly hosts: {
     readonly health: { readonly version: number; unreached(): UnreachedDevice[] };
-    reaching(step: FenceStep, target: string): string[];
+    canRun(step: FenceStep, target: string, name: string): boolean;
   };
   readonly admissions: { readonly resets: { isFlapping(name: string): boolean } };
   readonly arrivals: {

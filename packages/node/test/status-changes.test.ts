@@ -47,7 +47,10 @@ test.each([
   world.run(3000);
   expect(shownAt(world, 'n2')).toEqual(shownAt(world, 'n1'));
   isLost = false;
-  world.decode = (_to, envelope) => ({ ...envelope, parts: envelope.parts.filter(({ kind }) => kind !== 'statusAsk') });
+  world.decode = (_to, envelope) => ({
+    ...envelope,
+    parts: envelope.parts.filter(({ kind }) => kind !== 'statusAsk'),
+  });
   world.run(6000);
   expect(shownAt(world, 'n3')).toEqual(before);
   expect(world.host('n3').node?.status()?.ageMs).toBeGreaterThanOrEqual(9000);
@@ -66,7 +69,8 @@ test('all nodes show the status of the leader after a restart, and after the los
   expect(shownAt(world, 'n3')).toEqual(shownAt(world, 'n1'));
   world.kill('n1', true);
   world.run(10_000);
-  for (const name of NAMES.slice(1)) expect(shownAt(world, name)).toEqual(shownAt(world, world.leader()!.name));
+  for (const name of NAMES.slice(1))
+    expect(shownAt(world, name)).toEqual(shownAt(world, world.leader()!.name));
 });
 
 test('a cluster with a node of version 0.10.0 gets whole reports, and changes once that node is upgraded', () => {

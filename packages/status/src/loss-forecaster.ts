@@ -27,7 +27,8 @@ const IDLE_FACTOR = 4;
 
 /** The leader components that the forecast uses. */
 export interface ForecastSources extends Pick<ReadOnlyLeader, 'reports' | 'fencing' | 'hosts'> {
-  readonly planner: Pick<PlannerView, 'isAtRest' | 'view' | 'viewWithout'>;
+  readonly planner: Pick<PlannerView, 'isAtRest' | 'view' | 'viewWithout'> &
+    Partial<Pick<PlannerView, 'kept'>>;
   /** Queries the policy engine. The response arrives through `handleResult` and is never executed. */
   readonly foresee: (query: { token: number; input: ClusterInformation; lost: string | null }) => void;
 }
@@ -42,6 +43,10 @@ interface Round {
   readonly losses: LossForecast[];
   /** The exclusive resources that the next node's loss stops, while the others are simulated as if it were fenced. */
   blocked: readonly LostService[] | undefined;
+  /** The nodes that neither vote nor have any resource. Their losses differ only in whether they can be fenced. */
+  readonly spares: ReadonlySet<string>;
+  /** The loss of a spare node that stops nothing, by its `proof`. It stands for the others. */
+  readonly harmless: Map<boolean, LossForecast>;
   /** Token of the simulation in flight. A simulation that never returns is not retried until something changes. */
   pendingToken: number | undefined;
 }
@@ -91,6 +96,8 @@ export class LossForecaster {
         baseline: undefined,
         losses: [],
         blocked: undefined,
+        spares: this.#spares(members),
+        harmless: new Map(),
         pendingToken: undefined,
       };
     }
@@ -131,7 +138,30 @@ export class LossForecaster {
     const all = blocked ? [...blocked, ...stops.filter(isAvailable)] : stops;
     const marked = (each: LostService): LostService =>
       loss.availability && isAvailable(each) ? { ...each, prefersAvailability: true } : each;
-    round.losses.push({ ...loss, stops: all.map(marked) });
+    const forecast = { ...loss, stops: all.map(marked) };
+    round.losses.push(forecast);
+    if (all.length === 0 && round.spares.has(loss.member)) round.harmless.set(loss.proof, forecast);
+    this.#skipSpares(round);
+  }
+
+  /** A simulation for each node would take a time that grows with the square of the cluster. */
+  #skipSpares({ members, losses, spares, harmless }: Round): void {
+    const now = this.#quorumScenario();
+    const inContact = new Set(members);
+    for (const member of members.slice(losses.length)) {
+      const same = spares.has(member) && harmless.get(this.#hasProof(now, member, inContact));
+      if (!same) return;
+      losses.push({ ...same, member });
+    }
+  }
+
+  #spares(members: readonly string[]): Set<string> {
+    const { voters } = this.#context.replica.consensus.members.members;
+    const used = this.#sources.planner.kept?.[0]?.answer.usedNodes;
+    // One of two voters may depend on a particular node to fence the other.
+    if (used === undefined || voters.length === 2) return new Set();
+    const needed = new Set([...used, ...voters.map(({ name }) => name)]);
+    return new Set(members.filter((name) => !needed.has(name)));
   }
 
   #simulateNext(round: Round): void {
@@ -150,11 +180,7 @@ export class LossForecaster {
   /** Returns whether quorum and fencing would be available after the loss of the round's next node. */
   #recoverability({ members, losses }: Round): Omit<LossForecast, 'stops'> {
     const member = members[losses.length] ?? '';
-    const { replica } = this.#context;
     const now = this.#quorumScenario();
-    const others = new Set(this.#inContact().filter((name) => name !== member));
-    const watched = replica.state.members.get(member)?.watchdogMs ?? null;
-    const isTimed = watched !== null || replica.facts.value('unsafe-recovery');
     const left = criticalVotersAfter(now, afterLeave(now, member));
     const fenced = criticalVotersAfter(now, afterFencing(now, member));
     const availability = availabilityShare(this.#context);
@@ -162,9 +188,16 @@ export class LossForecaster {
       member,
       ...(availability && { availability }),
       quorum: survivesLossOf(now, member),
-      proof: this.#isFenceable(member, others) || (isTimed && keepsQuorumWithout(now, member)),
+      proof: this.#hasProof(now, member, new Set(this.#inContact())),
       ...(left.length + fenced.length === 0 ? {} : { binds: { left, fenced } }),
     };
+  }
+
+  #hasProof(now: QuorumScenario, member: string, inContact: ReadonlySet<string>): boolean {
+    const { state, facts } = this.#context.replica;
+    const isTimed =
+      (state.members.get(member)?.watchdogMs ?? null) !== null || facts.value('unsafe-recovery');
+    return this.#isFenceable(member, inContact) || (isTimed && keepsQuorumWithout(now, member));
   }
 
   #quorumScenario(): QuorumScenario {
@@ -188,7 +221,8 @@ export class LossForecaster {
     return fencing.levelsAgainst(member).some((level) => {
       const steps = levelSteps(level, 'reboot');
       return (
-        steps.length > 0 && steps.every((step) => hosts.reaching(step, member).some((name) => by.has(name)))
+        steps.length > 0 &&
+        steps.every((step) => by.values().some((name) => hosts.canRun(step, member, name)))
       );
     });
   }

@@ -24,8 +24,7 @@ export function survivesLossOf(scenario: QuorumScenario, member: string): boolea
 /** Returns true if the remaining nodes can continue without fencing the lost one: by majority or witness object. */
 export function keepsQuorumWithout(scenario: QuorumScenario, member: string): boolean {
   const { voters, claimants = new Set() } = scenario;
-  const present = without(scenario.present, member);
-  if (isMajority(voters, (name) => present.has(name))) return true;
+  if (isMajority(voters, (name) => name !== member && scenario.present.has(name))) return true;
   return isTie(scenario) && [...claimants].some((name) => name !== member);
 }
 

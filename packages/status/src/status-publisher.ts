@@ -1,6 +1,14 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import { isOutdated, lacksMajority, type StatusAsk, type StatusReport, type WholeStatus, warningFields, warningsOf } from '@holdfast/protocol';
+import {
+  isOutdated,
+  lacksMajority,
+  type StatusAsk,
+  type StatusReport,
+  type WholeStatus,
+  warningFields,
+  warningsOf,
+} from '@holdfast/protocol';
 import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { NewestReport } from './newest-report.ts';

@@ -33,7 +33,9 @@ test('the size of a change does not depend on the elements that stay the same', 
   const sizeWith = (count: number) => {
     const before = Array.from({ length: count }, (_, at) => ({ name: `n${at}`, state: 'online' }));
     const after = before.map((each, at) => (at === 50 ? { ...each, state: 'fenced' } : each));
-    return JSON.stringify(changeBetween(before, after.toSpliced(10, 1).toSpliced(20, 0, { name: 'new', state: '' }))).length;
+    return JSON.stringify(
+      changeBetween(before, after.toSpliced(10, 1).toSpliced(20, 0, { name: 'new', state: '' })),
+    ).length;
   };
   expect(sizeWith(900)).toBe(sizeWith(200));
 });

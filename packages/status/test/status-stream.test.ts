@@ -8,13 +8,26 @@ const overJson = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;
 /** Returns a report in which each bit of `bits` decides one thing, so that a skipped change leaves a trace. */
 function reportOf(term: number, appliedIndex: number, bits: number): StatusReport {
   const has = (bit: number) => (bits >> bit) % 2 === 1;
-  const nodes = [0, 1, 2].filter(has).map((at) => ({ name: `n${at}`, state: has(at + 3) ? 'online' : 'fenced', links: [] }));
+  const nodes = [0, 1, 2]
+    .filter(has)
+    .map((at) => ({ name: `n${at}`, state: has(at + 3) ? 'online' : 'fenced', links: [] }));
   const forecast = has(6) ? { forecast: [{ member: 'n1', quorum: has(7) }] } : {};
   return { term, appliedIndex, nodes, ...forecast } as unknown as StatusReport;
 }
 
 const step = fc.record({
-  action: fc.constantFrom('publish', 'publish', 'publish', 'deliver', 'deliver', 'deliver', 'repeat', 'lose', 'answer', 'elect'),
+  action: fc.constantFrom(
+    'publish',
+    'publish',
+    'publish',
+    'deliver',
+    'deliver',
+    'deliver',
+    'repeat',
+    'lose',
+    'answer',
+    'elect',
+  ),
   choice: fc.nat(255),
 });
 
@@ -34,7 +47,10 @@ test('a receiver accepts only published reports, in order and with their age, wh
     const publish = (bits: number) => {
       const index = published.length;
       published.push(reportOf(sender.term, index, bits));
-      return { index, message: overJson(sender.update(reportOf(sender.term, index, bits), { isWhole: bits % 17 === 0 })) };
+      return {
+        index,
+        message: overJson(sender.update(reportOf(sender.term, index, bits), { isWhole: bits % 17 === 0 })),
+      };
     };
     const deliver = ({ index, message }: (typeof inFlight)[number], nowMs: number) => {
       if ('kind' in message) return receiver.receiveWhole(message);
@@ -72,13 +88,16 @@ test('a part of a report that the leader modifies in place is published again', 
   expect(reports).toMatchObject([{ history: ['first'] }, { history: ['first', 'second'] }]);
 });
 
-test.each([7, { to: null }, { fields: 1 }, { pieces: [] }])('the malformed change %j leaves a receiver behind', (change) => {
-  const reports: unknown[] = [];
-  const receiver = new StatusReceiver((each) => reports.push(each));
-  const first = new StatusSender(1, 'life').update(reportOf(1, 1, 0), { isWhole: true });
-  const second = { ...first, sequence: 2, change } as StatusUpdate;
-  receiver.receiveUpdate(first, 0);
-  receiver.receiveUpdate(second, 1);
-  expect(reports).toHaveLength(1);
-  expect(receiver.isBehind(second)).toBe(true);
-});
+test.each([7, { to: null }, { fields: 1 }, { pieces: [] }])(
+  'the malformed change %j leaves a receiver behind',
+  (change) => {
+    const reports: unknown[] = [];
+    const receiver = new StatusReceiver((each) => reports.push(each));
+    const first = new StatusSender(1, 'life').update(reportOf(1, 1, 0), { isWhole: true });
+    const second = { ...first, sequence: 2, change } as StatusUpdate;
+    receiver.receiveUpdate(first, 0);
+    receiver.receiveUpdate(second, 1);
+    expect(reports).toHaveLength(1);
+    expect(receiver.isBehind(second)).toBe(true);
+  },
+);

@@ -1,5 +1,6 @@
 /**
- * Measures messages and CPU time per node in simulated clusters with five voters, with all checkers on.
+ * Measures simulated clusters with five voters, with all checkers on: the messages and CPU time per node, and the bytes
+ * and CPU time that one change costs the whole cluster.
  *
  *   node --conditions=source test/bench/large-cluster/measure-large-cluster.ts [SIZE...]
  *
@@ -7,10 +8,12 @@
  */
 import { ClusterNode } from '@holdfast/node';
 import type { Scenario } from '@holdfast/simulator';
+import { type Cost, measureChanges } from '../../simulation/change-costs.ts';
 import { largeCluster, nodesWith, type Role } from '../../simulation/large-cluster.ts';
 
 const ROLES: readonly Role[] = ['leader', 'voter', 'non-voter'];
 const SECONDS = 20;
+const REPETITIONS = 3;
 const spentMs = new Map<ClusterNode, number>();
 
 const { step } = ClusterNode.prototype;
@@ -52,9 +55,24 @@ function lose(scenario: Scenario, role: Role): string {
   return `fenced after ${Math.round(scenario.nowMs - startMs)} virtual ms`;
 }
 
+/** Returns a row for each kind of change, with the median of its costs. */
+function changeRows(scenario: Scenario): string[] {
+  const { size } = scenario.world.hosts;
+  const runs = Array.from({ length: REPETITIONS }, () => measureChanges(scenario));
+  return [...(runs[0]?.keys() ?? [])].map((change) => {
+    const median = (of: keyof Cost) =>
+      runs.map((costs) => costs.get(change)?.[of] ?? 0).sort((one, other) => one - other)[REPETITIONS >> 1] ??
+      0;
+    const [kB, cpuMs] = [median('bytes') / 1000, median('cpuMs')];
+    const cells = [kB.toFixed(0), (kB / size).toFixed(1), cpuMs.toFixed(0), (cpuMs / size).toFixed(2)];
+    return `| ${[change, size, ...cells].join(' | ')} |`;
+  });
+}
+
+const changes: string[] = [];
 const heads = ['nodes', 'phase', ...ROLES.flatMap((role) => [`${role}: messages/s`, 'CPU ms/s']), 'note'];
 console.log(`| ${heads.join(' | ')} |\n|${'---|'.repeat(heads.length)}`);
-for (const size of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [12, 50, 200]) {
+for (const size of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [20, 50, 100, 200]) {
   const scenario = largeCluster(size);
   // The first phase would otherwise measure the JIT compiler.
   scenario.run(SECONDS * 1000);
@@ -62,7 +80,10 @@ for (const size of process.argv.length > 2 ? process.argv.slice(2).map(Number) :
     const report = scenario.world.host(nodesWith(scenario, 'leader')[0] as string).node?.status();
     return `status report of ${Math.round(JSON.stringify(report).length / 1000)} kB`;
   });
+  changes.push(...changeRows(scenario));
   measure(scenario, 'loss of a non-voter', () => lose(scenario, 'non-voter'));
   measure(scenario, 'loss of the leader', () => lose(scenario, 'leader'));
-  if (scenario.world.fencing.executed !== 2) throw new Error('a healthy node was fenced');
+  if (scenario.world.fencing.executed !== REPETITIONS + 2) throw new Error('a healthy node was fenced');
 }
+console.log(`\n| change | nodes | kB | kB per node | CPU ms | CPU ms per node |\n|${'---|'.repeat(6)}`);
+console.log(changes.sort((one, other) => one.localeCompare(other, 'en', { numeric: true })).join('\n'));

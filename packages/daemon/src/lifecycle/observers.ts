@@ -12,12 +12,7 @@ import {
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
-import {
-  type StatusReport,
-  type StatusWarning,
-  warningFields,
-  warningsOf,
-} from '@holdfast/protocol';
+import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';

@@ -37,6 +37,8 @@ export interface PolicyAnswer {
   readonly instances: readonly InstanceState[];
   /** State of every node, as the policy engine determined it. */
   readonly nodes: readonly NodeModes[];
+  /** The nodes on which an instance is active, or to which one is assigned. Default: unknown. */
+  readonly usedNodes?: readonly string[];
   /** Per fence device, the nodes from which location constraints ban it. Default: none. */
   readonly fenceBans?: Readonly<Record<string, readonly string[]>>;
   /** The reason for fencing, per node to be fenced. Default: none. */
@@ -66,11 +68,16 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
   for (const { subject, blocked, reason } of result.decisions) {
     if (blocked && reason) reasons[subject] = reason;
   }
+  const usedNodes = new Set(result.instances.flatMap(({ node }) => node ?? []));
   for (const each of result.explanation) {
     const { resource, nodes } = each;
     const held = describeBlockedStart(each);
     if (held !== undefined) reasons[resource] = held;
-    if (nodes.some(({ chosen }) => chosen)) continue;
+    const assigned = nodes.find(({ chosen }) => chosen);
+    if (assigned) {
+      usedNodes.add(assigned.node);
+      continue;
+    }
     const why = nodes.map(({ node, whyNot }) => `${node}: ${whyNot ?? 'not allowed'}`).join('; ');
     const hasFailed = nodes.some(({ contributions }) =>
       contributions.some(({ source, score }) => score < 0 && FAILURE_SOURCES.has(source)),
@@ -89,6 +96,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     uniqueInstances: uniqueInstances(result),
     postponed: postponed(result),
     instances: result.instances,
+    usedNodes: [...usedNodes],
     nodes: result.nodes,
     fenceBans: fenceBans(result.state),
     fenceReasons: fenceReasons(result),

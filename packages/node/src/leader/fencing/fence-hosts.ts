@@ -19,13 +19,12 @@ export class FenceHosts {
     this.health = health;
   }
 
-  /** Returns the nodes, other than the target, that can run the step and have not seen its device fail. */
-  reaching(step: FenceStep, target: string): string[] {
+  /** Returns true if a node is not the target, can run the step, and has not seen its device fail. */
+  canRun(step: FenceStep, target: string, name: string): boolean {
+    if (name === target || this.of(step, target, [name]).length === 0) return false;
     const { id } = step.device;
-    return this.of(step, target).filter((name) => {
-      const tried = this.monitors(id, name) ? undefined : this.health.reaches(id, name);
-      return name !== target && (tried ?? hasReached(this.#historyOf(id, name))) !== false;
-    });
+    const tried = this.monitors(id, name) ? undefined : this.health.reaches(id, name);
+    return (tried ?? hasReached(this.#historyOf(id, name))) !== false;
   }
 
   /** Returns true if a recurring monitor of the device is active on the node. */
@@ -39,11 +38,12 @@ export class FenceHosts {
   }
 
   /** Returns the reachable nodes that can run the step, best first. The leader wins a tie, to save a message. */
-  of({ device, action }: FenceStep, target: string): string[] {
+  of({ device, action }: FenceStep, target: string, among?: readonly string[]): string[] {
     const { replica, membership } = this.#context;
     const { self } = replica.consensus;
     const hosts: FenceHost[] = [];
-    for (const { name, status, incarnation } of replica.state.members.values()) {
+    for (const name of among ?? replica.state.members.keys()) {
+      const { status, incarnation = 0 } = replica.state.members.get(name) ?? {};
       const entry = this.#reports.current(name, incarnation);
       const present = name === self || membership.stateOf(name) === 'alive';
       if (status !== 'admitted' || !present || (entry === undefined && name !== self)) continue;
