@@ -98,13 +98,14 @@ export class ClusterClock {
     const { members, audits } = this.#init.state;
     this.#chosenMs = nowMs;
     const clocks = this.readings(nowMs).map(({ clockAheadMs }) => clockAheadMs);
-    clocks.sort((one, other) => one - other);
-    const medians = clocks.slice((clocks.length - 1) >> 1, (clocks.length >> 1) + 1);
     const heldMs = this.#originMs - this.#hostOriginMs;
     // Before any agreement, the newest audit record rules out a clock that was reset to a time long past.
     const loggedMs = (audits.records.at(-1)?.atMs ?? 0) - this.hostTimeAt(nowMs);
     const hasMajority = (aheadMs: number) =>
       2 * clocks.filter((each) => agrees(each, aheadMs)).length > clocks.length;
+    // The medians matter only if this host's clock has no majority. Sorting is slow on a voter of a large cluster.
+    if (!hasMajority(0)) clocks.sort((one, other) => one - other);
+    const medians = clocks.slice((clocks.length - 1) >> 1, (clocks.length >> 1) + 1);
     let aheadMs = [0, ...medians].find(hasMajority);
     this.isOutvoted = aheadMs !== undefined && aheadMs !== 0;
     if (clocks.length === 1) {

@@ -27,7 +27,7 @@ export class FenceSetup {
     | {
         readonly configuration: Configuration;
         readonly agents: number;
-        readonly memberVersion: number;
+        readonly listVersion: number;
         readonly featureLevel: number;
         readonly timeoutMs: number;
         /** The time of the reading, if it may depend on a date rule. */
@@ -47,13 +47,13 @@ export class FenceSetup {
   get devices(): readonly FenceDevice[] {
     const { configuration } = this.#replica.state.configuration;
     const { version, traitsOf } = this.#agents;
-    const { members, memberVersion, featureLevel } = this.#replica.state;
+    const { members, listVersion, featureLevel } = this.#replica.state;
     const { facts, ruleTime: time } = this.#replica;
     const timeoutMs = facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
     const before = this.#readFrom;
     if (
       before?.agents === version &&
-      before.memberVersion === memberVersion &&
+      before.listVersion === listVersion &&
       before.featureLevel === featureLevel &&
       before.timeoutMs === timeoutMs &&
       (before.nowSeconds === undefined || before.nowSeconds === time?.nowSeconds) &&
@@ -74,7 +74,7 @@ export class FenceSetup {
       ((before?.configuration === configuration && before.nowSeconds !== undefined) ||
         JSON.stringify(configuration).includes('"kind":"date"'));
     const nowSeconds = isTimed ? (time?.nowSeconds ?? 0) : undefined;
-    this.#readFrom = { configuration, agents: version, memberVersion, featureLevel, timeoutMs, nowSeconds };
+    this.#readFrom = { configuration, agents: version, listVersion, featureLevel, timeoutMs, nowSeconds };
     if (!isTimed || serializeDevices(devices) !== serializeDevices(this.#devices)) this.#devices = devices;
     return this.#devices;
   }

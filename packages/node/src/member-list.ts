@@ -74,7 +74,7 @@ export class MemberList {
     const { state, appliedIndex } = replica;
     return (
       mesh.update(nowMs) ||
-      this.#version !== state.memberVersion ||
+      this.#version !== state.listVersion ||
       (this.#fromPeer !== undefined && appliedIndex >= this.#fromPeer.index)
     );
   }
@@ -148,7 +148,7 @@ export class MemberList {
   sync(): ReadonlySet<string> {
     const { replica, membership, mesh, nowMs, options, outbox } = this.#context;
     const { state } = replica;
-    this.#version = state.memberVersion;
+    this.#version = state.listVersion;
     if (this.#fromPeer && replica.appliedIndex >= this.#fromPeer.index) this.#fromPeer = undefined;
     const others = this.#newest().filter(({ name }) => name !== options.name);
     this.#others = new Map(others.map((each) => [each.name, each]));

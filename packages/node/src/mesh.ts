@@ -15,7 +15,7 @@ export class Mesh {
   #leaves: ReadonlySet<string> = new Set();
   /** Per peer that this node did not monitor before, when it began to. */
   readonly #addedAtMs = new Map<string, number>();
-  #memberVersion = -1;
+  #listVersion = -1;
   #level = 0;
   #listed: Members | undefined;
   #isListCommitted = false;
@@ -58,13 +58,13 @@ export class Mesh {
     const { members, index } = consensus.members;
     const isListCommitted = index <= consensus.commitIndex;
     const isSame =
-      this.#memberVersion === state.memberVersion &&
+      this.#listVersion === state.listVersion &&
       this.#level === state.featureLevel &&
       this.#listed === members &&
       this.#isListCommitted === isListCommitted &&
       this.#leader === consensus.leader;
     if (isSame) return false;
-    this.#memberVersion = state.memberVersion;
+    this.#listVersion = state.listVersion;
     this.#level = state.featureLevel;
     this.#listed = members;
     this.#isListCommitted = isListCommitted;

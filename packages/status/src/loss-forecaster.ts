@@ -4,7 +4,7 @@ import {
   reachesObjectStore,
   WITNESS_OBJECT_LEVEL,
 } from '@holdfast/cluster-state';
-import { levelSteps } from '@holdfast/fencing';
+import { type FenceStep, levelSteps } from '@holdfast/fencing';
 import type { ClusterInformation } from '@holdfast/model';
 import type { PlannerView } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
@@ -217,14 +217,15 @@ export class LossForecaster {
 
   /** Returns true if the nodes in `by` reach every device of at least one of the node's fencing levels. */
   #isFenceable(member: string, by: ReadonlySet<string>): boolean {
-    const { fencing, hosts } = this.#sources;
-    return fencing.levelsAgainst(member).some((level) => {
+    return this.#sources.fencing.levelsAgainst(member).some((level) => {
       const steps = levelSteps(level, 'reboot');
-      return (
-        steps.length > 0 &&
-        steps.every((step) => by.values().some((name) => hosts.canRun(step, member, name)))
-      );
+      return steps.length > 0 && steps.every((step) => this.#anyCanRun(step, member, by));
     });
+  }
+
+  #anyCanRun(step: FenceStep, target: string, names: ReadonlySet<string>): boolean {
+    for (const name of names) if (this.#sources.hosts.canRun(step, target, name)) return true;
+    return false;
   }
 
   #inContact(): string[] {

@@ -13,6 +13,7 @@ export function invite(
   const further = more === undefined ? {} : { more };
   state.invitations.set(peerId, { peerId, name, voter, witness, expiresAtMs, ...further });
   state.memberVersion++;
+  state.listVersion++;
   return DONE;
 }
 
@@ -49,6 +50,7 @@ export function addMember(
   const incarnation = known?.incarnation ?? state.removed.lastIncarnation(name);
   state.members.set(name, newMember({ name, peerId, addresses, voter, witness, incarnation }));
   state.memberVersion++;
+  state.listVersion++;
   return DONE;
 }
 
@@ -96,6 +98,7 @@ export function removeMember(
   state.dlm.drop(index, node, member.incarnation);
   state.removed.add(node, member.incarnation);
   state.memberVersion++;
+  state.listVersion++;
   const author = authorOf(command);
   const removedBy = author.host === undefined ? author.who : `${author.who} on ${author.host}`;
   state.replaced.add({ peerId: member.peerId, name: node, atMs: author.atMs, removedBy });

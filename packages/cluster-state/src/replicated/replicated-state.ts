@@ -75,6 +75,8 @@ export class ReplicatedState {
   hash = EMPTY_HASH;
   /** Incremented whenever nodes, invitations, addresses, tickets or drains change. */
   memberVersion = 0;
+  /** Like `memberVersion`, but only for identities, addresses, votes and invitations, not for the state of a node. */
+  listVersion = 0;
 
   /** Applies one entry, and hashes its commands and outcomes. `prepared` is its change, if that was precomputed. */
   apply(index: number, commands: readonly ReplicatedCommand[], prepared?: PreparedChange): CommandOutcome[] {
@@ -161,6 +163,7 @@ export class ReplicatedState {
     this.timing = data.timing ?? NO_CLUSTER_TIMING;
     this.hash = data.hash;
     this.memberVersion++;
+    this.listVersion++;
   }
 
   #applyOne(index: number, command: ReplicatedCommand, prepared: PreparedChange): CommandOutcome {
@@ -259,5 +262,6 @@ export class ReplicatedState {
     this.members.set(member.name, { ...member, ...changes, ...(hasFailed && member.locks && { locks: [] }) });
     if (changes.status !== undefined && changes.status !== 'admitted') this.attributes.forget(member.name);
     this.memberVersion++;
+    if ('addresses' in changes || 'voter' in changes) this.listVersion++;
   }
 }
