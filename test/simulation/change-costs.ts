@@ -91,7 +91,7 @@ export function measureChanges(scenario: Scenario): Map<string, Cost> {
 }
 
 /** Runs the cluster for `WINDOW_MS`, starting with `begin`. */
-export function measureWindow(scenario: Scenario, begin?: (scenario: Scenario) => void): Cost {
+function measureWindow(scenario: Scenario, begin?: (scenario: Scenario) => void): Cost {
   const cost = { bytes: 0, cpuMs: 0 };
   const endMs = scenario.nowMs + WINDOW_MS;
   const { step } = ClusterNode.prototype;
