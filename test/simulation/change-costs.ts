@@ -87,6 +87,7 @@ export function measureChanges(scenario: Scenario): Map<string, Cost> {
     const idle = measureWindow(scenario);
     costs.set(name, { bytes: busy.bytes - idle.bytes, cpuMs: busy.cpuMs - idle.cpuMs });
   }
+  scenario.world.foresee = undefined;
   return costs;
 }
 
