@@ -4,6 +4,8 @@ import type { MultiaddrConnection } from '@libp2p/interface';
 const MAX_BYTES = 64 * 1024;
 /** Maximum messages sent before authentication. A handshake needs three, but libp2p sets no limit. */
 const MAX_REPLIES = 16;
+/** Maximum unauthenticated connections from one host. It leaves some of libp2p's 256 to the other hosts. */
+const MAX_PER_HOST = 200;
 
 interface Receiving {
   onData(data: Uint8Array): void;
@@ -17,9 +19,16 @@ export class HandshakeLimits {
   /** One function per connection that delivers its buffered data, in order of arrival. */
   readonly #ready = new Set<() => void>();
   readonly #releases = new WeakMap<MultiaddrConnection, () => void>();
+  /** The host of each open connection that is not authenticated yet. */
+  readonly #hosts = new Map<MultiaddrConnection, string | undefined>();
   #isScheduled = false;
 
-  restrict(connection: MultiaddrConnection): void {
+  /** Applies the limits to a new connection. Returns false if its host has too many already. */
+  restrict(connection: MultiaddrConnection): boolean {
+    const host = connection.remoteAddr.getComponents()[0]?.value;
+    if ([...this.#hosts.values()].filter((each) => each === host).length >= MAX_PER_HOST) return false;
+    this.#hosts.set(connection, host);
+    connection.addEventListener('close', () => this.#hosts.delete(connection), { once: true });
     const receiving = connection as unknown as Receiving;
     const onData = receiving.onData.bind(connection);
     const send = connection.send.bind(connection);
@@ -45,12 +54,14 @@ export class HandshakeLimits {
       connection.send = send;
       deliver();
     });
+    return true;
   }
 
   /** Lifts the limits from a connection whose peer is authenticated. */
   release(connection: MultiaddrConnection): void {
     this.#releases.get(connection)?.();
     this.#releases.delete(connection);
+    this.#hosts.delete(connection);
   }
 
   #schedule(): void {

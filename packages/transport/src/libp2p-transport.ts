@@ -207,10 +207,7 @@ export class Libp2pTransport implements Transport {
   #gater(): ConnectionGater {
     const handshakes = new HandshakeLimits();
     return {
-      denyInboundConnection: (socket) => {
-        handshakes.restrict(socket);
-        return false;
-      },
+      denyInboundConnection: (socket) => !handshakes.restrict(socket),
       denyInboundEncryptedConnection: (peerId: PeerId, socket) => {
         const peer = this.#directory.byId(peerId.toString());
         if (!peer) {
@@ -225,7 +222,7 @@ export class Libp2pTransport implements Transport {
         // This side normally dials this peer. If it is reachable, its connection is only for a request, so admit it;
         // `accept` does not make it a link. Otherwise refuse the connection and dial the peer.
         if (!this.#directory.dials(peer) || this.#table.isReachable(peer.name)) return false;
-        this.#table.handleKnock(peer.name);
+        this.#table.handleKnock(peer.name, socket.timeline.open);
         // A peer with which no link is kept is never reachable, so its connection may be for a request as well.
         return peer.contact === undefined;
       },

@@ -64,7 +64,7 @@ export class LinkTable {
       return;
     }
     const isKnock = this.#owner.dials(peer);
-    if (isKnock) this.handleKnock(peer.name);
+    if (isKnock) this.handleKnock(peer.name, connection.timeline.open);
     new LinkConnection(connection, stream, this.#owner.limits, {
       onHello: (ready, index) => {
         if (isKnock) {
@@ -123,12 +123,15 @@ export class LinkTable {
     }
   }
 
-  /** Handles a knock: a peer that this side dials has started or lost a link. Redials the peer's quiet links. */
-  handleKnock(name: string): void {
+  /**
+   * Handles a knock: a peer that this side dials has started or lost a link. Redials the peer's quiet links.
+   * @param openedMs when the knock's TCP connection was made, in epoch milliseconds
+   */
+  handleKnock(name: string, openedMs: number): void {
     const nowMs = performance.now();
     const doubtfulMs = this.#owner.timing.silentMs;
     for (const link of this.of(name)) {
-      if (!link.current || link.current.silentMs(nowMs) > doubtfulMs) link.answerKnock();
+      if (!link.current || link.current.silentMs(nowMs) > doubtfulMs) link.answerKnock(Date.now() - openedMs);
     }
   }
 

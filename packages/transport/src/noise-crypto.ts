@@ -1,4 +1,13 @@
-import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
+import {
+  createCipheriv,
+  createDecipheriv,
+  createPrivateKey,
+  createPublicKey,
+  createSecretKey,
+  diffieHellman,
+  hkdfSync,
+  type KeyObject,
+} from 'node:crypto';
 import type { ICryptoInterface } from '@libp2p/noise';
 import { defaultCrypto } from '@libp2p/noise/crypto';
 
@@ -14,9 +23,24 @@ const keys = new WeakMap<Uint8Array, KeyObject>();
 /**
  * Noise's default algorithms, but with cached key objects. Given raw key bytes, Node's check for a key object creates
  * an error with a stack trace on every call, which costs four times as much as the encryption.
+ *
+ * A handshake derives its keys in OpenSSL, because a starting daemon would interpret the JavaScript for that. Keys are
+ * imported as JWK, which takes half the time of DER.
  */
 export const noiseCrypto: ICryptoInterface = {
   ...defaultCrypto,
+  getHKDF: (ck, ikm) => {
+    const bytes = new Uint8Array(hkdfSync('sha256', ikm, ck, '', 96));
+    return [bytes.subarray(0, 32), bytes.subarray(32, 64), bytes.subarray(64)];
+  },
+  generateX25519SharedKey: (privateKey, publicKey) => {
+    const key = { kty: 'OKP', crv: 'X25519', x: base64Url(publicKey.subarray()) };
+    return diffieHellman({
+      // Node requires `x` in a private key too, but derives the public key from `d`.
+      privateKey: createPrivateKey({ format: 'jwk', key: { ...key, x: '', d: base64Url(privateKey.subarray()) } }),
+      publicKey: createPublicKey({ format: 'jwk', key }),
+    });
+  },
   chaCha20Poly1305Encrypt: (plaintext, nonce, ad, k) => {
     if (plaintext.byteLength < OPENSSL_FROM_BYTES)
       return defaultCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, k);
@@ -40,6 +64,10 @@ export const noiseCrypto: ICryptoInterface = {
     return text;
   },
 };
+
+function base64Url(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('base64url');
+}
 
 function keyObject(bytes: Uint8Array): KeyObject {
   let key = keys.get(bytes);

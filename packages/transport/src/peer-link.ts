@@ -11,6 +11,10 @@ import type { TransportLimits, TransportTiming } from './transport-options.ts';
 /** Initial and maximum time for which a failed link is avoided; it doubles on repeats. Milliseconds. */
 const PENALTY_MIN_MS = 10_000;
 const PENALTY_MAX_MS = 600_000;
+/** How long a passive peer is dialled after its knock. Milliseconds. */
+const KNOCK_VALID_MS = 2000;
+/** After a handshake, the link does not probe for this multiple of its duration. A slow one shows a busy host. */
+const PROBE_PAUSE_FACTOR = 4;
 
 export interface DialAttempt {
   readonly signal: AbortSignal;
@@ -57,8 +61,8 @@ export class PeerLink {
   #dialling: AbortController | undefined;
   #closed = false;
   #isProbingPath = false;
-  /** Whether the peer's host has accepted the TCP connection of the dial in progress. */
-  #isDialAccepted = false;
+  /** When the peer's host accepted the TCP connection of the dial in progress. */
+  #acceptedMs: number | undefined;
   /** Whether the path recovered during the current dial, which must then be retried. */
   #hasPathRecovered = false;
   #penalizedUntilMs = Number.NEGATIVE_INFINITY;
@@ -118,9 +122,13 @@ export class PeerLink {
     if (!this.#dialling) void this.#dial();
   }
 
-  /** Dials at the peer's request. */
-  answerKnock(): void {
-    this.#knockedUntilMs = performance.now() + this.#owner.timing.helloTimeoutMs;
+  /** Dials at the peer's request. @param ageMs the time since the knock's TCP connection was made */
+  answerKnock(ageMs = Number.POSITIVE_INFINITY): void {
+    const nowMs = performance.now();
+    this.#knockedUntilMs = nowMs + KNOCK_VALID_MS;
+    // A handshake that a much later one has overtaken is not slow but lost, for example with a host that was reset.
+    if (this.#acceptedMs !== undefined && nowMs - ageMs - this.#acceptedMs > this.#owner.timing.redialGapMs)
+      this.#restartDial();
     this.dialNow();
   }
 
@@ -274,13 +282,12 @@ export class PeerLink {
     this.#dialling = abort;
     const { dialTimeoutMs, helloTimeoutMs, probeTimeoutMs } = this.#owner.timing;
     let timer = setTimeout(() => abort.abort(), dialTimeoutMs);
-    this.#isDialAccepted = false;
     const unanswered = setTimeout(
-      () => void this.#probePath(() => this.#dialling === abort && !this.#isDialAccepted),
+      () => void this.#probePath(() => this.#dialling === abort && this.#acceptedMs === undefined),
       probeTimeoutMs,
     );
     const onAnswer = () => {
-      this.#isDialAccepted = true;
+      this.#acceptedMs = performance.now();
       clearTimeout(timer);
       timer = setTimeout(() => abort.abort(), helloTimeoutMs);
     };
@@ -293,10 +300,19 @@ export class PeerLink {
       clearTimeout(timer);
       clearTimeout(unanswered);
       this.#dialling = undefined;
+      if (!abort.signal.aborted) this.#pauseProbes();
+      this.#acceptedMs = undefined;
       const isStalled = this.#current?.isStalled(performance.now(), this.#owner.timing.stallMs) ?? true;
       if (isStalled || this.#hasPathRecovered) this.#retry();
       this.#hasPathRecovered = false;
     }
+  }
+
+  #pauseProbes(): void {
+    const nowMs = performance.now();
+    const tookMs = nowMs - (this.#acceptedMs ?? nowMs);
+    const pauseMs = Math.min(PROBE_PAUSE_FACTOR * tookMs, this.#owner.timing.helloTimeoutMs);
+    this.#nextProbeMs = Math.max(this.#nextProbeMs, nowMs + pauseMs);
   }
 
   #isDoubtful(connection: LinkConnection): boolean {
@@ -323,12 +339,14 @@ export class PeerLink {
     if (!isOpen || !isDown() || this.#closed) return;
     this.#nextProbeMs = performance.now() + this.#owner.timing.redialGapMs;
     if (!this.#dialling) this.dialNow();
-    else if (!this.#isDialAccepted) {
-      // The current dial started during the outage and is also waiting for TCP, so abort it and dial again.
-      this.#backOff.reset();
-      this.#hasPathRecovered = true;
-      this.#dialling.abort();
-    }
+    // The current dial started during the outage and is also waiting for TCP.
+    else if (this.#acceptedMs === undefined) this.#restartDial();
+  }
+
+  #restartDial(): void {
+    this.#backOff.reset();
+    this.#hasPathRecovered = true;
+    this.#dialling?.abort();
   }
 
   async #handshake(connection: Connection, signal: AbortSignal): Promise<void> {

@@ -45,7 +45,10 @@ export interface TransportTiming {
    * exceed the heartbeat interval. A longer value lets leases expire; a shorter one costs a dial when a peer is busy.
    */
   readonly silentMs: number;
-  /** Minimum time between two redials after a probe. It bounds the handshakes with a paused or overloaded peer. */
+  /**
+   * Minimum time between two redials after a probe. It bounds the handshakes with a paused or overloaded peer, and
+   * grows with the duration of the last one.
+   */
   readonly redialGapMs: number;
   /** How long copies are sent after a stream was late. A lossy link is soon late again. */
   readonly troubleMs: number;
@@ -57,7 +60,8 @@ export interface TransportTiming {
   readonly lagMs: number;
   /**
    * Timeout from the TCP connect until the link is ready. Noise, yamux and the hello take seven round trips. An
-   * authenticated inbound connection has the same time to send its hello.
+   * authenticated inbound connection has the same time to send its hello. It must be generous: a busy node has many
+   * handshakes in progress, and if they time out together and start again, none ever finishes.
    */
   readonly helloTimeoutMs: number;
   /** A link to a passive peer is closed after this long without a frame. Must be several heartbeat intervals. */
@@ -94,7 +98,7 @@ export const TRANSPORT_TIMING: TransportTiming = {
   probeTimeoutMs: 300,
   stuckMs: 300,
   lagMs: 150,
-  helloTimeoutMs: 2000,
+  helloTimeoutMs: 10_000,
   idleMs: 5000,
   handlerTimeoutMs: 60_000,
 };

@@ -11,6 +11,8 @@ export class CuttableProxy {
   #largestBytes = Number.POSITIVE_INFINITY;
   /** Latency in each direction, in milliseconds. */
   delayMs = 0;
+  /** The number of connections that have been accepted. */
+  connections = 0;
 
   private constructor(server: Server, target: { host: string; port: number }) {
     this.#server = server;
@@ -81,6 +83,7 @@ export class CuttableProxy {
   }
 
   #pass(socket: Socket): void {
+    this.connections++;
     this.#track(socket);
     if (this.#mode === 'refuse') socket.destroy();
     if (this.#mode !== 'pass') return;

@@ -30,7 +30,7 @@ afterEach(async () => {
 /** Starts a member, and an admitted peer that can send it arbitrary bytes. */
 async function memberAndRawPeer(): Promise<{ member: TestMember; raw: RawPeer }> {
   const [first, second] = await dialOrder();
-  const member = await startMember('member', { identity: second });
+  const member = await startMember('member', { identity: second, timing: { helloTimeoutMs: 2000 } });
   const [address, secondAddress] = member.peer.addresses;
   const addresses = [address!, secondAddress!];
   member.transport.setPeers([{ name: 'raw', peerId: first.peerId, addresses, role: 'member' }]);

@@ -44,6 +44,35 @@ describe('links', () => {
     });
   }
 
+  test('finish a slow handshake instead of starting it again', async () => {
+    const [first, second] = await dialOrder();
+    const options = { listen: ['127.0.0.1:0'] };
+    const a = await startMember('a', { identity: first, ...options });
+    const b = await startMember('b', { identity: second, ...options });
+    const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
+    proxy.delayMs = 300;
+    b.transport.setPeers([{ ...a.peer, addresses: [] }]);
+    a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
+    await until(() => isConnected(a));
+    expect(proxy.connections).toBe(1);
+    await proxy.stop();
+  });
+
+  test('abandon a handshake that is lost, as soon as a later knock has succeeded', async () => {
+    const [first, second] = await dialOrder();
+    const options = { listen: ['127.0.0.1:0'], timing: { helloTimeoutMs: 600_000, redialGapMs: 100 } };
+    const a = await startMember('a', { identity: first, ...options });
+    const b = await startMember('b', { identity: second, ...options });
+    const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
+    proxy.stall();
+    a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
+    await until(() => proxy.connections > 0);
+    proxy.passNewConnections();
+    b.transport.setPeers([a.peer]);
+    await until(() => isConnected(a) && isConnected(b));
+    await proxy.stop();
+  });
+
   test("stay connected when the peer's address is changed, and use the new one once the peer has moved", async () => {
     const [first, second] = await dialOrder();
     const a = await startMember('a', { identity: first });

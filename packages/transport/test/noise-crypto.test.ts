@@ -8,6 +8,24 @@ const NONCE = randomBytes(12);
 const NO_DATA = new Uint8Array(0);
 const SIZES = [0, 1, 495, 496, 511, 512, 1200, 65_519];
 
+describe('the key exchange of Noise', () => {
+  it('derives the same keys as the pure JavaScript implementation', () => {
+    const [ours, theirs] = [noiseCrypto.generateX25519KeyPair(), pureJsCrypto.generateX25519KeyPair()];
+    const secret = noiseCrypto.generateX25519SharedKey(ours.privateKey, new Uint8ArrayList(theirs.publicKey));
+    expect(Buffer.from(secret)).toEqual(
+      Buffer.from(pureJsCrypto.generateX25519SharedKey(theirs.privateKey, ours.publicKey)),
+    );
+    const chainingKey = randomBytes(32);
+    for (const input of [secret, NO_DATA])
+      expect(noiseCrypto.getHKDF(chainingKey, input)).toEqual(pureJsCrypto.getHKDF(chainingKey, input));
+  });
+
+  it('rejects a public key of low order', () => {
+    const { privateKey } = noiseCrypto.generateX25519KeyPair();
+    expect(() => noiseCrypto.generateX25519SharedKey(privateKey, new Uint8Array(32))).toThrow();
+  });
+});
+
 describe('the Noise ciphers', () => {
   it.each(SIZES)('interoperate with the pure JavaScript implementation: %i bytes', (size) => {
     const key = randomBytes(32);
