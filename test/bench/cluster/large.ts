@@ -62,7 +62,9 @@ export async function large({ product, nodes, reps, settleMs, record }: Run): Pr
   };
   for (let rep = 0; rep < reps; rep++) {
     await Promise.all(cluster.machines.map((node) => cluster.powerOff(node)));
-    record({ formation: await start(cluster.machines) });
+    const formation = await start(cluster.machines);
+    const loadingMs = membership.listeningMs() - cluster.launchedMs;
+    record({ formation, 'formation without process start': formation - loadingMs });
   }
   await pause(settleMs);
   const sinceMs = Date.now();

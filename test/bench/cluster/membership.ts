@@ -6,6 +6,8 @@ import type { ProductCluster } from '../../harness/products/product-cluster.ts';
 
 /** When the membership of a cluster changed. Times are epoch milliseconds, or undefined if it has not changed yet. */
 export interface Membership {
+  /** Returns the time at which the last of the daemons that were started together had loaded and was listening. */
+  listeningMs(): number;
   /** Returns the time at which these nodes, which have just been started, were all members again. */
   joinedMs(nodes: readonly Machine[]): Promise<number | undefined>;
   lostMs(victim: Machine, sinceMs: number): number | undefined;
@@ -22,6 +24,7 @@ export async function holdfastMembership(cluster: HoldfastCluster): Promise<Memb
   const voters = cluster.machines.slice(0, cluster.setup.holdfast?.voters);
   const losses = (sinceMs: number) => cluster.records('member-lost', sinceMs, voters);
   return {
+    listeningMs: () => cluster.records('booted', cluster.launchedMs).at(-1)?.time ?? Number.NaN,
     // This polls the status, because an admission that is committed across a change of leader has no log record.
     async joinedMs(nodes) {
       const current = await online();
@@ -54,6 +57,9 @@ export function corosyncMembership(cluster: ProductCluster): Membership {
       : undefined;
   };
   return {
+    // A daemon installs a membership of its own as soon as it listens.
+    listeningMs: () =>
+      Math.max(...cluster.machines.map((node) => installed(node, cluster.launchedMs)[0]?.atMs ?? Number.NaN)),
     joinedMs: async () => completeMs(count, cluster.launchedMs),
     lostMs: (_, sinceMs) => completeMs(count - 1, sinceMs),
     losses(sinceMs) {
