@@ -73,3 +73,21 @@ export function joinMember(
   world.addHost(name, 'joiner', known, peerId);
   world.boot(name, peerId);
 }
+
+/** Joins a new host without a vote through n1, and boots it. */
+export function joinNonVoter(world: InMemoryWorld, name: string, voters: readonly string[]): void {
+  const invitation = { ticketPeerId: `ticket-${name}`, voter: false, witness: false, validMs: 60_000 };
+  world.request('n1', { kind: 'token', ...invitation, origin: 'test' });
+  world.run(100);
+  const { ticketPeerId } = invitation;
+  world.request('n1', {
+    kind: 'join',
+    ticketPeerId,
+    peerId: `peer-${name}`,
+    name,
+    addresses: [`${name}:1`],
+  });
+  world.run(100);
+  world.addHost(name, 'joiner', voters);
+  world.boot(name);
+}

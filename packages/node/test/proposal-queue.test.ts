@@ -3,7 +3,7 @@ import type { ReplicatedCommand } from '../../cluster-state/src/replicated/comma
 import { ProposalQueue } from '../src/replicated/proposal-queue.ts';
 
 const change: ReplicatedCommand = { kind: 'configure', change: {}, origin: 'test', atMs: 0 };
-const urgent: ReplicatedCommand = { kind: 'admit', node: 'n1', incarnation: 1, life: 'a' };
+const urgent: ReplicatedCommand = { kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 0 };
 const proposal = (command: ReplicatedCommand) => ({ commands: [command], decided: undefined });
 
 /** Returns a queue with a configuration change in flight at index 7. The tests start at commit index 6. */

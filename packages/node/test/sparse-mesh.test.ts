@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice } from './cluster-fixtures.ts';
+import { bootCluster, fenceDevice, joinNonVoter } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
@@ -9,22 +9,7 @@ function cluster(level: number): InMemoryWorld {
   const world = new InMemoryWorld();
   world.featureLevels.set('n1', level);
   bootCluster(world, NAMES.slice(0, 3));
-  for (const name of NAMES.slice(3)) {
-    const invitation = { ticketPeerId: `ticket-${name}`, voter: false, witness: false, validMs: 60_000 };
-    world.request('n1', { kind: 'token', ...invitation, origin: 'test' });
-    world.run(100);
-    const { ticketPeerId } = invitation;
-    world.request('n1', {
-      kind: 'join',
-      ticketPeerId,
-      peerId: `peer-${name}`,
-      name,
-      addresses: [`${name}:1`],
-    });
-    world.run(100);
-    world.addHost(name, 'joiner', NAMES.slice(0, 3));
-    world.boot(name);
-  }
+  for (const name of NAMES.slice(3)) joinNonVoter(world, name, NAMES.slice(0, 3));
   world.configure('n1', { resources: [fenceDevice()] });
   world.run(15_000);
   return world;

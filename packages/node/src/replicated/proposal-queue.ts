@@ -12,6 +12,11 @@ const GATHER_MS = 5;
  * this wait, rounds with one change would alternate with rounds with all the others. Milliseconds.
  */
 const RETURN_MS = 2;
+/**
+ * How long admissions may wait for the round in flight, in milliseconds. A round costs every node messages and a write,
+ * so the slower the rounds of a starting cluster are, the more nodes should share one.
+ */
+const ADMISSIONS_GATHER_MS = 500;
 const DEFERRABLE: ReadonlySet<ReplicatedCommand['kind']> = new Set([
   'configure',
   'stage',
@@ -33,12 +38,20 @@ export function isDeferrable(commands: readonly ReplicatedCommand[]): boolean {
   return commands.every(({ kind }) => DEFERRABLE.has(kind));
 }
 
+function isAdmission({ commands }: Proposal): boolean {
+  return commands[0]?.kind === 'admit';
+}
+
+function isBatched(proposal: Proposal): boolean {
+  return isDeferrable(proposal.commands) || isAdmission(proposal);
+}
+
 /** Proposals that wait to be appended. They are submitted at once, or batched while a commit round is in flight. */
 export class ProposalQueue {
   #waiting: Proposal[] = [];
   /** Whether a waiting proposal must not be delayed. */
   #urgent = false;
-  /** Log index of the newest configuration change proposed here, until it is committed. */
+  /** Log index of the newest configuration change or admission proposed here, until it is committed. */
   #newestIndex = 0;
   /** Number of changes in the newest round. */
   #roundSize = 0;
@@ -49,7 +62,7 @@ export class ProposalQueue {
   #untilMs = NEVER;
 
   add(proposal: Proposal): void {
-    if (!isDeferrable(proposal.commands)) this.#urgent = true;
+    if (!isBatched(proposal)) this.#urgent = true;
     this.#waiting.push(proposal);
   }
 
@@ -78,7 +91,8 @@ export class ProposalQueue {
       this.#sinceMs = NEVER;
     }
     if (waiting.length > 0 && this.#sinceMs === NEVER) this.#sinceMs = nowMs;
-    const waitMs = inFlight ? GATHER_MS : waiting.length < this.#expected ? RETURN_MS : 0;
+    const gatherMs = waiting.every(isAdmission) ? ADMISSIONS_GATHER_MS : GATHER_MS;
+    const waitMs = inFlight ? gatherMs : waiting.length < this.#expected ? RETURN_MS : 0;
     const dueMs = this.#sinceMs + waitMs;
     this.#untilMs = this.#urgent || waiting.length === 0 || nowMs >= dueMs ? NEVER : dueMs;
   }
@@ -94,8 +108,8 @@ export class ProposalQueue {
     return waiting;
   }
 
-  placed({ commands }: Proposal, index: number): void {
-    if (!isDeferrable(commands)) return;
+  placed(proposal: Proposal, index: number): void {
+    if (!isBatched(proposal)) return;
     this.#newestIndex = index;
     this.#roundSize++;
   }

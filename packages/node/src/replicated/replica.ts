@@ -139,7 +139,7 @@ export class Replica {
     return this.#proposals.ready || this.consensus.hasOutputs();
   }
 
-  /** Returns when batched configuration changes must be proposed, or the next slice is due. */
+  /** Returns when batched proposals must be proposed, or the next slice is due. */
   nextDeadlineMs(): number {
     return Math.min(this.#proposals.nextDeadlineMs(), this.#sliceDueMs, this.#commitDueMs);
   }
