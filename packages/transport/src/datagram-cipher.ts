@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, createHash, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHash, createSecretKey, type KeyObject, randomBytes } from 'node:crypto';
 
 // A datagram is the key's id, a counter, the encrypted text and a tag. The first two are the associated data.
 const ALGORITHM = 'chacha20-poly1305';
@@ -36,6 +36,8 @@ export function keyIdOf(datagram: Buffer): string {
 /** Encrypts the datagrams of one link and direction. Key and counter live and die together, so no nonce repeats. */
 export class DatagramSealer {
   readonly #key = randomBytes(KEY_BYTES);
+  /** Given raw bytes instead, Node would create an error with a stack trace for every datagram. */
+  readonly #keyObject = createSecretKey(this.#key);
   readonly #id = idOf(this.#key);
   #next = 0;
 
@@ -46,7 +48,7 @@ export class DatagramSealer {
   seal(text: Uint8Array): Buffer {
     const header = Buffer.concat([this.#id], HEADER_BYTES);
     header.writeUIntBE(this.#next++, ID_BYTES, COUNTER_BYTES);
-    const cipher = createCipheriv(ALGORITHM, this.#key, nonceOf(header), { authTagLength: TAG_BYTES });
+    const cipher = createCipheriv(ALGORITHM, this.#keyObject, nonceOf(header), { authTagLength: TAG_BYTES });
     cipher.setAAD(header, { plaintextLength: text.length });
     return Buffer.concat([header, cipher.update(text), cipher.final(), cipher.getAuthTag()]);
   }
@@ -55,14 +57,15 @@ export class DatagramSealer {
 /** Decrypts the datagrams of one `DatagramSealer`, and accepts each at most once. */
 export class DatagramOpener {
   readonly keyId: string;
-  readonly #key: Buffer;
+  readonly #key: KeyObject;
   /** The highest accepted counter for each remainder of `WINDOW`. */
   readonly #accepted: number[];
   #highest: number;
 
   constructor({ key, next }: DatagramOffer) {
-    this.#key = Buffer.from(key, 'base64');
-    this.keyId = keyIdOf(idOf(this.#key));
+    const bytes = Buffer.from(key, 'base64');
+    this.#key = createSecretKey(bytes);
+    this.keyId = keyIdOf(idOf(bytes));
     this.#highest = next - 1;
     this.#accepted = new Array<number>(WINDOW).fill(this.#highest);
   }

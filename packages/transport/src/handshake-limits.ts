@@ -6,6 +6,9 @@ const MAX_BYTES = 64 * 1024;
 const MAX_REPLIES = 16;
 /** Maximum unauthenticated connections from one host. It leaves some of libp2p's 256 to the other hosts. */
 const MAX_PER_HOST = 200;
+/** The most handshake messages in one turn of the event loop, and the part by which they may lengthen it. */
+const MAX_PER_TURN = 16;
+const TURN_SHARE = 0.25;
 
 interface Receiving {
   onData(data: Uint8Array): void;
@@ -13,7 +16,8 @@ interface Receiving {
 
 /**
  * Bounds the work for inbound connections that are not authenticated yet (rule 25). Each turn of the event loop
- * processes the data of only one such connection, so that a burst of handshakes does not delay heartbeats.
+ * processes the data of only one such connection, so that a burst of handshakes does not delay heartbeats. Turns that
+ * are long for other reasons process more, because a busy node would otherwise let all handshakes time out.
  */
 export class HandshakeLimits {
   /** One function per connection that delivers its buffered data, in order of arrival. */
@@ -67,12 +71,21 @@ export class HandshakeLimits {
   #schedule(): void {
     if (this.#isScheduled || this.#ready.size === 0) return;
     this.#isScheduled = true;
-    setImmediate(() => {
-      this.#isScheduled = false;
+    const sinceMs = performance.now();
+    let untilMs: number | undefined;
+    // Each delivery has its own callback, after which Node runs the promise callbacks that do the handshake's work.
+    const next = () => {
+      const nowMs = performance.now();
+      if (untilMs !== undefined && nowMs >= untilMs) return;
+      untilMs ??= nowMs + TURN_SHARE * (nowMs - sinceMs);
       const [deliver] = this.#ready;
       if (deliver) this.#ready.delete(deliver);
-      this.#schedule();
       deliver?.();
+    };
+    for (let count = 0; count < MAX_PER_TURN; count++) setImmediate(next);
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#schedule();
     });
   }
 }

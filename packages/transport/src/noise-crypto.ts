@@ -12,6 +12,7 @@ import type { ICryptoInterface } from '@libp2p/noise';
 import { defaultCrypto } from '@libp2p/noise/crypto';
 
 const CIPHER = 'chacha20-poly1305';
+const X25519 = { kty: 'OKP', crv: 'X25519' } as const;
 const TAG_BYTES = 16;
 const WITH_TAG = { authTagLength: TAG_BYTES } as const;
 /** Below this size, which heartbeats do not reach, Noise's bundled cipher is faster than setting up one of OpenSSL. */
@@ -30,17 +31,14 @@ const keys = new WeakMap<Uint8Array, KeyObject>();
 export const noiseCrypto: ICryptoInterface = {
   ...defaultCrypto,
   getHKDF: (ck, ikm) => {
-    const bytes = new Uint8Array(hkdfSync('sha256', ikm, ck, '', 96));
+    const bytes = new Uint8Array(hkdfSync('sha256', createSecretKey(ikm), ck, '', 96));
     return [bytes.subarray(0, 32), bytes.subarray(32, 64), bytes.subarray(64)];
   },
-  generateX25519SharedKey: (privateKey, publicKey) => {
-    const key = { kty: 'OKP', crv: 'X25519', x: base64Url(publicKey.subarray()) };
-    return diffieHellman({
-      // Node requires `x` in a private key too, but derives the public key from `d`.
-      privateKey: createPrivateKey({ format: 'jwk', key: { ...key, x: '', d: base64Url(privateKey.subarray()) } }),
-      publicKey: createPublicKey({ format: 'jwk', key }),
-    });
-  },
+  generateX25519SharedKey: (privateKey, publicKey) =>
+    diffieHellman({
+      privateKey: keyObject(privateKey instanceof Uint8Array ? privateKey : privateKey.subarray(), importPrivateKey),
+      publicKey: createPublicKey({ format: 'jwk', key: { ...X25519, x: base64Url(publicKey.subarray()) } }),
+    }),
   chaCha20Poly1305Encrypt: (plaintext, nonce, ad, k) => {
     if (plaintext.byteLength < OPENSSL_FROM_BYTES)
       return defaultCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, k);
@@ -69,10 +67,15 @@ function base64Url(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('base64url');
 }
 
-function keyObject(bytes: Uint8Array): KeyObject {
+function importPrivateKey(bytes: Uint8Array): KeyObject {
+  // Node requires `x`, but derives the public key from `d`.
+  return createPrivateKey({ format: 'jwk', key: { ...X25519, x: '', d: base64Url(bytes) } });
+}
+
+function keyObject(bytes: Uint8Array, create: (bytes: Uint8Array) => KeyObject = createSecretKey): KeyObject {
   let key = keys.get(bytes);
   if (key === undefined) {
-    key = createSecretKey(bytes);
+    key = create(bytes);
     keys.set(bytes, key);
   }
   return key;

@@ -13,8 +13,8 @@ const PENALTY_MIN_MS = 10_000;
 const PENALTY_MAX_MS = 600_000;
 /** How long a passive peer is dialled after its knock. Milliseconds. */
 const KNOCK_VALID_MS = 2000;
-/** After a handshake, the link does not probe for this multiple of its duration. A slow one shows a busy host. */
-const PROBE_PAUSE_FACTOR = 4;
+/** A slow handshake shows a busy host, so probes and knocks pause for this multiple of its duration. */
+const PAUSE_FACTOR = 4;
 
 export interface DialAttempt {
   readonly signal: AbortSignal;
@@ -126,9 +126,9 @@ export class PeerLink {
   answerKnock(ageMs = Number.POSITIVE_INFINITY): void {
     const nowMs = performance.now();
     this.#knockedUntilMs = nowMs + KNOCK_VALID_MS;
-    // A handshake that a much later one has overtaken is not slow but lost, for example with a host that was reset.
-    if (this.#acceptedMs !== undefined && nowMs - ageMs - this.#acceptedMs > this.#owner.timing.redialGapMs)
-      this.#restartDial();
+    // A quick knock shows that neither side is busy, so an old handshake is lost, for example in a reset of the host.
+    const { silentMs, stallMs } = this.#owner.timing;
+    if (ageMs < silentMs && nowMs - (this.#acceptedMs ?? nowMs) > stallMs) this.#restartDial();
     this.dialNow();
   }
 
@@ -281,11 +281,12 @@ export class PeerLink {
     const abort = new AbortController();
     this.#dialling = abort;
     const { dialTimeoutMs, helloTimeoutMs, probeTimeoutMs } = this.#owner.timing;
-    let timer = setTimeout(() => abort.abort(), dialTimeoutMs);
-    const unanswered = setTimeout(
-      () => void this.#probePath(() => this.#dialling === abort && this.#acceptedMs === undefined),
-      probeTimeoutMs,
-    );
+    const isUnanswered = () => this.#dialling === abort && this.#acceptedMs === undefined;
+    // After CPU starvation, timers fire before pending I/O events, so let a completed connect be handled first.
+    const ifUnanswered = (afterMs: number, act: () => void) =>
+      setTimeout(() => setImmediate(() => isUnanswered() && act()), afterMs);
+    let timer = ifUnanswered(dialTimeoutMs, () => abort.abort());
+    const unanswered = ifUnanswered(probeTimeoutMs, () => void this.#probePath(isUnanswered));
     const onAnswer = () => {
       this.#acceptedMs = performance.now();
       clearTimeout(timer);
@@ -300,19 +301,21 @@ export class PeerLink {
       clearTimeout(timer);
       clearTimeout(unanswered);
       this.#dialling = undefined;
-      if (!abort.signal.aborted) this.#pauseProbes();
-      this.#acceptedMs = undefined;
-      const isStalled = this.#current?.isStalled(performance.now(), this.#owner.timing.stallMs) ?? true;
-      if (isStalled || this.#hasPathRecovered) this.#retry();
-      this.#hasPathRecovered = false;
+      this.#afterDial(abort.signal.aborted);
     }
   }
 
-  #pauseProbes(): void {
+  /** Paces the next attempt by the duration of the handshake, since more handshakes make a busy host even slower. */
+  #afterDial(wasAborted: boolean): void {
     const nowMs = performance.now();
-    const tookMs = nowMs - (this.#acceptedMs ?? nowMs);
-    const pauseMs = Math.min(PROBE_PAUSE_FACTOR * tookMs, this.#owner.timing.helloTimeoutMs);
+    const { helloTimeoutMs, stallMs } = this.#owner.timing;
+    const tookMs = wasAborted ? 0 : nowMs - (this.#acceptedMs ?? nowMs);
+    const pauseMs = Math.min(PAUSE_FACTOR * tookMs, helloTimeoutMs);
+    this.#acceptedMs = undefined;
     this.#nextProbeMs = Math.max(this.#nextProbeMs, nowMs + pauseMs);
+    const isStalled = this.#current?.isStalled(nowMs, stallMs) ?? true;
+    if (isStalled || this.#hasPathRecovered) this.#retry(this.#owner.dials(this.peer) ? tookMs : pauseMs);
+    this.#hasPathRecovered = false;
   }
 
   #isDoubtful(connection: LinkConnection): boolean {
@@ -378,8 +381,8 @@ export class PeerLink {
     }
   }
 
-  #retry(): void {
+  #retry(minMs = 0): void {
     if (this.#closed || this.#timer || this.#dialling) return;
-    this.#timer = setTimeout(() => void this.#dial(), this.#backOff.takeMs());
+    this.#timer = setTimeout(() => void this.#dial(), Math.max(minMs, this.#backOff.takeMs()));
   }
 }
