@@ -43,7 +43,9 @@ function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): 
   const { options, nowMs } = core;
   const knownMs = contactMs(core, peer);
   if (nowMs >= peer.nextProbeMs) {
-    const perInterval = peer.state === 'unreachable' ? 1 : peer.state === 'silent' ? 2 : 4;
+    // A node that is starved of CPU suspects many peers at once, and fast probes would keep it starved.
+    const isSlow = peer.state === 'unreachable' || core.ownHealth.health === 'late';
+    const perInterval = isSlow ? 1 : peer.state === 'silent' ? 2 : 4;
     peer.nextProbeMs = nowMs + options.intervalMs / perInterval;
     const message = { type: 'probe', incarnation: options.incarnation, sentAtMs: nowMs } as const;
     for (const link of peer.links) send(core, peer, link, message);

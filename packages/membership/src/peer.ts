@@ -17,6 +17,8 @@ export interface Link {
   echoedMs: number;
   /** The peer's latest `sentAtMs`, to be echoed; -1 if none. */
   echoMs: number;
+  /** The `sentAtMs` of the peer's latest probe that was answered. */
+  answeredMs: number;
 }
 
 /** The failure detector's state for one peer. */
@@ -90,7 +92,7 @@ export function newPeer(name: string, links: readonly string[], nowMs: number): 
 }
 
 export function newLink(name: string): Link {
-  return { name, up: false, receivedMs: never, echoedMs: never, echoMs: -1 };
+  return { name, up: false, receivedMs: never, echoedMs: never, echoMs: -1, answeredMs: never };
 }
 
 /**
@@ -154,6 +156,7 @@ export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: numb
     link.receivedMs = never;
     link.echoedMs = never;
     link.echoMs = -1;
+    link.answeredMs = never;
   }
 }
 

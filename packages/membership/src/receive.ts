@@ -117,6 +117,9 @@ function noteReceived(core: Core, peer: Peer, link: Link, echoMs: number): void 
 
 function onProbe(core: Core, peer: Peer, link: Link, message: Probe): void {
   link.receivedMs = core.nowMs;
+  // The transport copies probes and replies on a late link. Answering each copy would multiply them.
+  if (message.sentAtMs <= link.answeredMs) return;
+  link.answeredMs = message.sentAtMs;
   const { incarnation } = core.options;
   send(core, peer, link, { type: 'probe-reply', incarnation, echoMs: message.sentAtMs });
 }

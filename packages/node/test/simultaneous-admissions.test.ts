@@ -24,7 +24,10 @@ test('nodes that start together share their commit rounds and transitions', () =
   for (const name of OTHERS) world.boot(name);
   world.run(1000);
 
-  const online = world.leader()?.node?.status()?.nodes.filter(({ state }) => state === 'online');
+  const online = world
+    .leader()
+    ?.node?.status()
+    ?.nodes.filter(({ state }) => state === 'online');
   expect(online?.filter(({ incarnation }) => incarnation === 2)).toHaveLength(OTHERS.length);
   expect(rounds.size).toBeLessThanOrEqual(2);
   expect(policy.mock.calls.length).toBeLessThanOrEqual(3);

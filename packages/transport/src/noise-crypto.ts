@@ -36,7 +36,10 @@ export const noiseCrypto: ICryptoInterface = {
   },
   generateX25519SharedKey: (privateKey, publicKey) =>
     diffieHellman({
-      privateKey: keyObject(privateKey instanceof Uint8Array ? privateKey : privateKey.subarray(), importPrivateKey),
+      privateKey: keyObject(
+        privateKey instanceof Uint8Array ? privateKey : privateKey.subarray(),
+        importPrivateKey,
+      ),
       publicKey: createPublicKey({ format: 'jwk', key: { ...X25519, x: base64Url(publicKey.subarray()) } }),
     }),
   chaCha20Poly1305Encrypt: (plaintext, nonce, ad, k) => {

@@ -29,7 +29,9 @@ test('one host cannot take all places for connections that are not authenticated
       onData: () => undefined,
       send: () => true,
     }) as unknown as MultiaddrConnection;
-  const accepted = Array.from({ length: 256 }, () => from('10.0.0.1')).filter((each) => limits.restrict(each));
+  const accepted = Array.from({ length: 256 }, () => from('10.0.0.1')).filter((each) =>
+    limits.restrict(each),
+  );
   expect(accepted).toHaveLength(200);
   expect(limits.restrict(from('10.0.0.2'))).toBe(true);
   limits.release(accepted[0]!);

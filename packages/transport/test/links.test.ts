@@ -60,7 +60,10 @@ describe('links', () => {
 
   test('abandon a handshake that is lost, as soon as a knock has succeeded', async () => {
     const [first, second] = await dialOrder();
-    const options = { listen: ['127.0.0.1:0'], timing: { helloTimeoutMs: 600_000, stallMs: 100, silentMs: 2000 } };
+    const options = {
+      listen: ['127.0.0.1:0'],
+      timing: { helloTimeoutMs: 600_000, stallMs: 100, silentMs: 2000 },
+    };
     const a = await startMember('a', { identity: first, ...options });
     const b = await startMember('b', { identity: second, ...options });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
