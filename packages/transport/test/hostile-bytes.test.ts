@@ -58,7 +58,7 @@ function closed(socket: Socket): Promise<void> {
 
 describe('garbage from unauthenticated clients', () => {
   test('closes only their own connections, and memory use stays bounded', async () => {
-    const a = await startMember('a');
+    const a = await startMember('a', { timing: { helloTimeoutMs: 2000 } });
     const b = await startMember('b');
     await connectMembers(a, b);
     const port = Number(a.peer.addresses[0]!.split(':')[1]);
