@@ -11,6 +11,10 @@ import type { TransportLimits, TransportTiming } from './transport-options.ts';
 /** Initial and maximum time for which a failed link is avoided; it doubles on repeats. Milliseconds. */
 const PENALTY_MIN_MS = 10_000;
 const PENALTY_MAX_MS = 600_000;
+/** How long a passive peer is dialled after its knock. Milliseconds. */
+const KNOCK_VALID_MS = 2000;
+/** A slow handshake shows a busy host, so probes and knocks pause for this multiple of its duration. */
+const PAUSE_FACTOR = 4;
 
 export interface DialAttempt {
   readonly signal: AbortSignal;
@@ -57,8 +61,8 @@ export class PeerLink {
   #dialling: AbortController | undefined;
   #closed = false;
   #isProbingPath = false;
-  /** Whether the peer's host has accepted the TCP connection of the dial in progress. */
-  #isDialAccepted = false;
+  /** When the peer's host accepted the TCP connection of the dial in progress. */
+  #acceptedMs: number | undefined;
   /** Whether the path recovered during the current dial, which must then be retried. */
   #hasPathRecovered = false;
   #penalizedUntilMs = Number.NEGATIVE_INFINITY;
@@ -118,9 +122,13 @@ export class PeerLink {
     if (!this.#dialling) void this.#dial();
   }
 
-  /** Dials at the peer's request. */
-  answerKnock(): void {
-    this.#knockedUntilMs = performance.now() + this.#owner.timing.helloTimeoutMs;
+  /** Dials at the peer's request. @param ageMs the time since the knock's TCP connection was made */
+  answerKnock(ageMs = Number.POSITIVE_INFINITY): void {
+    const nowMs = performance.now();
+    this.#knockedUntilMs = nowMs + KNOCK_VALID_MS;
+    // A quick knock shows that neither side is busy, so an old handshake is lost, for example in a reset of the host.
+    const { silentMs, stallMs } = this.#owner.timing;
+    if (ageMs < silentMs && nowMs - (this.#acceptedMs ?? nowMs) > stallMs) this.#restartDial();
     this.dialNow();
   }
 
@@ -273,14 +281,14 @@ export class PeerLink {
     const abort = new AbortController();
     this.#dialling = abort;
     const { dialTimeoutMs, helloTimeoutMs, probeTimeoutMs } = this.#owner.timing;
-    let timer = setTimeout(() => abort.abort(), dialTimeoutMs);
-    this.#isDialAccepted = false;
-    const unanswered = setTimeout(
-      () => void this.#probePath(() => this.#dialling === abort && !this.#isDialAccepted),
-      probeTimeoutMs,
-    );
+    const isUnanswered = () => this.#dialling === abort && this.#acceptedMs === undefined;
+    // After CPU starvation, timers fire before pending I/O events, so let a completed connect be handled first.
+    const ifUnanswered = (afterMs: number, act: () => void) =>
+      setTimeout(() => setImmediate(() => isUnanswered() && act()), afterMs);
+    let timer = ifUnanswered(dialTimeoutMs, () => abort.abort());
+    const unanswered = ifUnanswered(probeTimeoutMs, () => void this.#probePath(isUnanswered));
     const onAnswer = () => {
-      this.#isDialAccepted = true;
+      this.#acceptedMs = performance.now();
       clearTimeout(timer);
       timer = setTimeout(() => abort.abort(), helloTimeoutMs);
     };
@@ -293,10 +301,21 @@ export class PeerLink {
       clearTimeout(timer);
       clearTimeout(unanswered);
       this.#dialling = undefined;
-      const isStalled = this.#current?.isStalled(performance.now(), this.#owner.timing.stallMs) ?? true;
-      if (isStalled || this.#hasPathRecovered) this.#retry();
-      this.#hasPathRecovered = false;
+      this.#afterDial(abort.signal.aborted);
     }
+  }
+
+  /** Paces the next attempt by the duration of the handshake, since more handshakes make a busy host even slower. */
+  #afterDial(wasAborted: boolean): void {
+    const nowMs = performance.now();
+    const { helloTimeoutMs, stallMs } = this.#owner.timing;
+    const tookMs = wasAborted ? 0 : nowMs - (this.#acceptedMs ?? nowMs);
+    const pauseMs = Math.min(PAUSE_FACTOR * tookMs, helloTimeoutMs);
+    this.#acceptedMs = undefined;
+    this.#nextProbeMs = Math.max(this.#nextProbeMs, nowMs + pauseMs);
+    const isStalled = this.#current?.isStalled(nowMs, stallMs) ?? true;
+    if (isStalled || this.#hasPathRecovered) this.#retry(this.#owner.dials(this.peer) ? tookMs : pauseMs);
+    this.#hasPathRecovered = false;
   }
 
   #isDoubtful(connection: LinkConnection): boolean {
@@ -323,12 +342,14 @@ export class PeerLink {
     if (!isOpen || !isDown() || this.#closed) return;
     this.#nextProbeMs = performance.now() + this.#owner.timing.redialGapMs;
     if (!this.#dialling) this.dialNow();
-    else if (!this.#isDialAccepted) {
-      // The current dial started during the outage and is also waiting for TCP, so abort it and dial again.
-      this.#backOff.reset();
-      this.#hasPathRecovered = true;
-      this.#dialling.abort();
-    }
+    // The current dial started during the outage and is also waiting for TCP.
+    else if (this.#acceptedMs === undefined) this.#restartDial();
+  }
+
+  #restartDial(): void {
+    this.#backOff.reset();
+    this.#hasPathRecovered = true;
+    this.#dialling?.abort();
   }
 
   async #handshake(connection: Connection, signal: AbortSignal): Promise<void> {
@@ -360,8 +381,8 @@ export class PeerLink {
     }
   }
 
-  #retry(): void {
+  #retry(minMs = 0): void {
     if (this.#closed || this.#timer || this.#dialling) return;
-    this.#timer = setTimeout(() => void this.#dial(), this.#backOff.takeMs());
+    this.#timer = setTimeout(() => void this.#dial(), Math.max(minMs, this.#backOff.takeMs()));
   }
 }

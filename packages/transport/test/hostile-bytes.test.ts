@@ -30,7 +30,7 @@ afterEach(async () => {
 /** Starts a member, and an admitted peer that can send it arbitrary bytes. */
 async function memberAndRawPeer(): Promise<{ member: TestMember; raw: RawPeer }> {
   const [first, second] = await dialOrder();
-  const member = await startMember('member', { identity: second });
+  const member = await startMember('member', { identity: second, timing: { helloTimeoutMs: 2000 } });
   const [address, secondAddress] = member.peer.addresses;
   const addresses = [address!, secondAddress!];
   member.transport.setPeers([{ name: 'raw', peerId: first.peerId, addresses, role: 'member' }]);
@@ -58,7 +58,7 @@ function closed(socket: Socket): Promise<void> {
 
 describe('garbage from unauthenticated clients', () => {
   test('closes only their own connections, and memory use stays bounded', async () => {
-    const a = await startMember('a');
+    const a = await startMember('a', { timing: { helloTimeoutMs: 2000 } });
     const b = await startMember('b');
     await connectMembers(a, b);
     const port = Number(a.peer.addresses[0]!.split(':')[1]);
