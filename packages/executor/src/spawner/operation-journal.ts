@@ -1,5 +1,4 @@
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, unlinkSync } from 'node:fs';
 import { logWarning } from './log-warning.ts';
 import { HAS_PROC, listProcesses } from './marked-processes.ts';
 import { prestartMark } from './spawn-protocol.ts';
@@ -32,13 +31,22 @@ export class OperationJournal {
 
   /** Appends, because ext4 writes a file that was truncated to the disk when it is closed, and the removal waits. */
   #append(mark: string, text: string): void {
-    tryOrWarn(`cannot record operation ${mark}`, () => appendFileSync(join(this.#directory, mark), text));
+    tryOrWarn(`cannot record operation ${mark}`, () => appendFileSync(this.#pathOf(mark), text));
   }
 
   remove(mark: string): void {
-    tryOrWarn(`cannot remove the record of operation ${mark}`, () =>
-      rmSync(join(this.#directory, mark), { force: true }),
-    );
+    tryOrWarn(`cannot remove the record of operation ${mark}`, () => {
+      try {
+        unlinkSync(this.#pathOf(mark));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      }
+    });
+  }
+
+  /** Avoids `join`, which without the JIT takes half as long as the system calls for a record. */
+  #pathOf(mark: string): string {
+    return `${this.#directory}/${mark}`;
   }
 
   /**
@@ -51,7 +59,7 @@ export class OperationJournal {
     if (all === undefined) return marks;
     const processes = new Map(all.map((entry) => [entry.pid, entry]));
     return marks.filter((mark) => {
-      const note = () => readFileSync(join(this.#directory, mark), 'utf8');
+      const note = () => readFileSync(this.#pathOf(mark), 'utf8');
       const pid = tryOrWarn(`cannot read the record of operation ${mark}`, note) ?? '';
       const entry = pid === '' ? all.find((each) => each.mark === mark) : processes.get(Number(pid));
       const runs =
