@@ -88,7 +88,12 @@ export class OperationProcess {
 
   #spawn(baseEnvironment: Readonly<Record<string, string>>): Program | undefined {
     const { file, args, mark, input, cwd = '/', isRepeatable, timeoutMs } = this.#request;
-    const env = { ...baseEnvironment, ...this.#request.env, [OPERATION_MARK]: mark, [STARTUP_SIGNS.variable]: file };
+    const env = {
+      ...baseEnvironment,
+      ...this.#request.env,
+      [OPERATION_MARK]: mark,
+      [STARTUP_SIGNS.variable]: file,
+    };
     try {
       if (isRepeatable && input === undefined) {
         const streamAfterMs = Math.min(MAX_UNREAD_MS, timeoutMs * MAX_UNREAD_SHARE);

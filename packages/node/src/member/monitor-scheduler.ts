@@ -19,12 +19,20 @@ export interface MonitorSchedulerParts {
   readonly endRun: (slot: ResourceSlot) => void;
 }
 
+/** The minimum time between two scans of all resources, in milliseconds. */
+const AGENDA_MS = 1000;
+
 /** Schedules and cancels recurring operations, and runs them early when a resource's process exits. */
 export class MonitorScheduler {
   readonly #parts: MonitorSchedulerParts;
-  #dueMs = Number.POSITIVE_INFINITY;
-  /** The resource whose operation is due at `#dueMs`. */
-  #dueFirst: ResourceSlot | undefined;
+  /**
+   * The resources that are due before `#horizonMs`, the latest first. Only these are examined until then, so that the
+   * work for a monitor does not grow with the number of resources. An entry may be outdated, but none is missing.
+   */
+  #agenda: { readonly slot: ResourceSlot; readonly dueMs: number }[] = [];
+  #horizonMs = Number.NEGATIVE_INFINITY;
+  /** When the first of the other resources is due. */
+  #laterMs = Number.POSITIVE_INFINITY;
 
   constructor(parts: MonitorSchedulerParts) {
     this.#parts = parts;
@@ -32,34 +40,41 @@ export class MonitorScheduler {
 
   /** Yields the operations that are due, at most one per resource. The caller must start each at once. */
   *takeDue(nowMs: number): Generator<{ readonly slot: ResourceSlot; readonly job: Job }> {
-    if (nowMs < this.#dueMs) return;
-    for (const slot of this.#parts.slots.all()) {
-      if (slot.nextDueMs() > nowMs) continue;
-      for (const { job, nextAtMs } of slot.recurring.values()) {
-        if (nextAtMs > nowMs) continue;
-        yield { slot, job };
-        break;
-      }
+    if (nowMs >= this.#laterMs) this.schedule(nowMs);
+    for (let first = this.#agenda.at(-1); first && first.dueMs <= nowMs; first = this.#agenda.at(-1)) {
+      this.#agenda.pop();
+      const { slot } = first;
+      if (!slot.idle || this.#parts.slots.get(slot.id) !== slot) continue;
+      const due = [...slot.recurring.values()].find(({ nextAtMs }) => nextAtMs <= nowMs);
+      if (due) yield { slot, job: due.job };
     }
-    this.schedule();
   }
 
   nextDeadlineMs(): number {
-    return this.#dueMs;
+    return this.#agenda.at(-1)?.dueMs ?? this.#laterMs;
   }
 
-  /** Recomputes when the next operation is due, after schedules or resources have changed. */
-  schedule(): void {
-    this.#dueMs = Number.POSITIVE_INFINITY;
-    this.#dueFirst = undefined;
+  /** Recomputes when the next operations are due, after schedules or resources have changed. */
+  schedule(nowMs: number): void {
+    this.#agenda = [];
+    this.#horizonMs = nowMs + AGENDA_MS;
+    this.#laterMs = Number.POSITIVE_INFINITY;
     for (const slot of this.#parts.slots.all()) this.#note(slot);
   }
 
   #note(slot: ResourceSlot): void {
     const dueMs = slot.nextDueMs();
-    if (dueMs >= this.#dueMs) return;
-    this.#dueMs = dueMs;
-    this.#dueFirst = slot;
+    if (dueMs >= this.#horizonMs) {
+      this.#laterMs = Math.min(this.#laterMs, dueMs);
+      return;
+    }
+    let low = 0;
+    for (let high = this.#agenda.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if (this.#agenda[middle]!.dueMs > dueMs) low = middle + 1;
+      else high = middle;
+    }
+    this.#agenda.splice(low, 0, { slot, dueMs });
   }
 
   /** Adds or replaces the recurring operation of this name and interval. The caller starts its first run. */
@@ -145,9 +160,7 @@ export class MonitorScheduler {
         this.#logUnmonitoredExit(slot.id);
       }
     }
-    // Only this resource changed, so rescan all of them only if it was the first due and may now be due later.
-    if (slot === this.#dueFirst) this.schedule();
-    else this.#note(slot);
+    this.#note(slot);
   }
 
   #logUnmonitoredExit(resource: string): void {

@@ -210,7 +210,7 @@ export class OperationExecutor {
         return;
       case 'clear_failcount':
         this.slots.cleanup(resource.id);
-        this.#recurring.schedule();
+        this.#recurring.schedule(nowMs);
         this.intake.reportJobResult(command, 'done', OCF.ok, null);
         return;
       case 'delete':
