@@ -1,13 +1,15 @@
 // The scenarios for speed and cost without failures.
+import type { Machine } from '../../harness/namespaces/machine.ts';
 import { dummyIds } from '../../harness/products/product-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { compile } from './compile.ts';
-import { meanOf, openCluster, type Run } from './scenario.ts';
+import { addCluster, meanOf, openCluster, type Run, USUAL_SETUP } from './scenario.ts';
 import { cpuMs, memoryMib } from './usage.ts';
 
 /** One monitor interval. */
 export const SAMPLE_MS = 10_000;
 const RESOURCES = 100;
+const MANY_RESOURCES = 500;
 const STATUS_CALLS = 20;
 const WARM_UP_WRITES = 300;
 const WRITE_ROUND_S = 3;
@@ -45,18 +47,44 @@ export async function batch({ product, reps, record }: Run): Promise<void> {
   }
 }
 
-export async function idle({ product, reps, settleMs, record }: Run): Promise<void> {
+export async function idle(run: Run): Promise<void> {
   for (const dummies of [0, RESOURCES]) {
-    const cluster = await openCluster(product, { dummies, unthrottled: true });
+    const cluster = await openCluster(run.product, { dummies, unthrottled: true });
     await until('all starts', 200_000, () => cluster.watcher.dummies === dummies);
     await cluster.settled();
-    await pause(settleMs);
-    for (let rep = 0; rep < reps; rep++) {
-      const [beforeMs, beganMs] = [meanOf(cluster.machines, cpuMs), Date.now()];
-      await pause(SAMPLE_MS);
-      const cpu = ((meanOf(cluster.machines, cpuMs) - beforeMs) * 60_000) / (Date.now() - beganMs);
-      record({ cpu, memory: meanOf(cluster.machines, memoryMib) }, String(dummies));
-    }
+    await sampleCost(run, cluster.machines, dummies);
+  }
+}
+
+/** The products run side by side, so that other load on the host affects both alike. The slower one starts first. */
+export async function monitors(runs: readonly Run[]): Promise<void> {
+  const started = [];
+  for (const run of runs.toReversed()) started.push({ run, cluster: await startMany(run.product) });
+  await Promise.all(started.map(({ run, cluster }) => sampleCost(run, cluster.machines, MANY_RESOURCES)));
+}
+
+/**
+ * Each of Pacemaker's results takes time in proportion to the CIB, and it restarts daemons that fall far behind. It
+ * therefore runs few actions at once, and records neither probes nor pending actions. None of that affects a monitor.
+ */
+async function startMany(product: Run['product']) {
+  const properties = { 'dc-deadtime': '2s', 'batch-limit': '10', 'enable-startup-probes': 'false' };
+  const cluster = await addCluster(product, { ...USUAL_SETUP, unthrottled: true, pacemaker: { properties } });
+  if (product === 'pacemaker')
+    await cluster.runTools(cluster.machine('m1'), 'crm_attribute -t op_defaults -n record-pending -v false');
+  await cluster.addDummies(dummyIds(MANY_RESOURCES));
+  await until('all starts', 600_000, () => cluster.watcher.dummies === MANY_RESOURCES);
+  await cluster.settled(600_000);
+  return cluster;
+}
+
+async function sampleCost({ reps, settleMs, record }: Run, nodes: readonly Machine[], dummies: number) {
+  await pause(settleMs);
+  for (let rep = 0; rep < reps; rep++) {
+    const [beforeMs, beganMs] = [meanOf(nodes, cpuMs), Date.now()];
+    await pause(SAMPLE_MS);
+    const cpu = ((meanOf(nodes, cpuMs) - beforeMs) * 60_000) / (Date.now() - beganMs);
+    record({ cpu, memory: meanOf(nodes, memoryMib) }, String(dummies));
   }
 }
 

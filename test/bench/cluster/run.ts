@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { enterPrivateNetwork } from '../../harness/private-network.ts';
 import { type Product, productSkipReason } from '../../harness/products/products.ts';
-import { batch, cold, idle, status, writes } from './cost.ts';
+import { batch, cold, idle, monitors, status, writes } from './cost.ts';
 import { crashes, move, subsecond } from './failover.ts';
 import { ipmi } from './ipmi.ts';
 import { large } from './large.ts';
@@ -29,6 +29,7 @@ const DEFAULT_SCENARIOS: Readonly<Record<string, Scenario>> = {
   writes: { peer: 'pacemaker', measure: writes },
   batch: { peer: 'pacemaker', measure: batch },
   idle: { peer: 'pacemaker', measure: idle },
+  monitors: { peer: 'pacemaker', together: monitors },
   status: { peer: 'pacemaker', measure: status },
   'large-change': { measure: largeChange },
   'busy-host': { measure: busyHost },

@@ -7,7 +7,7 @@ import { accounted, removeGroup } from './usage.ts';
 /** The shortest detection timeout that Holdfast supports. */
 export const SUBSECOND_MS = 300;
 
-const USUAL_SETUP: Setup = {
+export const USUAL_SETUP: Setup = {
   nodes: 3,
   detectionMs: SHIPPED_TIMING.detectionTimeoutMs,
   vip: 'none',

@@ -26,8 +26,10 @@ const ROWS: Readonly<Record<string, readonly [label: string, unit: string]>> = {
   'batch.all started': ['Start of 100 resources', 'ms'],
   'idle.0.memory': ['Memory of a node, no resources', 'MiB'],
   'idle.100.memory': ['Memory of a node, 100 resources', 'MiB'],
+  'monitors.500.memory': ['Memory of a node, 500 resources', 'MiB'],
   'idle.0.cpu': ['CPU time per minute, no resources', 'ms'],
   'idle.100.cpu': ['CPU time per minute, 100 resources', 'ms'],
+  'monitors.500.cpu': ['CPU time per minute, 500 resources', 'ms'],
   'status.cpu': ['CPU time of `holdfast status` and `crm_mon -1`', 'ms'],
 };
 const FAILOVERS = {
