@@ -19,7 +19,7 @@ export interface MonitorSchedulerParts {
   readonly endRun: (slot: ResourceSlot) => void;
 }
 
-/** The minimum time between two scans of all resources, in milliseconds. */
+/** How far a scan of all resources looks ahead, in milliseconds. */
 const AGENDA_MS = 1000;
 
 /** Schedules and cancels recurring operations, and runs them early when a resource's process exits. */
@@ -31,7 +31,8 @@ export class MonitorScheduler {
    */
   #agenda: { readonly slot: ResourceSlot; readonly dueMs: number }[] = [];
   #horizonMs = Number.NEGATIVE_INFINITY;
-  /** When the first of the other resources is due. */
+  /** The first of the other resources, and when it is due. */
+  #later: ResourceSlot | undefined;
   #laterMs = Number.POSITIVE_INFINITY;
 
   constructor(parts: MonitorSchedulerParts) {
@@ -58,6 +59,7 @@ export class MonitorScheduler {
   schedule(nowMs: number): void {
     this.#agenda = [];
     this.#horizonMs = nowMs + AGENDA_MS;
+    this.#later = undefined;
     this.#laterMs = Number.POSITIVE_INFINITY;
     for (const slot of this.#parts.slots.all()) this.#note(slot);
   }
@@ -65,7 +67,7 @@ export class MonitorScheduler {
   #note(slot: ResourceSlot): void {
     const dueMs = slot.nextDueMs();
     if (dueMs >= this.#horizonMs) {
-      this.#laterMs = Math.min(this.#laterMs, dueMs);
+      if (dueMs < this.#laterMs) [this.#later, this.#laterMs] = [slot, dueMs];
       return;
     }
     let low = 0;
@@ -160,7 +162,10 @@ export class MonitorScheduler {
         this.#logUnmonitoredExit(slot.id);
       }
     }
-    this.#note(slot);
+    // Only this resource changed. The deadline must not remain at a time for which it is no longer due.
+    while (this.#agenda.at(-1)?.slot === slot) this.#agenda.pop();
+    if (slot === this.#later) this.schedule(nowMs);
+    else this.#note(slot);
   }
 
   #logUnmonitoredExit(resource: string): void {
