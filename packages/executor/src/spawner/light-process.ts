@@ -26,10 +26,10 @@ const running = new Map<number, LightProcess>();
 let calls: SpawnCalls | null | undefined;
 
 /**
- * Starts a program that usually ends soon and prints little, for a fraction of the CPU time that Node needs. Node forks,
- * which copies this process's page tables only for the child to discard them, and sets up a stream for each output.
+ * Starts a program that usually ends soon and prints little, for a fraction of the CPU time that Node needs. Node
+ * forks, which copies page tables only for the child to discard them, and sets up a stream for each output.
  *
- * @param streamAfterMs the output is read at the exit, or from this time on. A program that fills a pipe waits till then.
+ * @param streamAfterMs the output is read at the exit, or from this time on. A full pipe blocks until then.
  * @returns undefined if the program was not executed. Node's `spawn` then either can run it or reports the reason.
  */
 export function spawnLightProcess(command: Command, streamAfterMs: number): Program | undefined {

@@ -50,7 +50,7 @@ describe.runIf(process.platform === 'linux')('a monitor', () => {
     ['is not executable', file('plain', 0o644), { error: 'EACCES' }],
     ['names no interpreter', file('bare', 0o755), { code: 7 }],
     ['has a null character in a parameter', { env: { NAME: 'a\0b' } }, { error: 'ERR_INVALID_ARG_VALUE' }],
-  ])('that %s has the same report as any other operation', async (_, request, expected) => {
+  ])('that %s has the same report as other operations', async (_, request, expected) => {
     const report = await run(request);
     expect(report).toMatchObject(expected);
     expect(report).toEqual(await run(request, false));
