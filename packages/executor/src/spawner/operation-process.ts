@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { STARTUP_SIGNS } from '@holdfast/model';
 import { BoundedOutput } from './bounded-output.ts';
-import { type Program, spawnLightProcess } from './light-process.ts';
 import { actionInput } from './prestarted-agents.ts';
 import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
@@ -16,9 +15,6 @@ const DRAIN_MS = 20;
 const DRAIN_LIMIT_MS = 200;
 /** Limits reading from a child process that never stops writing. One poll reads up to 2 MiB, ten times a pipe's size. */
 const MAX_FINAL_POLLS = 8;
-/** How long the output of a monitor that is still running stays in its pipes, also as a share of the timeout. */
-const MAX_UNREAD_MS = 500;
-const MAX_UNREAD_SHARE = 0.05;
 /** Interval between checks for processes that survived a signal. */
 const SURVIVOR_POLL_MS = 50;
 
@@ -36,7 +32,7 @@ export class OperationProcess {
   readonly #startedAt = performance.now();
   readonly #stdout: BoundedOutput;
   readonly #stderr: BoundedOutput;
-  #child: Program | undefined;
+  #child: ChildProcess | undefined;
   #scope: OperationScope | undefined;
   #startup: StartupWatch | undefined;
   #phase: Phase = 'running';
@@ -86,25 +82,14 @@ export class OperationProcess {
     if (this.#scope !== undefined) this.#control.signalGroup(this.#scope.groupId, signal);
   }
 
-  #spawn(baseEnvironment: Readonly<Record<string, string>>): Program | undefined {
-    const { file, args, mark, input, cwd = '/', isRepeatable, timeoutMs } = this.#request;
-    const env = {
-      ...baseEnvironment,
-      ...this.#request.env,
-      [OPERATION_MARK]: mark,
-      [STARTUP_SIGNS.variable]: file,
-    };
+  #spawn(baseEnvironment: Readonly<Record<string, string>>): ChildProcess | undefined {
+    const { file, args, env, mark, input, cwd } = this.#request;
     try {
-      if (isRepeatable && input === undefined) {
-        const streamAfterMs = Math.min(MAX_UNREAD_MS, timeoutMs * MAX_UNREAD_SHARE);
-        const monitor = spawnLightProcess({ file, args, env, cwd }, streamAfterMs);
-        if (monitor) return monitor;
-      }
       const child = spawn(file, args, {
         detached: true,
         stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-        env,
-        cwd,
+        env: { ...baseEnvironment, ...env, [OPERATION_MARK]: mark, [STARTUP_SIGNS.variable]: file },
+        cwd: cwd ?? '/',
       });
       child.on('error', (error: NodeJS.ErrnoException) => {
         if (child.pid === undefined) this.#fail(error);
@@ -116,7 +101,7 @@ export class OperationProcess {
     }
   }
 
-  #supervise(child: Program, input: string | undefined): void {
+  #supervise(child: ChildProcess, input: string | undefined): void {
     this.#listen(child);
     if (input !== undefined) {
       // An agent need not read its input, so a broken pipe is not an error.
@@ -126,7 +111,7 @@ export class OperationProcess {
     this.#timer = setTimeout(() => this.#timeOut(), Math.min(this.#request.timeoutMs, MAX_TIMER_MS));
   }
 
-  #listen(child: Program): void {
+  #listen(child: ChildProcess): void {
     const startup = new StartupWatch(child.pid!, () => child.kill('SIGKILL'));
     this.#startup = startup;
     child.stdout!.on('data', (chunk: Buffer) => this.#collect(this.#stdout, chunk));
