@@ -10,6 +10,8 @@ const REQUEST_AFTER_FACTOR = 3;
 const SEARCH_WIDTH = 3;
 /** Number of requests after which the search moves on to other leaves. The first may precede the connection. */
 const SEARCH_ROUNDS = 3;
+/** Number of requests before the search begins. Voters that are only starting must not make all leaves connect. */
+const SEARCH_DELAY_ROUNDS = 15;
 
 /**
  * Keeps the monitored and allowed peers in sync with the member list in the log. A node whose log is behind may know
@@ -32,7 +34,7 @@ export class MemberList {
   #unmonitored: ReadonlySet<string> = new Set();
   /** The unmonitored nodes that this node is asking for their member list. */
   #searched: readonly string[] = [];
-  #searchRound = 0;
+  #searchRound = -SEARCH_DELAY_ROUNDS;
 
   constructor(context: NodeContext, first: FirstRecord) {
     this.#context = context;
@@ -103,7 +105,7 @@ export class MemberList {
     }
     for (const name of this.#searched) outbox.send(name, { kind: 'rosterAsk', index: replica.appliedIndex });
     const turn = this.#searchRound++ / SEARCH_ROUNDS;
-    if (!Number.isInteger(turn)) return;
+    if (turn < 0 || !Number.isInteger(turn)) return;
     // Each leaf starts after its own name, so that the leaves of a cluster without voters do not all ask the same one.
     const sorted = [...this.#unmonitored].sort();
     const first = sorted.filter((name) => name < options.name).length + turn * SEARCH_WIDTH;
@@ -113,9 +115,9 @@ export class MemberList {
   }
 
   #endSearch(): void {
+    this.#searchRound = -SEARCH_DELAY_ROUNDS;
     if (this.#searched.length === 0) return;
     this.#searched = [];
-    this.#searchRound = 0;
     this.#emitPeers();
   }
 

@@ -16,6 +16,7 @@ import { LinkListeners } from './link-listeners.ts';
 import { LinkTable, linkState } from './link-table.ts';
 import { LogThrottle } from './log-throttle.ts';
 import { MemberGossip } from './member-gossip.ts';
+import { OverloadGauge } from './overload-gauge.ts';
 import { sourceAddress, toMultiaddr } from './peer-address.ts';
 import { PeerDirectory } from './peer-directory.ts';
 import type { DialAttempt, PeerLink } from './peer-link.ts';
@@ -33,6 +34,8 @@ import {
 } from './transport-options.ts';
 
 const CHECK_INTERVAL_MS = 1000;
+/** With more peers than this, copies and redials for all of them can keep an overloaded cluster overloaded. */
+const FEW_PEERS = 8;
 
 /** A `Transport` over libp2p, using TCP, Noise, yamux and gossipsub, with datagrams beside it. */
 export class Libp2pTransport implements Transport {
@@ -48,6 +51,7 @@ export class Libp2pTransport implements Transport {
   #handlers: TransportHandlers | undefined;
   #node: Libp2pNode | undefined;
   #listeners: LinkListeners | undefined;
+  readonly #overload = new OverloadGauge();
   #checks: NodeJS.Timeout | undefined;
 
   constructor(options: TransportOptions) {
@@ -77,6 +81,7 @@ export class Libp2pTransport implements Transport {
           localAddress: sourceAddress(this.#options.listen[link]),
           withinMs: this.#timing.probeTimeoutMs,
         }),
+      isBusy: () => this.#overload.isOverloaded,
       onFrame: (link, payload) => {
         if (link.peer.role === 'member') this.#handlers?.onMessage(link.peer.name, link.link, payload);
       },
@@ -273,10 +278,11 @@ export class Libp2pTransport implements Transport {
   }
 
   #check(): void {
+    const members = [...this.#directory.all()].filter(({ role }) => role === 'member');
+    if (members.length > FEW_PEERS) this.#overload.sample();
+    else this.#overload.isOverloaded = false;
     this.#table.check();
-    for (const peer of this.#directory.all()) {
-      if (peer.role === 'member') this.#attachGossip(peer.name);
-    }
+    for (const { name } of members) this.#attachGossip(name);
     this.#closeIdle();
   }
 

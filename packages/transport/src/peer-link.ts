@@ -33,6 +33,8 @@ export interface PeerLinkOwner {
   readonly dial: (peer: TransportPeer, link: number, attempt: DialAttempt) => Promise<Connection>;
   /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `probeTimeoutMs`. */
   readonly isReached: (peer: TransportPeer, link: number) => Promise<boolean>;
+  /** Returns whether this node of a large cluster is short of CPU time, which explains late frames as well as a fault. */
+  readonly isBusy: () => boolean;
   readonly datagramListeners: DatagramListeners;
   /** Returns the local address from which a link's packets are sent, if it has a fixed one. */
   readonly sourceOf: (link: number) => string | undefined;
@@ -171,7 +173,8 @@ export class PeerLink {
   send(payload: Uint8Array): boolean {
     const connection = this.#current;
     if (!connection) return false;
-    if (this.#isSilent() && !this.#dialling)
+    // A busy node leaves the redial to `check`, because needless handshakes are the most expensive thing it can do.
+    if (this.#isSilent() && !this.#dialling && !this.#owner.isBusy())
       void this.#probePath(() => this.#current === connection && this.#isSilent());
     // A large frame holds up those behind it on a slow path, and forever on one whose MTU is too small.
     if (payload.length > MAX_COPY_BYTES) this.#noteTrouble(2 * this.#owner.timing.silentMs);
@@ -247,7 +250,9 @@ export class PeerLink {
   /** Asks for copies at once. The peer cannot see that its frames are stuck, and a lease lasts only four heartbeats. */
   #onLate(): void {
     if (this.peer.contact !== undefined) return;
-    this.#noteTrouble(this.#owner.timing.troubleMs);
+    // Lasting copies on all links would keep an overloaded node overloaded.
+    const { silentMs, troubleMs } = this.#owner.timing;
+    this.#noteTrouble(this.#owner.isBusy() ? 2 * silentMs : troubleMs);
     this.datagrams.ask();
   }
 

@@ -188,7 +188,12 @@ export class Member implements MeasuredMember {
     this.#replacementWatch = new ReplacementWatch({
       ...this.#facts,
       knowsLeader: () => this.#core.inspect().leader !== null,
-      ask: () => adapters.queryIdentity(options.identity, identityWitnesses(this.#otherMembers())),
+      ask: async () => {
+        // A peer that keeps a link to this node still accepts its identity, and each query costs a handshake.
+        const linked = linkedPeers(this.links());
+        const others = identityWitnesses(this.#otherMembers()).filter(({ name }) => !linked.includes(name));
+        return others.length > 0 ? adapters.queryIdentity(options.identity, others) : [];
+      },
       onReplaced: options.onFatal,
     });
     const request = (apiRequest: ApiRequest) => this.request(apiRequest);

@@ -27,6 +27,7 @@ interface SeenIncarnation {
   verified: boolean;
   persisting: boolean;
   challengedAtMs: number;
+  challenges?: number;
   held: (() => void)[];
 }
 
@@ -256,7 +257,13 @@ export class RollbackDetector {
       ...seen,
       pledge: null,
     };
-    if (nowMs < seen.challengedAtMs + timing.heartbeatMs / 2 || expected.peerId === undefined) return;
+    // The repetitions slow down, because an overloaded peer would fall further behind with each.
+    const pauseMs = Math.min(
+      timing.detectionMs,
+      (timing.heartbeatMs / 2) * Math.max(1, seen.challenges ?? 0),
+    );
+    if (nowMs < seen.challengedAtMs + pauseMs || expected.peerId === undefined) return;
+    seen.challenges = (seen.challenges ?? 0) + 1;
     seen.challengedAtMs = nowMs;
     const { peerId, incarnation, life, pledge } = expected;
     outbox.send(from, { kind: 'remembered', peerId, incarnation, life, pledge });
