@@ -112,7 +112,9 @@ const PACEMAKER: Product = {
         logging: { to_syslog: 'yes' },
       }),
     );
-    write('cib.xml', cibOf(count, '', '', { properties: { 'cluster-name': 'bench' }, defaults: '' }));
+    // Pacemaker would throttle a node by the load of the whole machine.
+    const properties = { 'cluster-name': 'bench', 'load-threshold': '10000%' };
+    write('cib.xml', cibOf(count, '', '', { properties, defaults: '' }));
     // Without a delay, two nodes may fence each other at the same time.
     const delay = count === 2 ? 'pcmk_delay_base=5s' : '';
     write('cluster.crm', hotStandby(hosts, 'ocf:heartbeat:IPaddr2', delay) + PACEMAKER_ADDITIONS);

@@ -85,6 +85,19 @@ function markdown([header = [], ...rows]: readonly string[][]): string {
   return [header, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
+/** A pause or a cut that a busy machine ends this late may exceed a tolerance that it was meant to stay within. */
+const OVERRUN_MS = 500;
+
+function overrunsOf(runs: readonly Run[]): string[] {
+  return runs.flatMap(({ seed, workload, name, outcomes }) =>
+    outcomes.flatMap(({ event, lastedMs }) =>
+      (event.kind === 'pause' || event.kind === 'short cut') && lastedMs > event.seconds * 1000 + OVERRUN_MS
+        ? `A ${event.kind} of ${event.seconds} s lasted ${seconds(lastedMs)} s (${workload}, ${name}, seed ${seed}).\n`
+        : [],
+    ),
+  );
+}
+
 export function tablesOf(runs: readonly Run[]): string {
   const tables = [...Map.groupBy(runs, ({ workload }) => workload)].map(
     ([workload, own]) => `### ${TITLES[workload]}\n\n${tableOf(own)}`,
@@ -92,5 +105,10 @@ export function tablesOf(runs: readonly Run[]): string {
   const legend =
     'Seconds without service. In parentheses: healthy nodes reset (R), seconds with two holders (H), and events that ' +
     'needed a person (P).\n';
-  return [legend, ...tables, `### Tolerance and failover\n\n${failoverTableOf(runs)}`].join('\n');
+  return [
+    legend,
+    ...tables,
+    `### Tolerance and failover\n\n${failoverTableOf(runs)}`,
+    ...overrunsOf(runs),
+  ].join('\n');
 }

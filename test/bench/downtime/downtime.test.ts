@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { chartOf } from './chart.ts';
+import { MIX, scheduleOf } from './schedule.ts';
+import { type Run, tablesOf } from './tables.ts';
+
+/** A run in which each event on the active host costs the same, and each daemon crash may reset a node. */
+function runOf(name: string, downtimeMs: number, healthyResets = 0): Run {
+  const outcomes = scheduleOf(7).map(({ event }) => ({
+    event,
+    hosts: ['m1'],
+    beganAt: '',
+    lastedMs: 0,
+    downtimeMs: event.target === 'active' ? downtimeMs : 0,
+    healthyResets: event.kind === 'daemon crash' ? healthyResets : 0,
+    twoHoldersMs: 0,
+    persons: 0,
+  }));
+  return { seed: 7, workload: 'two-nodes', name, outcomes, toleratedSeconds: 5 };
+}
+
+test('a seed changes the order of the 40 events, but not the mix', () => {
+  const eventsOf = (seed: number) => scheduleOf(seed).map(({ event }) => JSON.stringify(event));
+  expect(MIX).toHaveLength(40);
+  expect(scheduleOf(1)).toEqual(scheduleOf(1));
+  expect(eventsOf(1)).not.toEqual(eventsOf(2));
+  expect(eventsOf(1).sort()).toEqual(eventsOf(2).sort());
+});
+
+test('the tables and the chart sum the events by kind', () => {
+  const runs = [runOf('Holdfast', 1000), runOf('Pacemaker', 4000, 1)];
+  const tables = tablesOf(runs);
+  expect(tables).toContain('| daemon crash | 2.0 | 8.0 (R 3) |');
+  expect(tables).toContain('| **total** | **24.0** | **96.0 (R 3)** |\n| ratio | 0.25 |  |');
+  expect(tables).toContain('| Two nodes, Pacemaker | 5 s | 4.0 s | 4.0 s | 4.0 s |');
+  expect(chartOf(runs)).toMatch(/>24 s<.*>96 s</s);
+});
+
+test('a run that ended early has no total and gives no ratio', () => {
+  const tables = tablesOf([{ ...runOf('Holdfast', 1000), failure: 'timeout' }, runOf('Pacemaker', 4000)]);
+  expect(tables).toContain('| **total** | **incomplete** | **96.0** |\n| ratio |  |  |');
+});
