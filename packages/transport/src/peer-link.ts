@@ -33,7 +33,7 @@ export interface PeerLinkOwner {
   readonly dial: (peer: TransportPeer, link: number, attempt: DialAttempt) => Promise<Connection>;
   /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `probeTimeoutMs`. */
   readonly isReached: (peer: TransportPeer, link: number) => Promise<boolean>;
-  /** Returns whether this node of a large cluster is short of CPU time, which explains late frames as well as a fault. */
+  /** Returns whether this node of a large cluster is short of CPU time, which would explain late frames. */
   readonly isBusy: () => boolean;
   readonly datagramListeners: DatagramListeners;
   /** Returns the local address from which a link's packets are sent, if it has a fixed one. */

@@ -15,7 +15,7 @@ const ARP_INTERVAL_MS = 50;
 const ADD_PROBE_PORT = `ip link add probe type veth peer name probe-port &&
 ip link set probe-port master public up && ip link set probe arp off up`;
 
-/** A client on the public network that requests a page, and asks who has the virtual IP. Times are epoch milliseconds. */
+/** A client that requests a page, and asks who has the virtual IP. Times are epoch milliseconds. */
 export class OutsideClient {
   readonly #requests: { readonly sentMs: number; readonly isServed: boolean }[] = [];
   readonly #asking: ChildProcess;
@@ -59,11 +59,11 @@ export class OutsideClient {
   twoHoldersMs(fromMs: number, toMs: number): number {
     if (!this.#observer.running) throw new Error('the ARP probe has exited');
     const replies = this.#observer.arp.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
-    const seconds = replies.filter(({ atMs, mac }, at) => {
+    const duplicates = replies.filter(({ atMs, mac }, at) => {
       const previous = replies[at - 1];
       return previous && previous.mac !== mac && atMs - previous.atMs < ARP_INTERVAL_MS / 2;
     });
-    return seconds.length * ARP_INTERVAL_MS;
+    return duplicates.length * ARP_INTERVAL_MS;
   }
 
   stop(): void {

@@ -265,7 +265,7 @@ export class HostAgentRunner implements AgentRunner {
     else this.#spawn(entry, remainingMs(entry));
   }
 
-  /** Whether a monitor has found a unit running only because systemd is still handling an exit, and has time to wait. */
+  /** Whether a monitor has found a unit running only because systemd is still handling an exit, and can wait. */
   #isPremature(entry: Entry, invocation: Invocation, report: SpawnReport): boolean {
     const { run, mainPid } = entry;
     if (mainPid === undefined || !this.#watch?.isSettling(run.resource, mainPid)) return false;

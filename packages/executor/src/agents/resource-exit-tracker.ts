@@ -20,8 +20,8 @@ const SETTLING_MS = 5000;
 
 /**
  * Watches the main process of each systemd unit, and of each resource whose agent declares a pid file. An exit only
- * triggers an immediate monitor and is not itself a failure, because processes are also replaced on purpose. The address
- * of `ocf:holdfast:vip` is watched in the same way.
+ * triggers an immediate monitor and is not itself a failure, because processes are also replaced on purpose. The
+ * address of `ocf:holdfast:vip` is watched in the same way.
  */
 export class ResourceExitTracker {
   readonly #options: ResourceExitTrackerOptions;
