@@ -11,7 +11,7 @@ const SEARCH_WIDTH = 3;
 /** Number of requests after which the search moves on to other leaves. The first may precede the connection. */
 const SEARCH_ROUNDS = 3;
 /** Number of requests before the search begins. Voters that are only starting must not make all leaves connect. */
-const SEARCH_DELAY_ROUNDS = 15;
+const SEARCH_DELAY_ROUNDS = 7;
 
 /**
  * Keeps the monitored and allowed peers in sync with the member list in the log. A node whose log is behind may know
