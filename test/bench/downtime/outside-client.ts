@@ -15,7 +15,7 @@ const ARP_INTERVAL_MS = 50;
 const ADD_PROBE_PORT = `ip link add probe type veth peer name probe-port &&
 ip link set probe-port master public up && ip link set probe arp off up`;
 
-/** A client that requests a page, and asks who has the virtual IP. Times are epoch milliseconds. */
+/** A client that requests a page, and sends ARP requests for the virtual IP. Times are epoch milliseconds. */
 export class OutsideClient {
   readonly #requests: { readonly sentMs: number; readonly isServed: boolean }[] = [];
   readonly #asking: ChildProcess;

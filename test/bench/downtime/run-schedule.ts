@@ -48,6 +48,7 @@ class Installation {
     let sinceMs = Date.now();
     while (!this.needsPerson) {
       await pause(1000);
+      // A cluster that does not answer has not been shown to have recovered.
       if (!(await this.#isSound().catch(() => false))) sinceMs = Date.now();
       if (Date.now() - sinceMs >= STEADY_MS) return true;
       this.needsPerson = sinceMs > endMs;
