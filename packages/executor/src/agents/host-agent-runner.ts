@@ -265,12 +265,15 @@ export class HostAgentRunner implements AgentRunner {
     else this.#spawn(entry, remainingMs(entry));
   }
 
-  /** Whether a monitor has found a unit running only because systemd is still handling an exit, and can wait. */
+  /**
+   * Whether a monitor has found a unit while systemd is still handling an exit, and has time to wait. A failed unit
+   * appears to run for a moment, and one that is being restarted by hand appears to be stopped.
+   */
   #isPremature(entry: Entry, invocation: Invocation, report: SpawnReport): boolean {
     const { run, mainPid } = entry;
     if (mainPid === undefined || !this.#watch?.isSettling(run.resource, mainPid)) return false;
     const isRunning = report.code !== undefined && invocation.exitCode(report.code, report) === OCF.ok;
-    return isRunning && remainingMs(entry) > run.timeoutMs / 2;
+    return (isRunning || invocation.hasJob?.(report) === true) && remainingMs(entry) > run.timeoutMs / 2;
   }
 
   /** Whether to use a long-lived process. Only recurring monitors are safe to retry and frequent enough for one. */

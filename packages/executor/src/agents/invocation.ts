@@ -16,6 +16,8 @@ export interface Invocation {
   readonly explain?: (report: SpawnReport, query: Query) => Promise<SpawnReport>;
   /** Returns the main process that the report of a monitor names; 0 if the service has none now. */
   readonly mainPid?: (report: SpawnReport) => number;
+  /** Returns true if the report of a monitor shows that the service manager is about to start or stop the service. */
+  readonly hasJob?: (report: SpawnReport) => boolean;
 }
 
 /** Runs a program without side effects and returns its standard output; empty if it fails or is too slow. */

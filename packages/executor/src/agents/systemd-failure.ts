@@ -8,7 +8,7 @@ import type { Query } from './invocation.ts';
 /** The arguments with which systemctl prints the state of a unit and the result of its last run. */
 export const SHOW_UNIT: readonly string[] = [
   'show',
-  '--property=LoadState,ActiveState,SubState,MainPID,Result,ExecMainCode,ExecMainStatus,InvocationID',
+  '--property=LoadState,ActiveState,SubState,MainPID,Job,Result,ExecMainCode,ExecMainStatus,InvocationID',
   '--no-pager',
 ];
 

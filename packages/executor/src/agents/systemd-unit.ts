@@ -90,6 +90,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
       run.operation === 'monitor' ? stateCode(code, report.stdout) : exitCode(code),
     ...(run.operation === 'monitor' && {
       mainPid: ({ stdout }: SpawnReport) => Number(unitProperty(stdout, 'MainPID')),
+      hasJob: ({ stdout }: SpawnReport) => Number(unitProperty(stdout, 'Job')) > 0,
     }),
   };
 }

@@ -16,8 +16,9 @@ const monitor = async () => (await host.run('systemd:web', 'monitor', { interval
 const expectReports = (count: number) =>
   expect.poll(() => host.exitedProcesses, { interval: 5 }).toHaveLength(count);
 
-function show(state: string, pid = 0): void {
-  writeFileSync(join(directory, 'next'), `LoadState=loaded\nActiveState=${state}\nMainPID=${pid}\n`);
+function show(state: string, pid = 0, job = ''): void {
+  const shown = `LoadState=loaded\nActiveState=${state}\nMainPID=${pid}\nJob=${job}\n`;
+  writeFileSync(join(directory, 'next'), shown);
   renameSync(join(directory, 'next'), join(directory, 'shown'));
 }
 
@@ -73,6 +74,16 @@ test('a main process that is replaced is no failure, and its successor is watche
   expect(host.exitedProcesses).toHaveLength(1);
   successor.kill('SIGKILL');
   await expectReports(2);
+});
+
+test('a unit that is inactive between the two halves of `systemctl restart` has not failed', async () => {
+  (await activeUnit()).kill('SIGKILL');
+  await expectReports(1);
+  show('inactive', 0, '412');
+  const result = monitor();
+  await sleep(200);
+  show('active', process.pid);
+  expect(await result).toBe(0);
 });
 
 test('a unit without a main process, or one that the cluster stops, triggers no monitor', async () => {
