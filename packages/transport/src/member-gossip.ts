@@ -3,6 +3,8 @@ import type { Connection, StreamHandler, StreamHandlerOptions, Topology } from '
 import type { TransportLimits } from './transport-options.ts';
 
 const NOTHING = new Uint8Array();
+/** The number of peers to which a node forwards the messages of others. */
+const MESH_PEERS = 2;
 
 /** Options of `MemberGossip`. */
 export interface MemberGossipOptions {
@@ -32,8 +34,15 @@ export class MemberGossip {
       allowedTopics: [...this.#options.topics],
       fallbackToFloodsub: false,
       floodPublish: true,
-      // A voter forwards a message to twelve peers at most, and non-voters have no links among themselves. The others
-      // must all be told of the message, so that they fetch it.
+      // The author sends a message to all its peers, so most forwarded messages are duplicates. With the default of up
+      // to twelve peers in the mesh, they would be the largest share of the work while a large cluster forms.
+      D: MESH_PEERS,
+      Dlo: MESH_PEERS,
+      Dhi: MESH_PEERS,
+      Dscore: 0,
+      Dout: 0,
+      // Non-voters have no links among themselves. All peers outside the mesh must be told of a message, so that they
+      // fetch it.
       gossipFactor: 1,
       fastMsgIdFn: fastMessageId,
       maxInboundDataLength: this.#options.limits.maxGossipBytes + 64 * 1024,

@@ -79,6 +79,7 @@ export class PeerLink {
   #lateTimer: NodeJS.Timeout | undefined;
   #lastFrameMs = Number.NEGATIVE_INFINITY;
   #troubledUntilMs = Number.NEGATIVE_INFINITY;
+  #largeFrameMs = Number.NEGATIVE_INFINITY;
 
   constructor(peer: TransportPeer, link: number, owner: PeerLinkOwner) {
     this.#peer = peer;
@@ -165,8 +166,13 @@ export class PeerLink {
   isTroubled(nowMs: number): boolean {
     if (this.peer.contact !== undefined || !this.datagrams.isOffered) return false;
     const { silentMs, stuckMs } = this.#owner.timing;
-    if (!this.#current || nowMs < this.#troubledUntilMs || nowMs - this.#lastFrameMs > silentMs) return true;
-    return this.#current.queuedBytes > MAX_COPY_BYTES || this.#current.isPingOverdue(nowMs, stuckMs);
+    if (!this.#current || this.#current.queuedBytes > MAX_COPY_BYTES) return true;
+    // A large frame holds up those behind it on a slow path, and forever on one whose MTU is too small.
+    if (nowMs - this.#largeFrameMs < 2 * silentMs) return true;
+    // Copies of frames that are late for lack of CPU time would keep an overloaded node overloaded.
+    if (this.#owner.isBusy()) return false;
+    if (nowMs < this.#troubledUntilMs || nowMs - this.#lastFrameMs > silentMs) return true;
+    return this.#current.isPingOverdue(nowMs, stuckMs);
   }
 
   /** Sends or queues a frame. Returns false if it was dropped. */
@@ -176,8 +182,7 @@ export class PeerLink {
     // A busy node leaves the redial to `check`, because needless handshakes are the most expensive thing it can do.
     if (this.#isSilent() && !this.#dialling && !this.#owner.isBusy())
       void this.#probePath(() => this.#current === connection && this.#isSilent());
-    // A large frame holds up those behind it on a slow path, and forever on one whose MTU is too small.
-    if (payload.length > MAX_COPY_BYTES) this.#noteTrouble(2 * this.#owner.timing.silentMs);
+    if (payload.length > MAX_COPY_BYTES) this.#largeFrameMs = performance.now();
     return connection.send(payload);
   }
 
@@ -233,10 +238,6 @@ export class PeerLink {
     this.#penalizedUntilMs = nowMs + this.#penaltyMs;
   }
 
-  #noteTrouble(forMs: number): void {
-    this.#troubledUntilMs = Math.max(this.#troubledUntilMs, performance.now() + forMs);
-  }
-
   #expectFrame(): void {
     this.#lastFrameMs = performance.now();
     this.#lateTimer ??= setTimeout(() => {
@@ -249,10 +250,8 @@ export class PeerLink {
 
   /** Asks for copies at once. The peer cannot see that its frames are stuck, and a lease lasts only four heartbeats. */
   #onLate(): void {
-    if (this.peer.contact !== undefined) return;
-    // Lasting copies on all links would keep an overloaded node overloaded.
-    const { silentMs, troubleMs } = this.#owner.timing;
-    this.#noteTrouble(this.#owner.isBusy() ? 2 * silentMs : troubleMs);
+    if (this.peer.contact !== undefined || this.#owner.isBusy()) return;
+    this.#troubledUntilMs = performance.now() + this.#owner.timing.troubleMs;
     this.datagrams.ask();
   }
 

@@ -4,6 +4,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { encodeFrame } from '@holdfast/protocol';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { OverloadGauge } from '../src/overload-gauge.ts';
 import { parseHostPort } from '../src/peer-address.ts';
 import { probeTcp } from '../src/tcp-probe.ts';
 import { CuttableProxy } from './cuttable-proxy.ts';
@@ -83,6 +84,33 @@ test('a frame on a healthy link needs copies only if it is large', async () => {
   expect(a.transport.needsCopies('b')).toBe(false);
   a.transport.send('b', Buffer.alloc(2000));
   expect(a.transport.needsCopies('b')).toBe(true);
+});
+
+test('an overloaded node of a large cluster sends copies beside a large frame, but not for late frames', async () => {
+  let isOverloaded = true;
+  const gauge = vi.spyOn(OverloadGauge.prototype, 'sample').mockImplementation(function (
+    this: OverloadGauge,
+  ) {
+    this.isOverloaded = isOverloaded;
+  });
+  onTestFinished(() => gauge.mockRestore());
+  const a = await startMember('a', { listen, timing: { silentMs: 200 } });
+  const b = await startMember('b', { listen, timing: { silentMs: 60_000 } });
+  const others = await Promise.all([...'cdefghij'].map((name) => startMember(name, { listen })));
+  const passive = others.map(({ peer }) => ({ ...peer, contact: 'passive' as const }));
+  a.transport.setPeers([b.peer, ...passive]);
+  await until(() => gauge.mock.calls.length > 0);
+  b.transport.setPeers([a.peer]);
+  await until(() => isConnected(a) && isConnected(b));
+  // The greeting of a new link asks for copies.
+  await pause(2200);
+  await until(() => !a.transport.needsCopies('b'));
+  expect(a.transport.links()[0]!.silentMs).toBeGreaterThan(200);
+  a.transport.send('b', Buffer.alloc(2000));
+  expect(a.transport.needsCopies('b')).toBe(true);
+  await until(() => !a.transport.needsCopies('b'));
+  isOverloaded = false;
+  await until(() => a.transport.needsCopies('b'));
 });
 
 test('after a change to slower heartbeats, the gaps between them need no copies', async () => {
