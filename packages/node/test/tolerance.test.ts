@@ -224,6 +224,22 @@ describe('a broken path between the leader and a follower', () => {
     expect(cluster.status().nodes.map(({ state }) => state)).toEqual(['online', 'online', 'online']);
   });
 
+  test('lets no operator confirm that the follower is off', () => {
+    const cluster = tolerant('', ['n1', 'n2', 'n3', 'n4']);
+    cluster.cut('n1', 'n2');
+    cluster.cut('n3', 'n4');
+    cluster.run(15_000);
+    const request = cluster.request('n1', {
+      kind: 'confirmFenced',
+      node: 'n2',
+      operator: 'ann',
+      reason: 'off',
+    });
+    cluster.run(5000);
+    expect(cluster.answers.get(request)).toMatchObject({ ok: false, error: { code: 'FENCING_REFUSED' } });
+    expect(cluster.where('web')).toEqual(['n2']);
+  });
+
   test('costs a node if no voter reaches all', () => {
     const cluster = tolerant(FENCING, ['n1', 'n2', 'n3', 'n4']);
     cluster.cut('n1', 'n2');

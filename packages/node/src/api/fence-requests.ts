@@ -70,7 +70,9 @@ export function confirmFenced(
     return;
   }
   const state = membership.stateOf(node);
-  if (node === replica.consensus.self || state === 'alive' || state === 'suspected') {
+  // A node that is `unreachable` from here still responds to other nodes.
+  const responds = state === 'alive' || state === 'suspected' || state === 'unreachable';
+  if (node === replica.consensus.self || responds) {
     respond(refusal('FENCING_REFUSED', { node, problem: 'it is still reachable' }));
     return;
   }
