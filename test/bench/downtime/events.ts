@@ -62,7 +62,10 @@ export async function applyEvent(site: Site, event: Event, targets: readonly Hos
         return lasting(each.type(begin).then(() => async () => isStillUp() && each.type(end)));
       }),
     ).then(() => undefined);
-  const dropping = (...matches: string[]) => lasting(drop(hosts, ...matches));
+  // The shortest cuts can fall between two of keepalived's advertisements.
+  const mayDropNothing = event.kind === 'short cut' && event.seconds <= 1;
+  const dropping = (...matches: string[]) =>
+    lasting(drop(hosts, ...matches).then((end) => () => end({ mayDropNothing })));
 
   switch (event.kind) {
     case 'power loss':

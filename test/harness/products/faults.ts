@@ -52,16 +52,17 @@ export interface Fault {
 export async function drop(
   { network }: { network: Switch },
   ...matches: string[]
-): Promise<() => Promise<void>> {
+): Promise<(options?: { mayDropNothing: boolean }) => Promise<void>> {
   const rules = matches.map((match) => `${match} counter drop;`).join(' ');
   const chains = ['forward', 'input'].map(
     (hook) => `chain ${hook} { type filter hook ${hook} priority 0; ${rules} };`,
   );
   await network.run('nft', `table bridge fault { ${chains.join(' ')} }`);
-  return async () => {
+  return async (options) => {
     const counters = await network.run('nft', 'list table bridge fault');
     await network.run('nft', 'delete table bridge fault');
-    if (!/packets [1-9]/.test(counters)) throw new Error('the fault has dropped nothing');
+    if (!options?.mayDropNothing && !/packets [1-9]/.test(counters))
+      throw new Error('the fault has dropped nothing');
   };
 }
 
