@@ -35,7 +35,7 @@ export class MemberGossip {
       fallbackToFloodsub: false,
       floodPublish: true,
       // The author sends a message to all its peers, so most forwarded messages are duplicates. With the default of up
-      // to twelve peers in the mesh, they would be the largest share of the work while a large cluster forms.
+      // to twelve peers in the mesh, they would add to the load while a large cluster forms.
       D: MESH_PEERS,
       Dlo: MESH_PEERS,
       Dhi: MESH_PEERS,
