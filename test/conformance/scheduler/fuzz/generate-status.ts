@@ -92,7 +92,9 @@ function generateLeafHistories(
   const { name } = node;
   // Remote connections run only on cluster nodes.
   if (node.remote && primitive.type === 'remote') return [];
-  const active = cloned ? random.chance(0.75) : home.get(primitive.id) === name || random.chance(0.02);
+  const isPlaced = cloned ? random.chance(0.75) : home.get(primitive.id) === name || random.chance(0.02);
+  // A virtual machine cannot run inside itself.
+  const active = isPlaced && name !== `${primitive.id}-guest`;
   if (promotable && active && random.chance(0.8))
     attributes[`master-${primitive.id}`] = String(random.integer(1, 20));
   if (!active && random.chance(0.15)) return [];
