@@ -80,6 +80,15 @@ describe('a read of the configuration', () => {
     expect(JSON.stringify(world.answers.get(read))).toContain('try another node');
   });
 
+  test('is repeated with the next leader if the leader is lost before it responds', () => {
+    const world = running(1);
+    const [asked] = followers(world) as [string];
+    world.kill(world.leader()?.name ?? '', true);
+    const read = world.request(asked, { kind: 'configuration' });
+    world.run(25_000, () => world.answers.has(read));
+    expect(resourcesRead(world, read), JSON.stringify(world.answers.get(read))).toContain('web-0');
+  });
+
   test("is refused if the leader's response is malformed", () => {
     for (const value of [null, 7, { index: 'x' }, { index: 1e300 }]) {
       const world = running(1);

@@ -129,7 +129,7 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', () =>
     const booth = await sites.boothNode('east');
     await expectStarts([], async () => {
       // This is the state after an import: no ticket, and a daemon whose PATH leads to Pacemaker's crm_ticket.
-      await booth.type('holdfast maintenance on');
+      await booth.type('holdfast maintenance on --force');
       await booth.type('holdfast tool crm_resource -r booth-daemon --force-stop');
       await booth.type('holdfast tool crm_ticket -t main --cleanup --force');
       await booth.type('systemd-run --wait -p KillMode=none boothd daemon -c /etc/booth/booth.conf');

@@ -45,19 +45,16 @@ export class RequestForwarder {
       return;
     }
     const deadlineMs = nowMs + (request.kind === 'fence' ? 10 * timing.requestMs : timing.requestMs);
-    const leaderDeadlineMs = nowMs + Math.max(LEADER_WAIT_MS, 2 * this.#context.timing.detectionMs);
     const bound = this.#withIncarnation(request);
     const targetIncarnation = request.kind === 'fence' ? this.#incarnationOf(request.node) : 0;
-    this.#waiting.set(this.#nextId++, {
-      requestId,
-      request: bound,
-      sinceMs: nowMs,
-      targetIncarnation,
-      deadlineMs,
-      leaderDeadlineMs,
-      to: undefined,
-      isOrphan: false,
-    });
+    this.#enqueue({ requestId, request: bound, sinceMs: nowMs, targetIncarnation, deadlineMs });
+  }
+
+  #enqueue(entry: Omit<Forwarded, 'leaderDeadlineMs' | 'to' | 'isOrphan'>): void {
+    const { nowMs, timing } = this.#context;
+    const waitMs = Math.max(LEADER_WAIT_MS, 2 * timing.detectionMs);
+    const leaderDeadlineMs = Math.min(nowMs + waitMs, entry.deadlineMs);
+    this.#waiting.set(this.#nextId++, { ...entry, leaderDeadlineMs, to: undefined, isOrphan: false });
     this.#unsent++;
   }
 
@@ -91,6 +88,7 @@ export class RequestForwarder {
   /**
    * Fails the requests that were sent to the previous leader, because their outcome is unknown. Fence requests instead
    * wait for the confirmation to appear in the log, as fencing one of two voters always costs the leader its majority.
+   * A read of the configuration has no effect, so it is sent to the next leader.
    */
   leaderChanged(leader: string | undefined): void {
     for (const [id, entry] of this.#waiting) {
@@ -98,6 +96,11 @@ export class RequestForwarder {
       if (to === undefined || to === leader) continue;
       if (request.kind === 'fence' && request.action !== 'on') {
         entry.isOrphan = true;
+        continue;
+      }
+      if (request.kind === 'configuration') {
+        this.#waiting.delete(id);
+        this.#enqueue(entry);
         continue;
       }
       const timeoutMs = Math.ceil(this.#context.nowMs - sinceMs);

@@ -93,13 +93,12 @@ export class ResourceMove extends ResourceCommand {
       this.printLines(`the constraint expires at ${expiry.until}`);
       return { moved: id, nodes, constraintKept: true };
     }
-    const need = flags.keep ? undefined : await whyConstraintStays(client, id);
+    const need = flags.keep ? undefined : await removeNeedlessConstraint(client, id);
     if (need !== undefined) this.printLines(need);
     if (flags.keep || need !== undefined) {
       this.printLines(`the constraint remains; remove it with: holdfast resource clear ${id}`);
       return { moved: id, nodes, constraintKept: true };
     }
-    await editConfiguration(client, (draft) => void clearMoves(draft, id));
     return { moved: id, nodes, constraintKept: false };
   }
 
@@ -175,6 +174,18 @@ export class ResourceMove extends ResourceCommand {
     } catch {
       this.logToStderr(stays);
     }
+  }
+}
+
+/** Removes the constraint of a finished move, or returns why it stays. A failure here does not undo the move. */
+async function removeNeedlessConstraint(client: ControlClient, id: string): Promise<string | undefined> {
+  try {
+    const need = await whyConstraintStays(client, id);
+    if (need === undefined) await editConfiguration(client, (draft) => void clearMoves(draft, id));
+    return need;
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error;
+    return `could not remove the constraint: ${error.message}`;
   }
 }
 
