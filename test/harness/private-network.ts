@@ -18,9 +18,9 @@ export function enterPrivateNetwork(): void {
   execFileSync('ip', loopbackUp);
 }
 
-/** Returns the program and arguments that run npm in the test runner's network, where it can reach its registry. */
-export function npmCommand(...args: string[]): [string, string[]] {
+/** Returns the command that runs a program in the test runner's network, where it can reach a package registry. */
+export function downloadCommand(program: string, ...args: string[]): [string, string[]] {
   const outer = `/proc/${process.ppid}/ns/net`;
   const isPrivate = process.getuid?.() === 0 && readlinkSync(outer) !== readlinkSync('/proc/self/ns/net');
-  return isPrivate ? ['nsenter', [`--net=${outer}`, 'npm', ...args]] : ['npm', args];
+  return isPrivate ? ['nsenter', [`--net=${outer}`, program, ...args]] : [program, args];
 }

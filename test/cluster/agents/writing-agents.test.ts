@@ -17,7 +17,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { npmCommand } from '../../harness/private-network.ts';
+import { downloadCommand } from '../../harness/private-network.ts';
 import { until } from '../../harness/timing.ts';
 
 /** A code block of the guide, which is either run or written to a file. */
@@ -43,7 +43,7 @@ describe('the guide for agent authors', () => {
     writeFileSync(join(directory, 'bin/ssh'), SSH);
     chmodSync(join(directory, 'bin/ssh'), 0o755);
     // The guide installs packages, and the registry is outside the test's network. The directory is first in the PATH.
-    const npm = `#!/bin/sh\nPATH=\${PATH#*:} exec ${npmCommand().flat().join(' ')} "$@"\n`;
+    const npm = `#!/bin/sh\nPATH=\${PATH#*:} exec ${downloadCommand('npm').flat().join(' ')} "$@"\n`;
     writeFileSync(join(directory, 'bin/npm'), npm, { mode: 0o755 });
     cluster = await startLoopbackCluster({ settings: { ocfRoot: join(directory, 'ocf') } });
   });

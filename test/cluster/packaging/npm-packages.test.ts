@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { npmCommand } from '../../harness/private-network.ts';
+import { downloadCommand } from '../../harness/private-network.ts';
 import { until } from '../../harness/timing.ts';
 
 /** An agent and a client as a third party would write them, outside this repository. */
@@ -80,10 +80,13 @@ describe('the npm packages', () => {
     expect(archives).toHaveLength(3);
     writeFileSync(join(project, 'package.json'), '{ "name": "shop", "type": "module" }');
     const paths = archives.map((name) => join(directory, name));
-    execFileSync(...npmCommand('install', '--prefer-offline', '--no-audit', '--no-fund', ...paths), {
-      cwd: project,
-      env: environment,
-    });
+    execFileSync(
+      ...downloadCommand('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...paths),
+      {
+        cwd: project,
+        env: environment,
+      },
+    );
   });
 
   async function stopCluster(): Promise<void> {
@@ -163,7 +166,7 @@ describe('the npm packages', () => {
       .replace('/usr/lib/holdfast', join(project, 'node_modules/holdfast'))
       .split(' ');
     const options = { cwd, env: environment, encoding: 'utf8' } as const;
-    execFileSync(...npmCommand(...args, '--prefer-offline', '--no-audit', '--no-fund'), options);
+    execFileSync(...downloadCommand('npm', ...args, '--prefer-offline', '--no-audit', '--no-fund'), options);
     execFileSync(process.execPath, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', cwd], options);
     const socket = join(project, '.holdfast/dev/n1/holdfast.sock');
     expect(execFileSync(process.execPath, ['example.js', socket], options)).toMatch(/^web: Started on n\d$/m);

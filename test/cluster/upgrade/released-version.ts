@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../harness/paths.ts';
-import { npmCommand } from '../../harness/private-network.ts';
+import { downloadCommand } from '../../harness/private-network.ts';
 import { scaled } from '../../harness/timing.ts';
 
 /** The build directory, which Git ignores. */
@@ -23,7 +23,7 @@ export function buildReleased(commit: string): string {
   const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, maxBuffer: 256 * 1024 * 1024 });
   execFileSync('tar', ['-x', '-C', root], { input: archive });
   const options = { cwd: root, env: { ...process.env, NODE_OPTIONS: '' }, timeout: scaled(280_000) };
-  execFileSync(...npmCommand('ci', '--prefer-offline', '--prefix', root), options);
+  execFileSync(...downloadCommand('npm', 'ci', '--prefer-offline', '--prefix', root), options);
   // The first release does not build itself when it is installed.
   if (!existsSync(join(root, 'packages/daemon/dist/bundle/holdfastd')))
     execFileSync(join(root, 'node_modules/node/bin/node'), ['scripts/bundle.mjs'], options);

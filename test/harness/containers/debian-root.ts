@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../paths.ts';
+import { downloadCommand } from '../private-network.ts';
 
 /** What the package recommends, and the programs that the tests of an installed package call. */
 const PACKAGES =
@@ -27,6 +28,6 @@ export function buildDebianRoot(release: string): void {
   mkdirSync(dirname(root), { recursive: true });
   // In its own mount namespace, an interrupted build leaves nothing mounted in the directory.
   const build = ['mmdebstrap', '--variant=minbase', `--include=${PACKAGES}`, release, partial, mirror];
-  execFileSync('unshare', ['--mount', ...build], { stdio: 'pipe', maxBuffer: 2 ** 26 });
+  execFileSync(...downloadCommand('unshare', '--mount', ...build), { stdio: 'pipe', maxBuffer: 2 ** 26 });
   renameSync(partial, root);
 }
