@@ -145,18 +145,18 @@ scenario('GFS2 loses no line through a power loss, the return of the node and da
   await run('node2', 'holdfast resource stop locking-clone --wait 0');
   await waitUntilOnNodes('the controllers have stopped', '! pgrep hf_dlm_controld');
   expect(await runOnNodes('ls /sys/kernel/dlm')).toEqual(['', '']);
-  expect(fencingRequests()).toEqual(['node1 reboot']);
+  expect(fencingRequests()).toEqual(['node1 off', 'node1 on']);
 });
 
 scenario('a node whose DLM controller is killed is fenced, and the other continues on GFS2', async () => {
   await gfs2Cluster();
   await waitForAppends(NODES);
   await run('node2', 'kill -KILL "$(head -1 /run/holdfast-node/agents/dlm-dlm.pid)"');
-  await waitFor('node2 is fenced', () => fencingRequests().length > 0);
+  await waitFor('node2 is fenced and powered on again', () => fencingRequests().length > 1);
   await guests.powerOff(guests.machine('node2'));
   await waitForAppends(['node1']);
   await expectNoLostLine('node1');
-  expect(fencingRequests()).toEqual(['node2 reboot']);
+  expect(fencingRequests()).toEqual(['node2 off', 'node2 on']);
 });
 
 scenario('on OCFS2 with o2cb, flock applies to both nodes and fcntl locks do not', async () => {

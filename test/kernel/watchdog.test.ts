@@ -39,5 +39,5 @@ scenario('the watchdog resets a partitioned node before its resource starts else
   // Either of the remaining voters may be the leader.
   const journal = 'journalctl -b -u holdfastd -o cat';
   const logs = await Promise.all([run('node1', journal), run('node3', journal)]);
-  expect(logs.join()).toContain('node2 was reset by its watchdog');
+  expect(logs.join()).toContain('node2 has stopped its resources, or its watchdog has reset it');
 });
