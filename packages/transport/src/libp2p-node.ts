@@ -15,6 +15,7 @@ import type { MemberGossip } from './member-gossip.ts';
 import { muxerFactory } from './muxer.ts';
 import { noiseCrypto } from './noise-crypto.ts';
 import type { TransportOptions } from './transport-options.ts';
+import { withWholeWrites } from './write-batching.ts';
 
 const ignore = (): void => {};
 
@@ -63,7 +64,7 @@ export async function makeLibp2pNode(
     transports: [
       tcp({ inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0, backlog: 128 }),
     ],
-    connectionEncrypters: [noise({ crypto: noiseCrypto })],
+    connectionEncrypters: [(components) => withWholeWrites(noise({ crypto: noiseCrypto })(components))],
     streamMuxers: [muxerFactory],
     connectionGater: parts.gater,
     connectionMonitor: { enabled: false },

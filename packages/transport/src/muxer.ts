@@ -1,5 +1,6 @@
 import type { Stream, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
+import { withBatchedWindowUpdates } from './write-batching.ts';
 
 const WINDOW_BYTES = 1024 * 1024;
 
@@ -24,7 +25,7 @@ export function muxerFactory(): StreamMuxerFactory {
     protocol: factory.protocol,
     createStreamMuxer: (connection) => {
       for (const reference of muxers) if (reference.deref() === undefined) muxers.delete(reference);
-      const muxer = factory.createStreamMuxer(connection);
+      const muxer = factory.createStreamMuxer(withBatchedWindowUpdates(connection));
       muxers.add(new WeakRef(muxer));
       connection.addEventListener('message', () => receivedMs.set(muxer, performance.now()));
       return muxer;
