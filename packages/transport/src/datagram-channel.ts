@@ -15,6 +15,7 @@ export interface DatagramChannelOwner {
   readonly link: number;
   readonly listeners: DatagramListeners;
   readonly source: string | undefined;
+  readonly isBusy: () => boolean;
   readonly onPayload: (payload: Uint8Array) => void;
   /** Called once per key if the peer offers datagrams but none arrives. */
   readonly onBlocked: () => void;
@@ -104,7 +105,8 @@ export class DatagramChannel {
   #receive(text: Buffer): void {
     this.receivedMs = performance.now();
     // Only an explicit request counts. If every datagram did, the two sides would never stop sending copies.
-    if (text[0] === ASKING) this.askedMs = this.receivedMs;
+    // The peers of a busy node all find it late, so it waits until one has reason to send copies itself.
+    if (text[0] === ASKING && (text.length > 1 || !this.#owner.isBusy())) this.askedMs = this.receivedMs;
     if (text.length > 1) this.#owner.onPayload(text.subarray(1));
     else if (text[0] === ASKING) this.send(NOTHING, false);
   }

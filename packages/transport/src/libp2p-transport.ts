@@ -52,6 +52,7 @@ export class Libp2pTransport implements Transport {
   #node: Libp2pNode | undefined;
   #listeners: LinkListeners | undefined;
   readonly #overload = new OverloadGauge();
+  #isLarge = false;
   #checks: NodeJS.Timeout | undefined;
 
   constructor(options: TransportOptions) {
@@ -81,7 +82,8 @@ export class Libp2pTransport implements Transport {
           localAddress: sourceAddress(this.#options.listen[link]),
           withinMs: this.#timing.probeTimeoutMs,
         }),
-      isBusy: () => this.#overload.isOverloaded,
+      isLarge: () => this.#isLarge,
+      isBusy: () => this.#isLarge && this.#overload.isOverloaded,
       onFrame: (link, payload) => {
         if (link.peer.role === 'member') this.#handlers?.onMessage(link.peer.name, link.link, payload);
       },
@@ -111,6 +113,7 @@ export class Libp2pTransport implements Transport {
   async start(handlers: TransportHandlers): Promise<void> {
     assert(!this.#handlers, 'a transport must be started only once');
     this.#handlers = handlers;
+    this.#overload.sample();
     const node = await makeLibp2pNode(this.#options, {
       gater: this.#gater(),
       gossip: this.#gossip,
@@ -143,6 +146,9 @@ export class Libp2pTransport implements Transport {
 
   setPeers(peers: readonly TransportPeer[]): void {
     this.#directory.set(peers);
+    const wasLarge = this.#isLarge;
+    this.#isLarge = this.#members().length > FEW_PEERS;
+    if (this.#isLarge && !wasLarge) this.#overload.sample();
     if (!this.#node) return;
     this.#table.update();
     for (const connection of this.#node.libp2p.getConnections()) {
@@ -277,12 +283,14 @@ export class Libp2pTransport implements Transport {
     if (connection) this.#gossip.attach(connection);
   }
 
+  #members(): TransportPeer[] {
+    return [...this.#directory.all()].filter(({ role }) => role === 'member');
+  }
+
   #check(): void {
-    const members = [...this.#directory.all()].filter(({ role }) => role === 'member');
-    if (members.length > FEW_PEERS) this.#overload.sample();
-    else this.#overload.isOverloaded = false;
+    if (this.#isLarge) this.#overload.sample();
     this.#table.check();
-    for (const { name } of members) this.#attachGossip(name);
+    for (const { name } of this.#members()) this.#attachGossip(name);
     this.#closeIdle();
   }
 

@@ -34,6 +34,7 @@ export class MemberGossip {
       allowedTopics: [...this.#options.topics],
       fallbackToFloodsub: false,
       floodPublish: true,
+      tagMeshPeers: false,
       // The author sends a message to all its peers, so most forwarded messages are duplicates. With the default of up
       // to twelve peers in the mesh, they would add to the load while a large cluster forms.
       D: MESH_PEERS,

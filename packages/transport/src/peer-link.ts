@@ -33,6 +33,8 @@ export interface PeerLinkOwner {
   readonly dial: (peer: TransportPeer, link: number, attempt: DialAttempt) => Promise<Connection>;
   /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `probeTimeoutMs`. */
   readonly isReached: (peer: TransportPeer, link: number) => Promise<boolean>;
+  /** Returns whether the cluster is so large that redials from all peers would keep a slow node slow. */
+  readonly isLarge: () => boolean;
   /** Returns whether this node of a large cluster is short of CPU time, which would explain late frames. */
   readonly isBusy: () => boolean;
   readonly datagramListeners: DatagramListeners;
@@ -58,6 +60,7 @@ export class PeerLink {
   #peer: TransportPeer;
   readonly #owner: PeerLinkOwner;
   readonly #backOff: BackOff;
+  readonly #createdMs = performance.now();
   #current: LinkConnection | undefined;
   #timer: NodeJS.Timeout | undefined;
   #dialling: AbortController | undefined;
@@ -89,6 +92,7 @@ export class PeerLink {
       link,
       listeners: owner.datagramListeners,
       source: owner.sourceOf(link),
+      isBusy: owner.isBusy,
       onPayload: (payload) => owner.onDatagram(this, payload),
       onBlocked: () => owner.onDatagramsBlocked(this),
     });
@@ -171,7 +175,8 @@ export class PeerLink {
     if (nowMs - this.#largeFrameMs < 2 * silentMs) return true;
     // Copies of frames that are late for lack of CPU time would keep an overloaded node overloaded.
     if (this.#owner.isBusy()) return false;
-    if (nowMs < this.#troubledUntilMs || nowMs - this.#lastFrameMs > silentMs) return true;
+    if (nowMs < this.#troubledUntilMs) return true;
+    if (nowMs - this.#lastFrameMs > silentMs && !this.#isPeerSilent()) return true;
     return this.#current.isPingOverdue(nowMs, stuckMs);
   }
 
@@ -196,7 +201,9 @@ export class PeerLink {
     if (this.#current && !this.#isDoubtful(this.#current) && this.peer.role === 'member')
       this.datagrams.check();
     const stalled = this.#current?.isStalled(nowMs, this.#owner.timing.stallMs) ?? false;
-    if (stalled && !this.#dialling && !this.#timer) void this.#dial();
+    if (!stalled || this.#dialling || this.#timer) return;
+    if (this.#isPeerSilent()) this.datagrams.ask();
+    else void this.#dial();
   }
 
   /** Returns whether the link failed recently. Such a link may fail again even though small messages get through. */
@@ -251,7 +258,8 @@ export class PeerLink {
   /** Asks for copies at once. The peer cannot see that its frames are stuck, and a lease lasts only four heartbeats. */
   #onLate(): void {
     if (this.peer.contact !== undefined || this.#owner.isBusy()) return;
-    this.#troubledUntilMs = performance.now() + this.#owner.timing.troubleMs;
+    if (this.#isPeerSilent()) this.#lateTimer?.refresh();
+    else this.#troubledUntilMs = performance.now() + this.#owner.timing.troubleMs;
     this.datagrams.ask();
   }
 
@@ -282,6 +290,7 @@ export class PeerLink {
     if (this.#closed || this.peer.role !== 'member' || this.peer.addresses[this.link] === undefined) return;
     this.#timer = undefined;
     if (this.peer.contact === 'passive' && performance.now() > this.#knockedUntilMs) return;
+    if (this.#isKnockPremature()) return this.#retry();
     const abort = new AbortController();
     this.#dialling = abort;
     const { dialTimeoutMs, helloTimeoutMs, probeTimeoutMs } = this.#owner.timing;
@@ -309,6 +318,13 @@ export class PeerLink {
     }
   }
 
+  /** A knock costs a handshake. A peer without a connection dials by itself, so a busy node first waits for that. */
+  #isKnockPremature(): boolean {
+    const { dials, isBusy, timing } = this.#owner;
+    if (this.connections > 0 || this.peer.contact !== undefined || dials(this.peer)) return false;
+    return isBusy() && performance.now() - this.#createdMs < timing.helloTimeoutMs;
+  }
+
   /** Paces the next attempt by the duration of the handshake, since more handshakes make a busy host even slower. */
   #afterDial(wasAborted: boolean): void {
     const nowMs = performance.now();
@@ -328,7 +344,19 @@ export class PeerLink {
 
   #isSilent(): boolean {
     if (!this.#current?.isStalled(performance.now(), this.#owner.timing.silentMs)) return false;
-    return this.#isDoubtful(this.#current);
+    return this.#isDoubtful(this.#current) && !this.#isPeerSilent();
+  }
+
+  /**
+   * Returns whether a peer in a large cluster has recently fallen silent in its datagrams too. The connection is then
+   * not at fault, and a handshake would only add to the load of the peer.
+   */
+  #isPeerSilent(): boolean {
+    const { isOffered, isBlocked, receivedMs = Number.NEGATIVE_INFINITY } = this.datagrams;
+    if (!this.#current || !this.#owner.isLarge() || !isOffered || isBlocked) return false;
+    const { silentMs, helloTimeoutMs } = this.#owner.timing;
+    const quietMs = (atMs: number) => this.#current?.quietMs(atMs) ?? 0;
+    return quietMs(receivedMs) < silentMs && quietMs(performance.now()) < helloTimeoutMs;
   }
 
   /**

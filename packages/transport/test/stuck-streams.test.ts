@@ -26,6 +26,21 @@ afterEach(stopMembers);
 const listen = ['127.0.0.1:0'];
 const BEAT = Buffer.from('beat');
 
+/** Returns enough peers to make a cluster large. They are never dialled. */
+async function passivePeers() {
+  const others = await Promise.all([...'cdefghij'].map((name) => startMember(name, { listen })));
+  return others.map(({ peer }) => ({ ...peer, contact: 'passive' as const }));
+}
+
+function mockOverload(isOverloaded: () => boolean) {
+  const gauge = vi.spyOn(OverloadGauge.prototype, 'sample').mockImplementation(function (
+    this: OverloadGauge,
+  ) {
+    this.isOverloaded = isOverloaded();
+  });
+  onTestFinished(() => gauge.mockRestore());
+}
+
 /** Starts two members that exchange heartbeats. `a` dials through a TCP proxy, so only its datagrams are lost. */
 async function startPair(redialGapMs = 200) {
   const [first, second] = await dialOrder();
@@ -88,18 +103,10 @@ test('a frame on a healthy link needs copies only if it is large', async () => {
 
 test('an overloaded node of a large cluster sends copies beside a large frame, but not for late frames', async () => {
   let isOverloaded = true;
-  const gauge = vi.spyOn(OverloadGauge.prototype, 'sample').mockImplementation(function (
-    this: OverloadGauge,
-  ) {
-    this.isOverloaded = isOverloaded;
-  });
-  onTestFinished(() => gauge.mockRestore());
+  mockOverload(() => isOverloaded);
   const a = await startMember('a', { listen, timing: { silentMs: 200 } });
   const b = await startMember('b', { listen, timing: { silentMs: 60_000 } });
-  const others = await Promise.all([...'cdefghij'].map((name) => startMember(name, { listen })));
-  const passive = others.map(({ peer }) => ({ ...peer, contact: 'passive' as const }));
-  a.transport.setPeers([b.peer, ...passive]);
-  await until(() => gauge.mock.calls.length > 0);
+  a.transport.setPeers([b.peer, ...(await passivePeers())]);
   b.transport.setPeers([a.peer]);
   await until(() => isConnected(a) && isConnected(b));
   // The greeting of a new link asks for copies.
@@ -111,6 +118,62 @@ test('an overloaded node of a large cluster sends copies beside a large frame, b
   await until(() => !a.transport.needsCopies('b'));
   isOverloaded = false;
   await until(() => a.transport.needsCopies('b'));
+});
+
+test.each([false, true])(
+  'a large cluster redials a silent peer only once its datagrams arrive (overloaded: %s)',
+  async (isOverloaded) => {
+    mockOverload(() => isOverloaded);
+    const [first, second] = await dialOrder();
+    const timing = { stallMs: 500, silentMs: 200, helloTimeoutMs: 600_000 };
+    const a = await startMember('a', { identity: first, timing, listen });
+    const b = await startMember('b', { identity: second, timing: { silentMs: 600_000 }, listen });
+    const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
+    onTestFinished(() => proxy.stop());
+    b.transport.setPeers([a.peer]);
+    a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }, ...(await passivePeers())]);
+    const relay = await relayDatagrams(proxy.address, b.peer.addresses[0]!);
+    const beats = setInterval(() => a.transport.send('b', BEAT), 20);
+    onTestFinished(() => clearInterval(beats));
+    await until(() => [a, b].every(({ transport }) => transport.links()[0]?.datagramSilentMs !== undefined));
+    relay.isOpen = false;
+    await pause(300);
+    proxy.stall();
+    proxy.passNewConnections();
+    await pause(300);
+    const { connections } = proxy;
+    const before = b.received.length;
+    await pause(2500);
+    expect([proxy.connections, b.received.length]).toEqual([connections, before]);
+    relay.isOpen = true;
+    await until(() => b.received.length > before + 5);
+  },
+);
+
+/** Forwards the datagrams for one address to another while it is open. */
+async function relayDatagrams(from: string, to: string) {
+  const [source, target] = [parseHostPort(from), parseHostPort(to)];
+  const relay = { isOpen: true };
+  const socket = createSocket('udp4').bind(source.port, source.host);
+  socket.on('message', (datagram) => relay.isOpen && socket.send(datagram, target.port, target.host));
+  onTestFinished(() => void socket.close());
+  await once(socket, 'listening');
+  return relay;
+}
+
+test('an overloaded node of a large cluster waits to be dialled, and knocks when it has recovered', async () => {
+  let isOverloaded = true;
+  mockOverload(() => isOverloaded);
+  const [first, second] = await dialOrder();
+  const a = await startMember('a', { identity: first, listen });
+  const b = await startMember('b', { identity: second, listen, timing: { helloTimeoutMs: 600_000 } });
+  const proxy = await CuttableProxy.start(a.peer.addresses[0]!);
+  onTestFinished(() => proxy.stop());
+  b.transport.setPeers([{ ...a.peer, addresses: [proxy.address] }, ...(await passivePeers())]);
+  await pause(1000);
+  expect(proxy.connections).toBe(0);
+  isOverloaded = false;
+  await until(() => proxy.connections > 0);
 });
 
 test('after a change to slower heartbeats, the gaps between them need no copies', async () => {
