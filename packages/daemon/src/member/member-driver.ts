@@ -27,6 +27,11 @@ import { PersistQueue } from './persist-queue.ts';
 const SLOW_LOOP_MS = 20;
 /** Time budget for inputs per turn of the event loop. The rest wait, so that socket I/O can run. */
 const TURN_BUDGET_MS = 10;
+/**
+ * Messages are handled beyond the budget while more inputs than this wait. A node that is short of CPU time would
+ * otherwise read more in each turn than it handles, and answer later and later.
+ */
+const MAX_BACKLOG = 16;
 /** The longest delay that Node's timers support; longer ones fire at once. A later deadline needs several timers. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 /** Minimum interval between slowness warnings, so that an overloaded host does not also fill its disk. */
@@ -199,6 +204,7 @@ export class MemberDriver {
       for (let input = this.#queue.shift(); input && !this.#stopped; input = this.#queue.shift()) {
         if (input.kind !== 'tick' && input.kind !== 'start') this.#tickIfDue();
         this.#step(input);
+        if (this.#queue.length > MAX_BACKLOG && this.#queue[0]?.kind === 'message') continue;
         if (this.#queue.length > 0 && this.#now() - startMs > TURN_BUDGET_MS) {
           this.#scheduledDrain = setImmediate(() => this.#drain());
           break;
