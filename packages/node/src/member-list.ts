@@ -98,8 +98,11 @@ export class MemberList {
   }
 
   #search(monitored: readonly string[]): void {
-    const { replica, membership, outbox, options } = this.#context;
-    if (this.#unmonitored.size === 0 || monitored.some((name) => membership.stateOf(name) === 'alive')) {
+    const { replica, membership, outbox, options, nowMs } = this.#context;
+    // An overloaded voter may count as lost, but it has not been replaced.
+    const sinceMs = nowMs - REQUEST_AFTER_FACTOR * this.#context.timing.detectionMs;
+    const isHeard = (name: string) => (membership.peer(name)?.lastHeardMs ?? sinceMs) > sinceMs;
+    if (this.#unmonitored.size === 0 || monitored.some(isHeard)) {
       this.#endSearch();
       return;
     }

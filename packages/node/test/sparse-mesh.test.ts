@@ -94,3 +94,15 @@ test('a voter that is shut down is still monitored by the non-voters, and none o
   world.run(5000);
   expect(world.leader()?.node?.inspect().voters).toEqual(['n1', 'n2', 'n3']);
 });
+
+test('a non-voter does not search for other voters while it receives the heartbeats of its own', () => {
+  const world = cluster(7);
+  const searched = () => world.host('n6').peers.filter(({ contact }) => contact === 'brief');
+  // The voters are too busy to read anything, so there is neither a leader nor two-way contact.
+  world.decode = (to, envelope) => (to.name < 'n4' ? { ...envelope, parts: [] } : envelope);
+  world.run(30_000);
+  expect(searched()).toEqual([]);
+  for (const name of NAMES.slice(0, 3)) world.kill(name, false);
+  world.run(15_000);
+  expect(searched()).not.toEqual([]);
+});
