@@ -38,12 +38,12 @@ async function sampleCost(cluster: ProductCluster, record: Run['record']): Promi
   }
 }
 
-export async function large({ product, nodes, reps, settleMs, record }: Run): Promise<void> {
+export async function large({ product, nodes, detectionMs, reps, settleMs, record }: Run): Promise<void> {
   if (nodes <= VOTERS || nodes > MAX_NODES)
     throw new Error(`--nodes must be from ${VOTERS + 1} to ${MAX_NODES}`);
   // By default Corosync's token timeout grows by 650 ms with each node, to 20 s at 32 nodes.
   const pacemaker = { corosyncOnly: true, totem: { token_coefficient: 0 } };
-  const cluster = await openCluster(product, { nodes, holdfast: { voters: VOTERS }, pacemaker });
+  const cluster = await openCluster(product, { nodes, detectionMs, holdfast: { voters: VOTERS }, pacemaker });
   const membership =
     cluster instanceof HoldfastCluster ? await holdfastMembership(cluster) : corosyncMembership(cluster);
   const poll = (what: string, check: () => Promise<number | undefined> | number | undefined) =>

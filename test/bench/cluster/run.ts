@@ -48,6 +48,7 @@ const { values: flags, positionals } = parseArgs({
     reps: { type: 'string', default: '5' },
     minutes: { type: 'string', default: '10' },
     nodes: { type: 'string', default: '32' },
+    detection: { type: 'string', default: '1000' },
     settle: { type: 'string', default: '30' },
     only: { type: 'string' },
     out: { type: 'string', default: join(import.meta.dirname, 'dist') },
@@ -59,7 +60,7 @@ function refuse(problem: string): never {
   process.exit(2);
 }
 
-function positive(name: 'reps' | 'minutes' | 'nodes' | 'settle'): number {
+function positive(name: 'reps' | 'minutes' | 'nodes' | 'detection' | 'settle'): number {
   return Number(flags[name]) > 0 ? Number(flags[name]) : refuse(`--${name} must be a number above 0`);
 }
 
@@ -67,6 +68,7 @@ const sizes = {
   reps: positive('reps'),
   minutes: positive('minutes'),
   nodes: positive('nodes'),
+  detectionMs: positive('detection'),
   settleMs: positive('settle') * 1000,
 };
 if (![undefined, 'holdfast', 'peer'].includes(flags.only)) refuse('--only must be holdfast or peer');

@@ -20,6 +20,8 @@ export interface Run<P extends Product = 'holdfast' | 'pacemaker'> {
   readonly product: P;
   readonly reps: number;
   readonly nodes: number;
+  /** The detection timeout of the scenario `large`. */
+  readonly detectionMs: number;
   readonly minutes: number;
   /** How long a cluster is idle before its cost is measured. */
   readonly settleMs: number;
