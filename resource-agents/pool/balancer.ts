@@ -58,13 +58,18 @@ export interface Balancer {
 }
 
 const TIMEOUT_MS = 5000;
+const KILLED_CODE = 128;
 
 /** A program has failed. */
 export class ToolError extends AgentError {
   readonly code: number;
 
   constructor(command: string, { code, stderr }: CommandResult) {
-    super(`${command}: ${stderr.trim().split('\n')[0] || `failed with code ${code}`}`);
+    const cause =
+      code === KILLED_CODE
+        ? `was killed or did not finish within ${TIMEOUT_MS / 1000} s`
+        : `failed with code ${code}`;
+    super(`${command}: ${stderr.trim().split('\n')[0] || cause}`);
     this.code = code;
   }
 }
