@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './paths.ts';
+import { downloadCommand } from './private-network.ts';
 
 const OUTPUT = join(ROOT, 'dist');
 
@@ -26,11 +27,9 @@ export function buildPackage(arch: string = process.arch): BuiltPackage {
 /** Runs `npm run package`. */
 export function rebuildPackage(arch: string = process.arch): BuiltPackage {
   const env = { ...process.env, NODE_OPTIONS: '' };
-  execFileSync(process.execPath, [join(ROOT, 'scripts/run.mjs'), 'package', '--arch', arch], {
-    cwd: ROOT,
-    env,
-    stdio: 'pipe',
-  });
+  // The package for another architecture needs that architecture's Node.js from the registry.
+  const command = downloadCommand(process.execPath, join(ROOT, 'scripts/run.mjs'), 'package', '--arch', arch);
+  execFileSync(...command, { cwd: ROOT, env, stdio: 'pipe' });
   return newest(arch)!;
 }
 
