@@ -7,7 +7,7 @@ import { pgdataFullReason } from './data-files.ts';
 import { chooseAmong, type Election, hasPendingReports, refusalText } from './election.ts';
 import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
 import { type Context, ownNode } from './parameters.ts';
-import { initialStandbyNames } from './reconcile-primary.ts';
+import { initialStandbyNames, PRIMARY_SCORE } from './reconcile-primary.ts';
 import { stopWalReceiver } from './reconcile-standby.ts';
 import { isStandby, positionOf, query, readServerStatus } from './server-status.ts';
 import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
@@ -90,8 +90,10 @@ export async function promoteStandby(context: Context): Promise<void> {
   }
   const timelineStart = newestTimelineStart(pgdata, facts.system);
   const shown = formatPosition(timelineStart);
-  // Leave the score to the next monitor: changing it would abort the transition before the virtual IP moves.
+  // A demoted primary keeps its score until it follows this one, and would win the role back in the next transition.
+  // After a failure the score can wait for a monitor, and so does not abort the transition before the virtual IP moves.
   await Promise.all([
+    record?.shutdown !== undefined && board.setPromotionScore(PRIMARY_SCORE.sound),
     board.report({
       role: 'primary',
       address: addressOf(context, node),

@@ -27,7 +27,7 @@ import { syncConfigLock } from './settings-locks.ts';
 import { voidingSettings } from './voiding-settings.ts';
 
 /** Promotion scores of a primary. With a full disk it ranks below safe standbys, but only those with enough space. */
-const SCORE = { sound: 1000, full: 10 } as const;
+export const PRIMARY_SCORE = { sound: 1000, full: 10 } as const;
 const PRIMARY_ALONE: replication.Acknowledgement = { count: 0, among: [] };
 /** Time for all idle server processes to reload their configuration. */
 const RELOAD_MS = 500;
@@ -53,8 +53,8 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   await publishReport(view, { ...report, ...(isOurs ? {} : { trouble: intrusion }) });
   if (!isOurs) await board.setPromotionScore(undefined);
   // Lower the score before clients fail: the server shuts down when it cannot write WAL.
-  else if (pgdataFullReason(context) !== undefined) await board.setPromotionScore(SCORE.full);
-  else await board.setPromotionScore(SCORE.sound, SCORE_DELAY_MS);
+  else if (pgdataFullReason(context) !== undefined) await board.setPromotionScore(PRIMARY_SCORE.full);
+  else await board.setPromotionScore(PRIMARY_SCORE.sound, SCORE_DELAY_MS);
   if (!isOurs) return;
   await reconcileSyncStandbys(context, view, facts);
   await recordLagLimit(context, view, facts);

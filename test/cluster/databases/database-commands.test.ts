@@ -104,6 +104,22 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         expect(await run(primary, 'db switchover --to nowhere')).toContain('exit 105');
       });
 
+      test('a new primary stays when the constraint that moved it is deleted at once', {
+        tags: 'soak',
+      }, async () => {
+        const { primary, replica } = await awaitHealthy();
+        await room.configure(`location briefly ${clone} role=Promoted 5000: ${replica.name}`);
+        await until(
+          'the promotion',
+          60_000,
+          async () => (await databases.roles()).get(replica.name) === 'Promoted',
+        );
+        const operations = [{ kind: 'delete', entityKind: 'constraint', id: 'briefly' }];
+        await primary.client.change({ change: { operations } });
+        for (const endMs = Date.now() + 10_000; Date.now() < endMs; await setTimeout(200))
+          expect(await databases.promoted()).toBe(replica.name);
+      });
+
       test.each(['move', 'node'])(
         'a %s drill returns the primary to its node',
         { tags: 'soak' },

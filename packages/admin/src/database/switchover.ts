@@ -70,8 +70,8 @@ export async function switchOver(
   const pending = (action: string | undefined) => action && `the cluster has yet to ${action}`;
   procedure.log(`switching over from ${from} to ${to}`);
   const placement = { preferredPrimary: to };
-  // The old primary keeps the highest promotion score until its agent has seen the new primary. If a timeout or an
-  // interrupt removed the preference before that, the cluster would switch back, causing a second outage.
+  // The old primary keeps its high promotion score until its agent has seen the new primary. If a timeout or an
+  // interrupt removed the preference before that, the cluster could switch back, causing a second outage.
   procedure.remainder = (now) => {
     if (now.primary === from || failure(now) !== undefined) return undefined;
     procedure.log(`the switchover continues: ${to} stays preferred for ${SCORE_EXCHANGE_MS / 1000} s`);
