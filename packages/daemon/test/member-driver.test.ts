@@ -113,18 +113,22 @@ describe('member driver', () => {
     expect(done).toEqual(['send n2 1', 'publish status', 'peers 0', 'log x', 'activity']);
   });
 
-  test('does not fall behind if each turn brings more messages than its time budget allows', async () => {
+  test.each([
+    { behavior: 'keeps up with heartbeats', kind: 'membership', handled: 185 },
+    { behavior: 'keeps its time budget for forwarded requests', kind: 'request', handled: 40 },
+  ])('$behavior if each turn brings more than the budget allows', async ({ kind, handled }) => {
     core.script = () => {
       nowMs += 8;
       return [];
     };
+    const message = { parts: [{ kind, body: { type: 'heartbeat' } }] };
     for (let turn = 0; turn < 20; turn += 1) {
-      for (let message = 0; message < 10; message += 1)
+      for (let count = 0; count < 10; count += 1)
         driver.feed({ kind: 'message', nowMs, from: 'n2', link: 0, message });
       await new Promise((resolve) => setImmediate(resolve));
     }
-    expect(core.inputs.length).toBeGreaterThan(180);
     await driver.stop();
+    expect(core.inputs).toHaveLength(handled);
   });
 
   test('defers queued inputs to the next turn of the event loop if the current one has taken long', async () => {

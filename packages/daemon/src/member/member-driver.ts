@@ -18,7 +18,13 @@ import {
   type TransportPeer,
   type Watchdog,
 } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
+import {
+  type ApiRequest,
+  type ApiResponse,
+  type Envelope,
+  livenessPartsOf,
+  type StatusReport,
+} from '@holdfast/protocol';
 import type { DaemonClock } from './monotonic-clock.ts';
 import type { NodeCore } from './node-core.ts';
 import { PersistQueue } from './persist-queue.ts';
@@ -28,8 +34,8 @@ const SLOW_LOOP_MS = 20;
 /** Time budget for inputs per turn of the event loop. The rest wait, so that socket I/O can run. */
 const TURN_BUDGET_MS = 10;
 /**
- * Messages are handled beyond the budget while more inputs than this wait. A node that is short of CPU time would
- * otherwise read more in each turn than it handles, and answer later and later.
+ * While more inputs than this wait, heartbeats and the like do not count against the budget. A node that is short of
+ * CPU time would otherwise read more in each turn than it handles. Other messages may carry a client's work (rule 25).
  */
 const MAX_BACKLOG = 16;
 /** The longest delay that Node's timers support; longer ones fire at once. A later deadline needs several timers. */
@@ -200,12 +206,14 @@ export class MemberDriver {
     this.#scheduledDrain = undefined;
     this.#draining = true;
     const startMs = this.#now();
+    let endMs = startMs + TURN_BUDGET_MS;
     try {
       for (let input = this.#queue.shift(); input && !this.#stopped; input = this.#queue.shift()) {
+        const stepMs = this.#now();
         if (input.kind !== 'tick' && input.kind !== 'start') this.#tickIfDue();
         this.#step(input);
-        if (this.#queue.length > MAX_BACKLOG && this.#queue[0]?.kind === 'message') continue;
-        if (this.#queue.length > 0 && this.#now() - startMs > TURN_BUDGET_MS) {
+        if (this.#queue.length > MAX_BACKLOG && isLivenessMessage(input)) endMs += this.#now() - stepMs;
+        if (this.#queue.length > 0 && this.#now() > endMs) {
           this.#scheduledDrain = setImmediate(() => this.#drain());
           break;
         }
@@ -393,4 +401,10 @@ export class MemberDriver {
     this.#slow[event] = { count: 0, longestMs: 0, nextLogMs: nowMs + SLOW_LOG_INTERVAL_MS };
     this.#options.guard('the log', () => this.#ports.logger.log({ level: 'warn', event, message, fields }));
   }
+}
+
+function isLivenessMessage(input: NodeInput): boolean {
+  if (input.kind !== 'message') return false;
+  const envelope = input.message as Envelope;
+  return livenessPartsOf(envelope)?.parts.length === envelope.parts.length;
 }
