@@ -57,25 +57,29 @@ export interface Balancer {
   remove(): Promise<void>;
 }
 
-const TIMEOUT_MS = 5000;
-const KILLED_CODE = 128;
+export const KILLED_CODE = 128;
 
 /** A program has failed. */
 export class ToolError extends AgentError {
   readonly code: number;
 
   constructor(command: string, { code, stderr }: CommandResult) {
-    const cause =
-      code === KILLED_CODE
-        ? `was killed or did not finish within ${TIMEOUT_MS / 1000} s`
-        : `failed with code ${code}`;
+    const cause = code === KILLED_CODE ? 'was killed or timed out' : `failed with code ${code}`;
     super(`${command}: ${stderr.trim().split('\n')[0] || cause}`);
     this.code = code;
   }
 }
 
-/** Runs a program with the given stdin. @returns its stdout @throws ToolError with its first line of stderr */
-export async function runTool(command: string, args: readonly string[], input = ''): Promise<string> {
+/**
+ * Runs a program with the given stdin. @returns its stdout @throws ToolError with its first line of stderr
+ * @param timeoutMs @default half of the operation's timeout, which in the controller process is that of the start
+ */
+export async function runTool(
+  command: string,
+  args: readonly string[],
+  input = '',
+  timeoutMs?: number,
+): Promise<string> {
   // The controller process runs no action, and so has no context of its own.
   const context = new AgentContext({
     parameters: {},
@@ -83,7 +87,7 @@ export async function runTool(command: string, args: readonly string[], input = 
     environment: process.env,
     log: () => undefined,
   });
-  const result = await context.run(command, args, { timeoutMs: TIMEOUT_MS, input });
+  const result = await context.run(command, args, { timeoutMs: timeoutMs ?? context.timeoutMs / 2, input });
   if (result.code !== 0) throw new ToolError(command, result);
   return result.stdout;
 }

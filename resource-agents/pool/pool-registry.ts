@@ -100,8 +100,11 @@ function valuesIn(text: string): { readonly node: string; readonly value: string
   });
 }
 
+/** A pool works without the cluster, so a request must not use up the timeout of an operation. */
+const REQUEST_TIMEOUT_MS = 5000;
+
 function runProgram(command: string, args: readonly string[]): Promise<string> {
-  return runTool(command, args).catch((error: unknown) => {
+  return runTool(command, args, '', REQUEST_TIMEOUT_MS).catch((error: unknown) => {
     if (error instanceof ToolError && NOT_FOUND_CODES.includes(error.code)) return '';
     throw error;
   });

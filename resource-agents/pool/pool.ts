@@ -11,7 +11,7 @@ import {
   unlessAbsent,
 } from '@holdfast/agent-sdk';
 import { readPoolPorts, resourceIdOf } from '@holdfast/model';
-import type { Backend, Balancer, PoolIdentity } from './balancer.ts';
+import { type Backend, type Balancer, KILLED_CODE, type PoolIdentity, ToolError } from './balancer.ts';
 import { deleteUdpFlows } from './conntrack.ts';
 import { withHostLock } from './host-lock.ts';
 import {
@@ -143,7 +143,9 @@ function settingsOf(context: Context): PoolSettings {
 async function checkCommand(context: Context): Promise<void> {
   const { backend } = context.parameters;
   const [command, ...args] = COMMANDS[backend];
-  const { code } = await context.run(command, args);
+  const result = await context.run(command, args, { timeoutMs: context.remainingMs });
+  const { code } = result;
+  if (code === KILLED_CODE) throw new ToolError(command, result);
   if (code === 127) throw new NotInstalledError(`cannot find the command ${command}`);
   if (backend === 'ipvs' && code !== 0)
     throw new NotInstalledError('IPVS is not available in this kernel: use backend=nftables');
