@@ -199,6 +199,18 @@ describe('member driver', () => {
     expect(done).toContain('log tick-late');
   });
 
+  test('does not report a deadline as late that had passed when the node set it', async () => {
+    core.script = (input) => {
+      core.deadlineMs = input.kind === 'tick' ? null : 0;
+      return [];
+    };
+    nowMs = 31_000;
+    driver.feed(result(1));
+    driver.feed(result(2));
+    await expect.poll(() => core.kinds).toEqual(['agentResult', 'tick', 'agentResult', 'tick']);
+    expect(done).not.toContain('log tick-late');
+  });
+
   test('batches the messages of one turn, but processes a result and the queued inputs immediately', async () => {
     driver.feed({ kind: 'message', nowMs, from: 'n1', link: 0, message: {} });
     driver.feed({ kind: 'message', nowMs, from: 'n2', link: 0, message: {} });

@@ -143,6 +143,7 @@ export class MemberDriver {
   #stopped = false;
   #statusMayHaveChanged = false;
   #nextRequestId = 1;
+  #lastStepMs = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
 
@@ -211,6 +212,7 @@ export class MemberDriver {
       for (let input = this.#queue.shift(); input && !this.#stopped; input = this.#queue.shift()) {
         const stepMs = this.#now();
         if (input.kind !== 'tick' && input.kind !== 'start') this.#tickIfDue();
+        this.#lastStepMs = stepMs;
         this.#step(input);
         if (this.#queue.length > MAX_BACKLOG && isLivenessMessage(input)) endMs += this.#now() - stepMs;
         if (this.#queue.length > 0 && this.#now() > endMs) {
@@ -243,14 +245,15 @@ export class MemberDriver {
   #tickIfDue(): void {
     const deadlineMs = this.#core.nextDeadlineMs();
     const nowMs = this.#now();
-    if (deadlineMs !== null && nowMs >= deadlineMs) this.#tick(nowMs, deadlineMs);
+    if (deadlineMs !== null && nowMs >= deadlineMs) this.#step(this.#tick(nowMs, deadlineMs));
   }
 
-  /** Delivers a tick with the current time rather than the deadline, so that the node core detects lateness. */
-  #tick(nowMs: number, deadlineMs: number): void {
-    const lateMs = nowMs - deadlineMs;
+  /** Returns a tick with the current time rather than the deadline, so that the node core detects lateness. */
+  #tick(nowMs: number, deadlineMs: number): NodeInput {
+    // The core asks for an immediate tick with a deadline that may be long past.
+    const lateMs = nowMs - Math.max(deadlineMs, this.#lastStepMs);
     if (lateMs > SLOW_LOOP_MS) this.#logSlow('tick-late', 'a timer fired late', lateMs);
-    this.#step({ kind: 'tick', nowMs, wallMs: this.#ports.clock.wallMs() });
+    return { kind: 'tick', nowMs, wallMs: this.#ports.clock.wallMs() };
   }
 
   #schedule(): void {
@@ -274,9 +277,7 @@ export class MemberDriver {
       this.#schedule();
       return;
     }
-    const lateMs = nowMs - deadlineMs;
-    if (lateMs > SLOW_LOOP_MS) this.#logSlow('tick-late', 'a timer fired late', lateMs);
-    this.feed({ kind: 'tick', nowMs, wallMs: this.#ports.clock.wallMs() });
+    this.feed(this.#tick(nowMs, deadlineMs));
   }
 
   #execute(output: NodeOutput): void {
