@@ -50,7 +50,13 @@ export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './databa
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
 export { formatDatabase } from './database/format-database-status.ts';
-export { databaseAsJson, readDatabases, withForecast, withMaintenance } from './database/read-databases.ts';
+export {
+  databaseAsJson,
+  parametersOf,
+  readDatabases,
+  withForecast,
+  withMaintenance,
+} from './database/read-databases.ts';
 export { reinitReplica } from './database/restart-instance.ts';
 export {
   describeStep,

@@ -7,9 +7,18 @@ const data = (role: string, position: string, more = '') =>
   `role=${role} position=${position} shown=${position.split('/')[1]} atMs=1 ${more}`;
 const EMPTY = 'role=empty atMs=1';
 
-function check(...answers: (string | undefined)[]) {
+const record = {
+  revision: 1,
+  term: 1,
+  primary: 'n1',
+  acknowledgement: { count: 0, among: [] },
+  promotions: [],
+};
+const check = (...answers: (string | undefined)[]) => checkOf({ id: 'pg' }, ...answers);
+
+function checkOf(database: Parameters<typeof checkDatabase>[0], ...answers: (string | undefined)[]) {
   const machines = answers.flatMap((each, at) => (each === undefined ? [] : { node: NODES[at], data: each }));
-  return checkDatabase({ id: 'pg' }, NODES, { machines, unheard: [] } as unknown as MachinesReport);
+  return checkDatabase(database, NODES, { machines, unheard: [] } as unknown as MachinesReport);
 }
 
 test('shows the relations and hazards, and whose data would be promoted', () => {
@@ -43,4 +52,23 @@ test("the package's default database beside the real one prevents the first prom
   const result = check(data('primary', '7/600/1@0'), data('replica', '9/20/1@0'), EMPTY);
   expect(result).toMatchObject({ ok: false, primary: null, refusal: expect.stringContaining('n1, n2') });
   expect(result.nodes[0]?.relations).toEqual({ n2: 'unrelated' });
+});
+
+test('a replica that has diverged from the serving primary is a problem', () => {
+  const replicas = [data('replica', '7/400/1@0'), data('replica', '7/200/1@0')];
+  const result = checkOf({ id: 'pg', record }, data('primary', '7/600/1@0,2@300'), ...replicas);
+  expect(result.nodes.map(({ problems }) => problems)).toEqual([
+    [],
+    ['it has data that the primary lacks'],
+    [],
+  ]);
+  expect(result.ok).toBe(false);
+});
+
+test('predicts the promotion of a replica that may lack commits only with synchronous=off', () => {
+  const primaryWith = (synchronous: string) => {
+    const parameter = (name: string) => (name === 'synchronous' ? synchronous : undefined);
+    return checkOf({ id: 'pg', record, parameter }, undefined, data('replica', '7/100/1@0'), EMPTY).primary;
+  };
+  expect([primaryWith('on'), primaryWith('off')]).toEqual([null, 'n2']);
 });

@@ -1,5 +1,6 @@
 import type { MachinesReport } from '@holdfast/client';
 import {
+  acceptedLoss,
   type CopyReport,
   chooseCopy,
   compareData,
@@ -35,6 +36,12 @@ export interface DatabaseCheck {
   readonly ok: boolean;
 }
 
+interface CheckedDatabase {
+  readonly id: string;
+  readonly record?: ReplicationRecord | undefined;
+  readonly parameter?: (name: string) => string | undefined;
+}
+
 const RELATION_TEXTS = {
   same: 'same as',
   ahead: 'ahead of',
@@ -45,7 +52,7 @@ const RELATION_TEXTS = {
 
 /** Compares the data that the agents have inspected, and applies the rule by which they choose a primary. */
 export function checkDatabase(
-  { id, record }: { readonly id: string; readonly record?: ReplicationRecord | undefined },
+  { id, record, parameter }: CheckedDatabase,
   nodes: readonly string[],
   { machines }: MachinesReport,
 ): DatabaseCheck {
@@ -71,7 +78,8 @@ export function checkDatabase(
   );
   const writers = reports.filter(({ role }) => role === 'primary').map(({ node }) => node);
   const preferred = [...(record ? [record.primary] : []), ...writers];
-  const choice = chooseCopy({ record, reports: final, expected: nodes, acceptsLoss: false, preferred });
+  const acceptsLoss = acceptedLoss(parameter?.('synchronous'), parameter?.('maximum_lag_on_failover'));
+  const choice = chooseCopy({ record, reports: final, expected: nodes, acceptsLoss, preferred });
   const isServing = record !== undefined && writers.join() === record.primary;
   const chosen = choice.kind === 'chosen' ? choice.node : null;
   const primary = isServing ? record.primary : chosen;
@@ -114,6 +122,10 @@ function nodeData(
     problems.push('this is not the recorded database');
   if (record && role === 'primary' && node !== record.primary)
     problems.push('the cluster has not promoted this server');
+  const serving = all.find((each) => each.node === record?.primary && each.role === 'primary');
+  // A replica may seem to be ahead, because the nodes are not inspected at the same instant.
+  if (relations.some(([other, relation]) => other === serving?.node && relation === 'diverged'))
+    problems.push('it has data that the primary lacks');
   const data =
     role === 'empty'
       ? role

@@ -2,6 +2,7 @@ import {
   checkDatabase,
   type DatabaseCheck,
   formatDatabaseCheck,
+  parametersOf,
   readCluster,
   readDatabases,
   reportsOf,
@@ -35,7 +36,7 @@ export class DbCheck extends HoldfastCommand {
     for (const id of ids) {
       const record = databases.find((each) => each.id === id)?.record;
       const check = checkDatabase(
-        { id, record },
+        { id, record, parameter: parametersOf(information, id) },
         nodes,
         await client.machines([], { inspect: id, timeoutMs: TIMEOUT_MS }),
       );
