@@ -85,3 +85,15 @@ test('a request to unfence does not break a tie', () => {
   expect(cluster.answers.get(id)).toMatchObject({ ok: false, error: { code: 'NO_LEADER' } });
   expect(cluster.fenceRuns).toEqual([]);
 });
+
+test('after failed fencing in a tie, the device is checked with its own monitor action and timeout', () => {
+  const parameters = 'pcmk_host_list="n1 n2" pcmk_monitor_action=list pcmk_monitor_timeout=45s';
+  const cluster = new ObservedCluster(`primitive power stonith:fence_test params ${parameters}`, [
+    'n1',
+    'n2',
+  ]);
+  cluster.fenceWorks = false;
+  cluster.kill('n2', true);
+  cluster.run(200_000);
+  expect(cluster.fenceCalls.at(-1)).toMatchObject({ action: 'list', timeoutMs: 45_000 });
+});

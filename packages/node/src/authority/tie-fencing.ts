@@ -19,7 +19,6 @@ import { detectionSkewMs } from './tie-precedence.ts';
 
 /** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
 const CHECK_INTERVAL_MS = 1000;
-const CHECK_TIMEOUT_MS = 20_000;
 /** How long a fence device may still carry out an abandoned order, in milliseconds. */
 const LATE_EXECUTION_MS = 20_000;
 
@@ -295,16 +294,16 @@ export class TieFencing {
     // Check the devices round-robin, so that a later fencing level is reached while the first level's device is down.
     const device = devices[this.#checkCount++ % devices.length];
     if (!device) return;
-    const { agent, parameters } = deviceOn(device, this.#context.options.name) ?? device;
+    const { agent, parameters, monitor } = deviceOn(device, this.#context.options.name) ?? device;
     const runId = this.#runIds.next();
     this.#deviceCheck = { runId, dueMs: NEVER, answered: false };
     const run = {
       runId,
       agent,
       device: device.id,
-      action: 'monitor',
+      action: monitor.agentAction,
       parameters,
-      timeoutMs: CHECK_TIMEOUT_MS,
+      timeoutMs: monitor.timeoutMs,
     };
     this.#context.outbox.emit({ kind: 'runFence', run });
   }
