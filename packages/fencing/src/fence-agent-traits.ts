@@ -68,6 +68,15 @@ export function traitsByName(agent: string): FenceAgentTraits {
   return KNOWN[agent] ?? POWER;
 }
 
+/**
+ * Returns an agent's traits in a device with `provides=unfencing`. Such a device is a fabric device, unless it is known
+ * to reboot hosts: a fabric device that carried out `reboot` would reconnect a node that is still running.
+ */
+export function traitsWithUnfencing(traits: FenceAgentTraits, rebootAction = 'reboot'): FenceAgentTraits {
+  const reboots = traits.parameters !== undefined && traits.reboots && rebootAction === 'reboot';
+  return traits.effect !== 'power' || reboots ? traits : { ...traits, ...SWITCH, onTarget: traits.onTarget };
+}
+
 /** An action as listed in the agent's metadata. */
 export interface ListedAction {
   readonly name: string;

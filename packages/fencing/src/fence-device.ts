@@ -7,7 +7,7 @@ import {
   type RuleTime,
 } from '@holdfast/model';
 import { hostAttributes } from './device-rules.ts';
-import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
+import { type FenceAgentTraits, traitsByName, traitsWithUnfencing } from './fence-agent-traits.ts';
 import { withFixedTarget, withoutForeignPorts } from './fixed-target.ts';
 import { readHostList, readHostMap } from './pcmk-parameters.ts';
 
@@ -102,7 +102,11 @@ export function fenceDevices(
     if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
     if (/^stopped$/i.test(resolved.meta(id).get('target-role') ?? '')) continue;
     const deviceWith = (parameters: ReadonlyMap<string, string>): FenceDevice => {
-      const parts = { agent: type, traits: traitsOf(type), parameters, timeoutMs, mayBeOlder };
+      const traits =
+        resolved.meta(id).get('provides') === 'unfencing'
+          ? traitsWithUnfencing(traitsOf(type), parameters.get('pcmk_reboot_action'))
+          : traitsOf(type);
+      const parts = { agent: type, traits, parameters, timeoutMs, mayBeOlder };
       const device = { ...makeDevice(id, parts), splitsReboot: maySplitReboot && canSplitReboot(parts) };
       return withFixedTarget(withoutForeignPorts(device, nodes), cluster);
     };

@@ -1,7 +1,9 @@
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { forecastLoss } from './forecast-loss.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
+import { ObservedCluster, PAIR, web } from './settings/observed-cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -67,5 +69,27 @@ describe('rule 18: fabric fencing', () => {
     expect(world.run(8000, () => world.host(target).exit !== undefined)).toBe(true);
     expect(world.host(target).exit?.reason).toBe('this incarnation of the node was fenced');
     expect([...world.host(target).active]).toEqual([]);
+  });
+});
+
+describe.each(['fence_scsi', 'fence_own_switch'])('%s with provides=unfencing', (agent) => {
+  const device = `primitive port stonith:${agent} params pcmk_host_list="n1 n2 n3" meta provides=unfencing`;
+
+  test.each([
+    ['a resource behind the fabric', '', NAMES, { quorum: true, proof: true }],
+    [
+      'a resource that works without the fabric',
+      'meta requires=fencing',
+      NAMES,
+      { quorum: true, proof: false },
+    ],
+    ['one of two nodes', '', PAIR, { quorum: false, proof: true }],
+  ])('has a forecast for %s that comes true', (_, meta, nodes, forecast) => {
+    const world = new ObservedCluster(`${device}\n${web(meta)}`, nodes, (each) => {
+      each.forecaster = forecastLoss;
+    });
+    expect(world.status().forecast?.find(({ member }) => member === 'n1')).toMatchObject(forecast);
+    world.kill('n1', true);
+    expect(world.run(120_000, () => world.where('web').length > 0)).toBe(forecast.quorum && forecast.proof);
   });
 });

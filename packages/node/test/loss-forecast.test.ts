@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { forecastLoss } from './forecast-loss.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
+import { ObservedCluster, web } from './settings/observed-cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -69,6 +70,19 @@ describe('the loss forecast', () => {
     world.kill(lost, true);
     expect(world.run(20_000, () => forecastOf(world)?.length === 2)).toBe(true);
     expect(forecastOf(world)?.every(({ quorum }) => !quorum)).toBe(true);
+  });
+
+  test('does not count on unsafe-recovery in a cluster with fencing, and warns of the option', () => {
+    const device = 'primitive power stonith:fence_test params pcmk_host_list="n2 n3"';
+    const world = new ObservedCluster(`property unsafe-recovery=true\n${device}\n${web()}`, NAMES, (each) => {
+      each.forecaster = forecastLoss;
+    });
+    expect(forecastOf(world)?.[0]).toMatchObject({
+      member: 'n1',
+      proof: false,
+      stops: [{ resource: 'web' }],
+    });
+    expect(world.status().warnings.join()).toContain('unsafe-recovery is set although');
   });
 
   test('stays valid when an agent sets an attribute that does not affect placement', () => {

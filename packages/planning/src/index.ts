@@ -13,6 +13,7 @@ export { asAdmitted, ownFenceBans, ownView, partOf } from './engine-input/own-vi
 export { activeRetired } from './engine-input/removed-resources.ts';
 export { blockedByFormerNames } from './engine-input/unattended-instances.ts';
 export { inertPrimitives } from './engine-input/without-unsupported.ts';
+export { notBehindFabric } from './fabric-scope.ts';
 export { promotesAgain } from './graph/repromotions.ts';
 export {
   type AvailableFamily,

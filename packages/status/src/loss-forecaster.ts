@@ -4,9 +4,9 @@ import {
   reachesObjectStore,
   WITNESS_OBJECT_LEVEL,
 } from '@holdfast/cluster-state';
-import { type FenceStep, levelSteps } from '@holdfast/fencing';
+import { type DeviceLevel, type FenceStep, levelSteps } from '@holdfast/fencing';
 import type { ClusterInformation } from '@holdfast/model';
-import type { PlannerView } from '@holdfast/planning';
+import { notBehindFabric, type PlannerView } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { LossForecast, LostService } from '@holdfast/protocol';
 import { availabilityShare } from './guarantees.ts';
@@ -194,10 +194,13 @@ export class LossForecaster {
   }
 
   #hasProof(now: QuorumScenario, member: string, inContact: ReadonlySet<string>): boolean {
-    const { state, facts } = this.#context.replica;
-    const isTimed =
-      (state.members.get(member)?.watchdogMs ?? null) !== null || facts.value('unsafe-recovery');
-    return this.#isFenceable(member, inContact) || (isTimed && keepsQuorumWithout(now, member));
+    const { replica } = this.#context;
+    // No further level is tried after fabric fencing has succeeded.
+    const [level] = this.#usableLevels(member, inContact);
+    if (level && (cutsPower(level) || notBehindFabric(replica, member).length === 0)) return true;
+    const isUnsafe = !this.#sources.fencing.enabled && replica.facts.value('unsafe-recovery');
+    const isTimed = (replica.state.members.get(member)?.watchdogMs ?? null) !== null || isUnsafe;
+    return isTimed && keepsQuorumWithout(now, member);
   }
 
   #quorumScenario(): QuorumScenario {
@@ -211,13 +214,13 @@ export class LossForecaster {
       present: new Set(this.#writing()),
       claimants: object === undefined ? undefined : new Set(this.#reachingStore()),
       nextClaimants: isUsable ? new Set(voters.map(({ name }) => name)) : undefined,
-      isFenceable: (member, by) => this.#isFenceable(member, by),
+      isFenceable: (member, by) => this.#usableLevels(member, by).some(cutsPower),
     };
   }
 
-  /** Returns true if the nodes in `by` reach every device of at least one of the node's fencing levels. */
-  #isFenceable(member: string, by: ReadonlySet<string>): boolean {
-    return this.#sources.fencing.levelsAgainst(member).some((level) => {
+  /** Returns the fencing levels of a node in which the nodes in `by` reach every device. */
+  #usableLevels(member: string, by: ReadonlySet<string>): DeviceLevel[] {
+    return this.#sources.fencing.levelsAgainst(member).filter((level) => {
       const steps = levelSteps(level, 'reboot');
       return steps.length > 0 && steps.every((step) => this.#anyCanRun(step, member, by));
     });
@@ -268,4 +271,8 @@ export class LossForecaster {
 
 function keyOf({ resource, unpromoted }: LostService): string {
   return unpromoted ? `${resource} promoted` : resource;
+}
+
+function cutsPower(level: DeviceLevel): boolean {
+  return level.some(({ traits }) => traits.effect === 'power');
 }

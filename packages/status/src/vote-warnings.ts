@@ -165,7 +165,7 @@ export function stalledStatusWarnings(
 /** Returns warnings about what the fencing configuration could not recover after a node loss. */
 export function fencingWarnings(context: StatusView, isConfigured: boolean): StatusWarning[] {
   const { replica } = context;
-  const { consensus, state, facts } = replica;
+  const { consensus, facts } = replica;
   const { voters, object } = consensus.members.members;
   if (!isConfigured) {
     if (availabilityShare(context) === 'all') return [];
@@ -187,6 +187,15 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
           ),
         ];
   }
+  const text =
+    'The option unsafe-recovery is set although the cluster has fencing: ' +
+    'a short pause gets a node fenced, and an election can restart resources.';
+  const unsafe = facts.value('unsafe-recovery') ? [statusWarning('UNSAFE_RECOVERY', text)] : [];
+  return [...unsafe, ...untestedFencingWarnings(context)];
+}
+
+function untestedFencingWarnings({ replica: { consensus, state } }: StatusView): StatusWarning[] {
+  const { voters, object } = consensus.members.members;
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
   // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
   const untimed = voters.filter(({ name }) => state.proofs.get(name)?.tookMs === undefined);

@@ -7,12 +7,12 @@ import {
   FenceScheduler,
   fenceDevices,
 } from '@holdfast/fencing';
-import { type Configuration, type ConfigurationFacts, holdingSubject, optionValue } from '@holdfast/model';
+import { type Configuration, type ConfigurationFacts, optionValue } from '@holdfast/model';
+import { notBehindFabric } from '@holdfast/planning';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { mayCheckDevices } from './device-check-request.ts';
-import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 import { PowerOn } from './power-on.ts';
@@ -384,7 +384,9 @@ export class FenceCoordinator {
     }
     const incarnation = membership.peer(target)?.incarnation ?? 0;
     if (method !== 'fabric') this.#reset.set(target, { incarnation, atMs: nowMs });
-    const keeps = method === 'fabric' ? this.#notBehindFabric(target) : [];
+    const { replica } = this.#context;
+    const isPartial = method === 'fabric' && replica.state.featureLevel >= PARTIAL_PROOF_LEVEL;
+    const keeps = isPartial ? notBehindFabric(replica, target) : [];
     const took = tookMs === undefined ? {} : { tookMs };
     const proof = {
       kind: 'proof',
@@ -418,15 +420,6 @@ export class FenceCoordinator {
       // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestForwarder`).
       else this.#work.delete(target);
     });
-  }
-
-  /** Returns the instances owned by the target that fabric fencing does not stop (rule 18). */
-  #notBehindFabric(target: string): string[] {
-    const { state, facts } = this.#context.replica;
-    if (state.featureLevel < PARTIAL_PROOF_LEVEL) return [];
-    const isBehind = behindFabric(state.configuration.configuration, facts);
-    const held = [...state.holders].filter(([, holders]) => holders.some(({ node }) => node === target));
-    return held.map(([instance]) => instance).filter((each) => !isBehind(holdingSubject(each).resource));
   }
 
   #finish(target: string, proven: boolean, reason: string): void {
