@@ -1,6 +1,7 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { STARTUP_SIGNS } from '@holdfast/model';
 import { BoundedOutput } from './bounded-output.ts';
+import { type Child, posixSpawn } from './posix-spawn.ts';
 import { actionInput } from './prestarted-agents.ts';
 import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
@@ -32,7 +33,7 @@ export class OperationProcess {
   readonly #startedAt = performance.now();
   readonly #stdout: BoundedOutput;
   readonly #stderr: BoundedOutput;
-  #child: ChildProcess | undefined;
+  #child: Child | undefined;
   #scope: OperationScope | undefined;
   #startup: StartupWatch | undefined;
   #phase: Phase = 'running';
@@ -50,7 +51,7 @@ export class OperationProcess {
     baseEnvironment: Readonly<Record<string, string>>;
     control: ProcessControl;
     /** A prestarted agent process that is waiting for its action. @default a new process */
-    prestarted?: ChildProcess | undefined;
+    prestarted?: Child | undefined;
     /** Called synchronously with the pid of the process. */
     onStarted?: (pid: number) => void;
     onDone: (report: SpawnReport) => void;
@@ -82,14 +83,19 @@ export class OperationProcess {
     if (this.#scope !== undefined) this.#control.signalGroup(this.#scope.groupId, signal);
   }
 
-  #spawn(baseEnvironment: Readonly<Record<string, string>>): ChildProcess | undefined {
-    const { file, args, env, mark, input, cwd } = this.#request;
+  #spawn(baseEnvironment: Readonly<Record<string, string>>): Child | undefined {
+    const { file, args, env, mark, input, cwd = '/', isRepeatable } = this.#request;
+    const options = {
+      env: { ...baseEnvironment, ...env, [OPERATION_MARK]: mark, [STARTUP_SIGNS.variable]: file },
+      cwd,
+    };
     try {
+      const monitor = isRepeatable && input === undefined && posixSpawn(file, args, options);
+      if (monitor) return monitor;
       const child = spawn(file, args, {
         detached: true,
         stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-        env: { ...baseEnvironment, ...env, [OPERATION_MARK]: mark, [STARTUP_SIGNS.variable]: file },
-        cwd: cwd ?? '/',
+        ...options,
       });
       child.on('error', (error: NodeJS.ErrnoException) => {
         if (child.pid === undefined) this.#fail(error);
@@ -101,7 +107,7 @@ export class OperationProcess {
     }
   }
 
-  #supervise(child: ChildProcess, input: string | undefined): void {
+  #supervise(child: Child, input: string | undefined): void {
     this.#listen(child);
     if (input !== undefined) {
       // An agent need not read its input, so a broken pipe is not an error.
@@ -111,7 +117,7 @@ export class OperationProcess {
     this.#timer = setTimeout(() => this.#timeOut(), Math.min(this.#request.timeoutMs, MAX_TIMER_MS));
   }
 
-  #listen(child: ChildProcess): void {
+  #listen(child: Child): void {
     const startup = new StartupWatch(child.pid!, () => child.kill('SIGKILL'));
     this.#startup = startup;
     child.stdout!.on('data', (chunk: Buffer) => this.#collect(this.#stdout, chunk));
