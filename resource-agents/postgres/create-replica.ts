@@ -19,7 +19,9 @@ import { becomeStandby } from './server-status.ts';
 import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './tablespaces.ts';
 
 /** Fills an empty data directory with `create_replica_command`, or else `pg_basebackup`. @throws AgentError */
-export async function createReplica(context: Context, connection: string): Promise<void> {
+export async function createReplica(context: Context, standbyConnection: string): Promise<void> {
+  // Under the standby's name, the WAL stream of a backup would become synchronous, and it rarely confirms a commit.
+  const connection = `${standbyConnection} application_name=holdfast-backup`;
   clearClaimedTablespaces(context);
   await makeDatabase(context, async (_context, directory) => {
     // Ignore errors: a base backup needs only a replication connection, and reports its own failures.

@@ -29,6 +29,8 @@ import { voidingSettings } from './voiding-settings.ts';
 /** Promotion scores of a primary. With a full disk it ranks below safe standbys, but only those with enough space. */
 export const PRIMARY_SCORE = { sound: 1000, full: 10 } as const;
 const PRIMARY_ALONE: replication.Acknowledgement = { count: 0, among: [] };
+/** Stands for a synchronous standby that is no node. It can acknowledge a commit that no replica has. */
+const FOREIGN_STANDBY = '*';
 /** Time for all idle server processes to reload their configuration. */
 const RELOAD_MS = 500;
 /** Time that one monitor waits for standbys to catch up on the commits made before they were synchronous. */
@@ -183,9 +185,10 @@ function requirementsOf(context: Context, { reports }: ClusterView, facts: Serve
   const following = streamingNodes(context, facts).filter((each) =>
     reports.some(({ node }) => node === each),
   );
+  const present = { ...database, among: database.among.filter((each) => each !== FOREIGN_STANDBY) };
   return {
     database,
-    wanted: replication.wantedAcknowledgement({ mode, count, following, present: database }),
+    wanted: replication.wantedAcknowledgement({ mode, count, following, present }),
     isVoided: voidingSettings(context, facts).length > 0,
   };
 }
@@ -193,9 +196,11 @@ function requirementsOf(context: Context, { reports }: ClusterView, facts: Serve
 /** Parses `synchronous_standby_names`. A value that the agent did not write guarantees nothing. */
 function parseStandbyNames(context: Context, names: string): replication.Acknowledgement {
   const [, count, list = ''] = /^ANY (\d+) \((.*)\)$/.exec(names) ?? [];
-  const among = [...list.matchAll(/"([^"]*)"/g)].map(([, name = '']) => nodeOfStandby(context, name));
   if (count === undefined) return PRIMARY_ALONE;
-  return { count: Number(count), among: among.filter((each) => each !== undefined) };
+  const among = [...list.matchAll(/"([^"]*)"|[^\s,]+/g)]
+    .filter(([, name]) => name !== 'nobody')
+    .map(([, name = '']) => nodeOfStandby(context, name) ?? FOREIGN_STANDBY);
+  return { count: Number(count), among };
 }
 
 function streamingNodes(context: Context, { standbys }: ServerStatus): string[] {

@@ -137,6 +137,16 @@ describe.skipIf(isMissing(needs, 'adopting PostgreSQL'))(
       for (const statement of ['alter system reset fsync', 'select pg_reload_conf()']) n1.query(statement);
     });
 
+    test('does not let a foreign standby acknowledge commits in place of a replica', async () => {
+      const shown = () => n2.query('show synchronous_standby_names');
+      n2.query(`alter system set synchronous_standby_names = 'ANY 1 (\\"pg@n1\\", barman)'`);
+      n2.query('select pg_reload_conf()');
+      await expect.poll(shown, POLL_OPTIONS).toContain('barman');
+      await n2.monitor();
+      expect(shown()).toBe('ANY 1 ("pg@n1")');
+      await after(n2, () => n2.record()).toContain('wait=1');
+    });
+
     test('warns of an unused slot, and is demoted at once despite a consumer that no longer answers', async () => {
       n2.query(
         "select pg_create_physical_replication_slot('forgotten', true); create table t (v text); checkpoint",

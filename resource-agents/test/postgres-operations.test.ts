@@ -197,6 +197,23 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   );
 
   test(
+    'commits do not wait for the WAL stream of a base backup',
+    async () => {
+      const command = 'pg_basebackup -D "$PGDATA" -d "$HOLDFAST_PRIMARY_CONNINFO" -c fast --max-rate=32k';
+      configure({ create_replica_command: command });
+      await reinit(n2);
+      const states = "select string_agg(state, ' ' order by state) from pg_stat_replication";
+      await eventually(() => n1.query(states)).toBe('backup streaming');
+      await monitorBoth();
+      const awaited = n1.query('show synchronous_standby_names');
+      n1.query('select pg_terminate_backend(pid) from pg_stat_replication');
+      await follows(n2, n1);
+      expect(awaited).toBe('');
+    },
+    TEST_MS,
+  );
+
+  test(
     'falls back to pg_basebackup when create_replica_command fails',
     async () => {
       configure({ create_replica_command: 'touch "$PGDATA/half"; echo no such backup >&2; exit 3' });
