@@ -1,5 +1,5 @@
 import { type GossipSub, type GossipSubComponents, gossipsub } from '@chainsafe/libp2p-gossipsub';
-import type { Connection, StreamHandler, StreamHandlerOptions, Topology } from '@libp2p/interface';
+import type { Connection, Stream, StreamHandler, StreamHandlerOptions, Topology } from '@libp2p/interface';
 import type { TransportLimits } from './transport-options.ts';
 
 const NOTHING = new Uint8Array();
@@ -21,6 +21,8 @@ export interface MemberGossipOptions {
 export class MemberGossip {
   readonly #options: MemberGossipOptions;
   readonly #topologies = new Map<string, Topology>();
+  /** The newest inbound stream of each peer, by peer id. */
+  readonly #inbound = new Map<string, Stream>();
   #gossip: GossipSub | undefined;
 
   constructor(options: MemberGossipOptions) {
@@ -68,6 +70,7 @@ export class MemberGossip {
       const author = message.from.toString();
       if (this.#options.isMember(author)) this.#options.onGossip(author, message.topic, message.data);
     });
+    gossip.addEventListener('gossipsub:heartbeat', () => this.#resetAbandonedStreams());
     this.#gossip = gossip;
     return gossip;
   }
@@ -87,9 +90,22 @@ export class MemberGossip {
     for (const topology of this.#topologies.values()) topology.onConnect?.(connection.remotePeer, connection);
   }
 
+  /**
+   * When any stream of a peer fails, even a replaced one, gossipsub forgets the peer's subscriptions and closes its own
+   * half of the current stream. The peer subscribes again only on a new stream, and would get no gossip until then.
+   */
+  #resetAbandonedStreams(): void {
+    for (const [peerId, stream] of this.#inbound) {
+      if (stream.writeStatus === 'writable') continue;
+      this.#inbound.delete(peerId);
+      stream.abort(new Error('the subscriptions of this stream were lost'));
+    }
+  }
+
   #guard(registrar: GossipSubComponents['registrar']): GossipSubComponents['registrar'] {
     const isMember = this.#options.isMember;
     const topologies = this.#topologies;
+    const inbound = this.#inbound;
     return new Proxy(registrar, {
       get(target, property) {
         if (property === 'handle') {
@@ -97,8 +113,11 @@ export class MemberGossip {
             target.handle(
               protocol,
               (stream, connection) => {
-                if (isMember(connection.remotePeer.toString())) return handler(stream, connection);
-                stream.abort(new Error('gossip is restricted to cluster nodes'));
+                const peerId = connection.remotePeer.toString();
+                if (!isMember(peerId))
+                  return stream.abort(new Error('gossip is restricted to cluster nodes'));
+                inbound.set(peerId, stream);
+                return handler(stream, connection);
               },
               options,
             );

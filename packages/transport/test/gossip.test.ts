@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { CuttableProxy } from './cuttable-proxy.ts';
+import { startRawPeer } from './raw-peer.ts';
 import {
   connectMembers,
   dialOrder,
@@ -54,6 +55,20 @@ describe('gossip', () => {
     await until(() => isConnected(a) && isConnected(b));
     await bothReceive('third');
     await proxy.stop();
+  });
+
+  test('makes a peer subscribe again whose earlier connection fails after it has been replaced', async () => {
+    const [first, second] = await dialOrder();
+    const { transport, peer } = await startMember('a', { identity: second });
+    transport.setPeers([{ ...peer, name: 'raw', peerId: first.peerId }]);
+    const raw = await startRawPeer(first, { address: peer.addresses[0]!, peerId: peer.peerId });
+    onTestFinished(raw.stop);
+    const open = async () => (await raw.connect()).newStream('/meshsub/1.2.0');
+    const [earlier, current] = [await open(), await open()];
+    await pause(1500);
+    expect(current.status).toBe('open');
+    earlier.abort(new Error('the link has failed'));
+    await expect.poll(() => current.status, { timeout: 5000 }).toBe('reset');
   });
 
   test('drops oversized messages and unconfigured topics', async () => {
