@@ -120,6 +120,10 @@ export class Ticket extends HoldfastCommand {
       this.logToStderr(
         `warning: booth manages ticket ${ticket}, does not know of this change and may undo it`,
       );
+    if (action === 'grant' && known?.expiresAtMs !== undefined)
+      this.logToStderr(
+        `warning: ticket ${ticket} still expires at ${new Date(known.expiresAtMs).toISOString()}`,
+      );
     if (action === 'grant' || action === 'activate') {
       const waits = ({ awaitsTicket, promotionAwaitsTicket }: ResourceReport) =>
         awaitsTicket === ticket || promotionAwaitsTicket === ticket;

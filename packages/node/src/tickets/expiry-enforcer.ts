@@ -49,8 +49,8 @@ export class ExpiryEnforcer {
       this.#tried.clear();
       return;
     }
-    const isStopping = [...slots.all()].some(({ running }) =>
-      /^(stop|demote)$/.test(running?.job.operation ?? ''),
+    const isStopping = overdue.some(({ instance }) =>
+      /^(stop|demote)$/.test(slots.get(instance)?.running?.job.operation ?? ''),
     );
     if (this.#actAtMs === NEVER || (isStopping && this.#tried.size === 0))
       this.#actAtMs = nowMs + LEADER_GRACE_MS;
