@@ -216,8 +216,8 @@ export class EarlyWarningMonitor {
       () => [],
     );
     const others = nodes.filter(
-      ({ name, state, witness, standby, standbyOnFail }) =>
-        name !== seen.self && state === 'online' && !witness && !standby && !standbyOnFail,
+      ({ name, state, witness, standby, standbyOnFail, maintenance }) =>
+        name !== seen.self && state === 'online' && !witness && !standby && !standbyOnFail && !maintenance,
     );
     // If several nodes turn unhealthy at once, the one with the lowest name withdraws its evicting health value.
     const hasFallback = others.some(({ name }) =>

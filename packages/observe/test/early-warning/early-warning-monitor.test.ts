@@ -51,7 +51,9 @@ function startMonitor(
     ],
     configuration: () => configuration,
     attributesOf: (name: string) => (name === 'n1' ? attributes : ofOther),
-    status: async () => ({ nodes: ['n1', other].map((name) => ({ name, state: 'online' })) }),
+    status: async () => ({
+      nodes: ['n1', other].map((name) => ({ name, state: 'online', maintenance: name === 'in-maintenance' })),
+    }),
     request: async (request: { name: string; value: string | null }) => {
       asked.push(request);
       attributes = { ...attributes, [request.name]: request.value };
@@ -148,6 +150,7 @@ it('the last node that can run services does not turn red and evict them', async
   for (const [before, ofOther, other, health] of [
     [{}, {}, 'n2', 'red'],
     [{}, red, 'n2', 'yellow'],
+    [{}, {}, 'in-maintenance', 'yellow'],
     // Both nodes turned red at the same time, so one of them reverts to yellow if it can.
     [red, red, 'n2', 'yellow'],
     [red, red, 'n0', undefined],
