@@ -186,6 +186,15 @@ test('a timed maintenance outlasts a file that states maintenance=false', async 
   expect(out).toBe('nothing to change\n');
 });
 
+test.each(['', 'maintenance-until=2999-01-01T00:00:00Z'])(
+  'a file does not shorten a maintenance (%s)',
+  async (timer) => {
+    configure(`property maintenance-mode=true ${timer}`);
+    const file = write('a.crm', 'property maintenance-mode=true maintenance-until=2998-01-01T00:00:00Z');
+    expect((await run(ConfigureApply, file)).out).toBe('nothing to change\n');
+  },
+);
+
 test('loading a unit that is enabled warns', async () => {
   server.machines = [{ node: 'n1' }, { node: 'n2', enabled: ['systemd:nginx'] }];
   const { err } = await run(ConfigureLoad, write('a.crm', 'primitive web systemd:nginx'));

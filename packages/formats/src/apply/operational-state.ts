@@ -162,7 +162,9 @@ function withoutReleases(
   const active = pairsOf(present.filter(isUnconditional))
     .filter(({ name = '', value = '' }) => names.includes(name) && isTrue(value))
     .map(({ name }) => name);
-  const isRelease = ({ name, value = '' }: NameValue): boolean => active.includes(name) && !isTrue(value);
+  const isInMaintenance = active.includes('maintenance') || active.includes('maintenance-mode');
+  const isRelease = ({ name, value = '' }: NameValue): boolean =>
+    name === MAINTENANCE_UNTIL ? isInMaintenance : active.includes(name) && !isTrue(value);
   return declared.map((block) =>
     isUnconditional(block) ? { ...block, pairs: block.pairs.filter((pair) => !isRelease(pair)) } : block,
   );
