@@ -163,6 +163,8 @@ export class ShutdownController {
     }
     lifecycle.send('ended');
     if (clean) {
+      const node = this.#context.options.name;
+      outbox.log('info', 'node-stopped', `${node} has stopped`, { node });
       membership.leave(nowMs);
       this.#member.releaseIdleWatchdog();
       this.#member.left();

@@ -131,11 +131,13 @@ export interface EventFields {
     readonly device: string | null;
     readonly action: string;
   };
-  /** Leader: a lost node has had the time to stop all its resources, or else its watchdog has reset it. */
   'daemon-exited': { readonly node: string; readonly reason: string };
+  /** Leader: a lost node has had the time to stop all its resources, or else its watchdog has reset it. */
   'watchdog-expired': { readonly target: string; readonly targetIncarnation: number };
   /** Local node: the daemon exits in a stop of the whole cluster. The `unconfirmed` nodes may still run resources. */
   'cluster-stopped': { readonly unconfirmed: readonly string[] };
+  /** Local node: the daemon exits cleanly. */
+  'node-stopped': { readonly node: string };
   /** Leader: a fence request failed. */
   'fencing-failed': {
     readonly target: string;
@@ -234,6 +236,7 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'daemon-exited': true,
   'watchdog-expired': true,
   'cluster-stopped': true,
+  'node-stopped': true,
   'fencing-failed': true,
   'member-lost': true,
   'member-admitted': true,

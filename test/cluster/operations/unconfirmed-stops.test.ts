@@ -33,7 +33,7 @@ async function configure(...words: string[]): Promise<void> {
 }
 
 /** Starts a service whose stop lasts until the returned function is called, and begins to stop the cluster. */
-async function beginSlowStop() {
+async function beginSlowStop(flagOfStop = '--all') {
   const flag = join(cluster.directory, 'may-stop');
   const command = `command=trap 'until [ -e ${flag} ]; do sleep 0.1; done; exit 0' TERM; while :; do sleep 0.1; done`;
   await configure(
@@ -48,7 +48,7 @@ async function beginSlowStop() {
     'timeout=60s',
   );
   await until('the service', 30_000, async () => (await status()).resources[0]?.role === 'Started');
-  const outcome = run(ClusterStop, '--all', '--yes');
+  const outcome = run(ClusterStop, '--yes', flagOfStop);
   await until('the stop', 30_000, async () => (await status()).resources[0]?.role === 'Stopping');
   return { outcome, finish: () => writeFileSync(flag, '') };
 }
@@ -66,6 +66,7 @@ test('commands that wait for a stop fail, and name the lost node that still runs
     );
   });
   expect((await run(NodeMaintenance, 'n3')).err).toContain('needs ticket main, which has an expiry');
+  expect((await run(Ticket, 'grant', 'main', '--force')).err).toContain('main still expires');
   await cluster.cut(cluster.machine('n3'));
   await until('the loss', 30_000, async () => (await status()).nodes[2]?.state === 'unclean');
   const err = expect.stringContaining('not confirmed stopped on n3');
@@ -89,8 +90,14 @@ test('a daemon that starts during cluster stop --all stops with the others', asy
   await until('the exit of all daemons', 20_000, () => !['n1', 'n2', 'n3'].some(isRunning));
 });
 
-test('cluster stop --all fails if the local daemon is killed', async () => {
-  const { outcome, finish } = await beginSlowStop();
+test('cluster stop --wait succeeds once the daemon has left', async () => {
+  const { outcome, finish } = await beginSlowStop('--wait=1min');
+  finish();
+  expect(await outcome).toMatchObject({ code: 0, out: expect.stringContaining('the daemon has exited') });
+});
+
+test.each(['--all', '--wait=1min'])('cluster stop %s fails if the local daemon is killed', async (flag) => {
+  const { outcome, finish } = await beginSlowStop(flag);
   killMember(cluster.record, 'n1');
   expect(await outcome).toMatchObject({ code: 1, err: expect.stringContaining('without confirming') });
   finish();

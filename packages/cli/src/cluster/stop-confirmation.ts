@@ -2,8 +2,10 @@ import { type ControlClient, listed } from '@holdfast/client';
 import { compareVersions, HoldfastError } from '@holdfast/model';
 import type { ShutdownOutcome } from './wait-for-shutdown.ts';
 
-/** The first version whose daemon reports the result of a cluster shutdown before it exits. */
+/** The first version whose daemon reports the result of a shutdown before it exits. */
 const REPORTING_VERSION = '0.11.0';
+
+type Watcher = Pick<ControlClient, 'daemon' | 'watch'>;
 
 /**
  * Starts to listen for the result of a cluster shutdown. The exit of the daemon proves nothing, because it may also
@@ -11,18 +13,14 @@ const REPORTING_VERSION = '0.11.0';
  * cluster has stopped.
  */
 export async function expectStopConfirmation(
-  client: Pick<ControlClient, 'daemon' | 'watch'>,
+  client: Watcher,
   signal: AbortSignal,
 ): Promise<(outcome: ShutdownOutcome) => Promise<void>> {
-  if (compareVersions((await client.daemon()).version, REPORTING_VERSION) < 0)
-    return async ({ lost }) => requireNone(lost);
-  const stream = client.watch({ signal });
-  // The first item shows that the stream is open.
-  await stream.next();
-  const reported = readUnconfirmed(stream);
+  const listener = await listenFor(client, 'cluster-stopped', signal);
+  if (!listener) return async ({ lost }) => requireNone(lost);
   return async ({ activeOn, lost }) => {
-    const unconfirmed = await reported;
-    if (unconfirmed) return requireNone(unconfirmed);
+    const fields = await listener.fields;
+    if (fields) return requireNone(fields.unconfirmed as readonly string[]);
     const nodes = listed([...new Set([...activeOn, ...lost])]) || 'any node';
     throw new HoldfastError('STOP_UNCONFIRMED', {
       nodes,
@@ -31,13 +29,38 @@ export async function expectStopConfirmation(
   };
 }
 
-async function readUnconfirmed(
+/** Like `expectStopConfirmation`, for the shutdown of one node. */
+export async function expectLeaveConfirmation(
+  client: Watcher,
+  node: string,
+  signal: AbortSignal,
+): Promise<() => Promise<void>> {
+  const listener = await listenFor(client, 'node-stopped', signal);
+  return async () => {
+    if (listener && !(await listener.fields))
+      throw new HoldfastError('STOP_UNCONFIRMED', {
+        nodes: node,
+        problem: 'the daemon exited without confirming that it has left the cluster',
+      });
+  };
+}
+
+/** Returns undefined if the daemon is too old to send the event. `fields` is undefined if it exits without one. */
+async function listenFor(client: Watcher, event: string, signal: AbortSignal) {
+  if (compareVersions((await client.daemon()).version, REPORTING_VERSION) < 0) return undefined;
+  const stream = client.watch({ signal });
+  // The first item shows that the stream is open.
+  await stream.next();
+  return { fields: readFields(stream, event) };
+}
+
+async function readFields(
   stream: ReturnType<ControlClient['watch']>,
-): Promise<readonly string[] | undefined> {
+  event: string,
+): Promise<Readonly<Record<string, unknown>> | undefined> {
   try {
     for await (const item of stream)
-      if (item.kind === 'event' && item.event.event === 'cluster-stopped')
-        return item.event.fields.unconfirmed as readonly string[];
+      if (item.kind === 'event' && item.event.event === event) return item.event.fields;
   } catch (error) {
     // The stream ends with an error when the daemon exits.
     if (!(error instanceof HoldfastError)) throw error;

@@ -9,7 +9,7 @@ import {
 import type { ControlClient, ResourceReport, StatusReport } from '@holdfast/client';
 import { ConfigurationFacts, HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
+import { expectLeaveConfirmation, expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
 import { type ShutdownOutcome, waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
 import { durationFlagOr, waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
@@ -44,13 +44,26 @@ export class ClusterStop extends PreviewableCommand {
     if (flags.all)
       return flags.wait === 0 ? this.#stopAll(client) : this.#stopAllAndWait(client, unmanaged, flags.wait);
     const isLocking = leader !== null && (await locksResources(client));
-    const answer = await client.leave({ timeoutMs: flags.within });
     const what = isLocking
       ? 'stopping the resources of this node, which shutdown-lock keeps from moving'
       : 'moving resources off this node';
-    this.printLines(`${what}; the daemon will then exit`);
-    if (flags.wait) await this.#waitForLeave(client, answeredBy, flags.wait);
-    return answer;
+    const leave = async () => {
+      const answer = await client.leave({ timeoutMs: flags.within });
+      this.printLines(`${what}; the daemon will then exit`);
+      return answer;
+    };
+    if (!flags.wait) return leave();
+    const listening = new AbortController();
+    try {
+      const confirm = await expectLeaveConfirmation(client, answeredBy, listening.signal);
+      const answer = await leave();
+      await this.#waitForLeave(client, answeredBy, flags.wait);
+      await confirm();
+      this.printLines('the daemon has exited');
+      return answer;
+    } finally {
+      listening.abort();
+    }
   }
 
   /** The daemon's exit is the last thing that this node can observe. @throws HoldfastError TIMEOUT, WAIT_FAILED */
@@ -76,7 +89,6 @@ export class ClusterStop extends PreviewableCommand {
     const { ended } = await waitForShutdown(client, { withinMs: timeoutMs, log: () => undefined });
     if (!ended)
       throw new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: 'the daemon is still running' });
-    this.printLines('the daemon has exited');
   }
 
   async #stopAll(client: ControlClient): Promise<unknown> {
