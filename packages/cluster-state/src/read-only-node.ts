@@ -40,6 +40,8 @@ export interface ReadOnlyNode extends NodeClock {
       | 'previousVoters'
       | 'leader'
       | 'term'
+      | 'lastIndex'
+      | 'lastTerm'
       | 'isActiveFollower'
       | 'lastLeaderContactMs'
       | 'leaderlessSinceMs'

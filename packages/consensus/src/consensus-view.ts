@@ -56,6 +56,10 @@ export class ConsensusView {
     return this.core.log.lastIndex;
   }
 
+  get lastTerm(): number {
+    return this.core.log.lastTerm;
+  }
+
   /** The first log index that has not been compacted. */
   get firstIndex(): number {
     return this.core.log.firstIndex;

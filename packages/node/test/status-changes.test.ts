@@ -94,3 +94,17 @@ test('a cluster with a node of version 0.10.0 gets whole reports, and changes on
   expect(upgraded.map(namesNodes)).toContain(false);
   for (const name of followers()) expect(shownAt(world, name)).toEqual(shownAt(world, world.leader()!.name));
 });
+
+test('without a majority, the status shows which survivor has the longer log', () => {
+  const world = start();
+  world.decode = (to, envelope) => ({
+    ...envelope,
+    parts: envelope.parts.filter(({ kind }) => to.name !== 'n5' || kind !== 'consensus'),
+  });
+  world.configure('n1', { resources: [fenceDevice(), primitive('a'), primitive('b')] });
+  world.run(400);
+  for (const name of NAMES.slice(0, 3)) world.kill(name, true);
+  world.run(10_000);
+  const [current, behind] = ['n4', 'n5'].map((name) => world.host(name).node?.status()?.lastLogEntry?.index);
+  expect(current).toBeGreaterThan(behind ?? Number.NaN);
+});

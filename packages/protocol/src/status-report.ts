@@ -24,6 +24,8 @@ export interface StatusReport {
   };
   /** Log index this report is based on. */
   readonly appliedIndex: number;
+  /** The last entry in the responding node's own log. Present only while that node lacks a majority. */
+  readonly lastLogEntry?: { readonly term: number; readonly index: number };
   /** Milliseconds since the leader's last report; 0 on the leader, and null if none has been received. */
   readonly ageMs: number | null;
   /** The cluster's timing in milliseconds. Absent before version 0.11.0. */

@@ -160,7 +160,9 @@ export class StatusPublisher {
       const { appliedIndex } = received ?? own;
       const resources = withLastSeen(this.#ownResources(), own, received);
       const checks = failingChecks(context.options.name, this.#sources.own.attributes.toRecord());
-      return { ...own, ...warningFields([...warningsOf(own), ...checks]), ageMs, appliedIndex, resources };
+      const warnings = warningFields([...warningsOf(own), ...checks]);
+      const { lastTerm: term, lastIndex: index } = context.replica.consensus;
+      return { ...own, ...warnings, ageMs, appliedIndex, lastLogEntry: { term, index }, resources };
     }
     if (!received || received.term < own.term) return own;
     // The leadership moves away from a one-way path, so the leader does not know of it.
