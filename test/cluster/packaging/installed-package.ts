@@ -67,7 +67,12 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
   afterEach(async (context) => {
     if (context.task.result?.state !== 'fail') return;
     for (const machine of machines.filter(({ poweredOn }) => poweredOn))
-      console.error(machine.name, await machine.type('journalctl -u holdfastd -n 30 -o cat').catch(String));
+      console.error(
+        machine.name,
+        await machine
+          .type('journalctl -u holdfastd -n 30 -o cat; holdfast status --json; true')
+          .catch(String),
+      );
   });
 
   test('three commands create a cluster', async () => {
@@ -221,7 +226,7 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
     expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(/is not responding: .*linkz/);
     const refused = await m3.type(`${joinLine} --node m1; true`);
     expect(refused).toMatch(/a node named m1 already exists.*--node NAME/s);
-    expect(await m3.type(`${joinLine} --node m4`)).toContain('m4 joined cluster shop');
+    expect(await m3.type(`${joinLine} --node m4`)).toMatch(/m4 joined cluster shop\nsee: holdfast status/);
     await m1.type('holdfast status --wait m4=online --within 30');
   });
 
