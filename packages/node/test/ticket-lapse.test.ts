@@ -186,16 +186,24 @@ test('a service that was left running in maintenance does not keep the ticket th
   expect(statusOf(world).tickets).toMatchObject([{ id: 'main', granted: false }]);
 });
 
-test('the slow stop of an unrelated resource does not keep a service running after its ticket has expired', () => {
-  const on = (id: string, node: string, meta = '') =>
-    `${service(id, `${meta} op stop timeout=5min`)}\nlocation ${id}-home ${id} 100: ${node}\n`;
-  const constraints = 'order after Mandatory: db app\nrsc_ticket needs main: db loss-policy=stop';
-  const world = new CrmCluster(on('db', 'n3') + on('vm', 'n3') + on('app', 'n1') + constraints);
-  change(world, { granted: 'true', expires: inSeconds(world, 10) });
-  world.slow.set('n1 stop app', 200_000).set('n3 stop vm', 200_000);
-  world.run(2000);
-  world.load(on('vm', 'n3', 'meta target-role=Stopped'));
-  expect(world.where('db')).toEqual(['n3']);
-  world.run(15_000);
-  expect(world.where('db')).toEqual([]);
-});
+test.each([
+  ['', []],
+  ['tag all db vm', []],
+  ['order last Mandatory: db vm', ['n3']],
+  ['tag guests vm\norder last Mandatory: ( db ) guests', ['n3']],
+])(
+  'after its ticket has expired, a service waits only for the local stops ordered with it (%j)',
+  (order, nodes) => {
+    const on = (id: string, node: string, meta = '') =>
+      `${service(id, `${meta} op stop timeout=5min`)}\nlocation ${id}-home ${id} 100: ${node}\n`;
+    const constraints = `order after Mandatory: db app\nrsc_ticket needs main: db loss-policy=stop\n${order}`;
+    const world = new CrmCluster(on('db', 'n3') + on('vm', 'n3') + on('app', 'n1') + constraints);
+    change(world, { granted: 'true', expires: inSeconds(world, 10) });
+    world.slow.set('n1 stop app', 200_000).set('n3 stop vm', 200_000);
+    world.run(2000);
+    world.load(on('vm', 'n3', 'meta target-role=Stopped'));
+    expect(world.where('db')).toEqual(['n3']);
+    world.run(15_000);
+    expect(world.where('db')).toEqual(nodes);
+  },
+);

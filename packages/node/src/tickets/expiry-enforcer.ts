@@ -1,10 +1,11 @@
-import { ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import { resourceIdOf, ticketExpiryMs, ticketLapse } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { LocalMember } from '../member/local-member.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from '../member/stop-timeout.ts';
 import type { NodeContext } from '../node-context.ts';
 import { ticketTimeMs, withdrawnTicketUses } from './lost-tickets.ts';
+import { resourcesUnorderedWith } from './unordered-resources.ts';
 
 /** How long the leader may leave this node without a stop or demotion before the node acts by itself. */
 const LEADER_GRACE_MS = 5000;
@@ -49,9 +50,7 @@ export class ExpiryEnforcer {
       this.#tried.clear();
       return;
     }
-    const isStopping = overdue.some(({ instance }) =>
-      /^(stop|demote)$/.test(slots.get(instance)?.running?.job.operation ?? ''),
-    );
+    const isStopping = this.#isStopping(overdue.map(({ instance }) => resourceIdOf(instance)));
     if (this.#actAtMs === NEVER || (isStopping && this.#tried.size === 0))
       this.#actAtMs = nowMs + LEADER_GRACE_MS;
     const next = overdue.find(({ instance }) => !this.#tried.has(`stop ${instance}`));
@@ -67,6 +66,17 @@ export class ExpiryEnforcer {
       stopOrDemoteTimeoutMs(this.#context, resource, operation),
       wallMs,
     );
+  }
+
+  /** Returns whether this node runs a stop or demotion that may have to precede those of the given resources. */
+  #isStopping(resources: readonly string[]): boolean {
+    const stopping = [...this.#operations.slots.all()].filter(({ running }) =>
+      /^(stop|demote)$/.test(running?.job.operation ?? ''),
+    );
+    if (stopping.length === 0) return false;
+    const { configuration } = this.#context.replica.state.configuration;
+    const unordered = resourcesUnorderedWith(configuration, resources);
+    return stopping.some(({ id }) => !unordered.has(resourceIdOf(id)));
   }
 
   nextDeadlineMs(): number {
