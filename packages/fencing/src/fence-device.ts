@@ -49,6 +49,8 @@ export interface FenceDevice {
   readonly splitsReboot: boolean;
   /** The `monitor` action, which checks that the device responds and affects no node. */
   readonly monitor: DeviceAction;
+  /** The timeout of `monitor` in a tie. Its default is shorter, because the next attempt to fence waits for it. */
+  readonly tieMonitorTimeoutMs: number;
   readonly questions: Readonly<Record<'list' | 'status', DeviceQuery>>;
   readonly traits: FenceAgentTraits;
   /** Devices with a higher priority are tried first. */
@@ -74,6 +76,7 @@ export interface DeviceContext {
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
+const TIE_MONITOR_TIMEOUT_MS = 20_000;
 /** Agents whose `on` cannot undo `off`: it only clears a slot of SBD, and a transient guest is gone once it is off. */
 const NEEDS_REBOOT = /^fence_(sbd|virt|xvm)$/;
 /** Agent actions that succeed without stopping the target. */
@@ -216,6 +219,7 @@ function makeDevice(
       on: readAction('on', parameters, traits.switchesOn ? reboot.timeoutMs : timeoutMs),
     },
     monitor: readAction('monitor', parameters, timeoutMs),
+    tieMonitorTimeoutMs: readAction('monitor', parameters, TIE_MONITOR_TIMEOUT_MS).timeoutMs,
     questions: {
       list: readQuery('list', parameters, mayBeOlder),
       status: readQuery('status', parameters, mayBeOlder),

@@ -294,7 +294,8 @@ export class TieFencing {
     // Check the devices round-robin, so that a later fencing level is reached while the first level's device is down.
     const device = devices[this.#checkCount++ % devices.length];
     if (!device) return;
-    const { agent, parameters, monitor } = deviceOn(device, this.#context.options.name) ?? device;
+    const { agent, parameters, monitor, tieMonitorTimeoutMs } =
+      deviceOn(device, this.#context.options.name) ?? device;
     const runId = this.#runIds.next();
     this.#deviceCheck = { runId, dueMs: NEVER, answered: false };
     const run = {
@@ -303,7 +304,7 @@ export class TieFencing {
       device: device.id,
       action: monitor.agentAction,
       parameters,
-      timeoutMs: monitor.timeoutMs,
+      timeoutMs: tieMonitorTimeoutMs,
     };
     this.#context.outbox.emit({ kind: 'runFence', run });
   }
