@@ -195,6 +195,12 @@ test.each(['', 'maintenance-until=2999-01-01T00:00:00Z'])(
   },
 );
 
+test('a file can extend a timed maintenance', async () => {
+  configure('property maintenance-mode=true maintenance-until=2998-01-01T00:00:00Z');
+  const file = write('a.crm', 'property maintenance-mode=true maintenance-until=2999-01-01T00:00:00Z');
+  expect((await run(ConfigureApply, file)).out).toContain('2999');
+});
+
 test('loading a unit that is enabled warns', async () => {
   server.machines = [{ node: 'n1' }, { node: 'n2', enabled: ['systemd:nginx'] }];
   const { err } = await run(ConfigureLoad, write('a.crm', 'primitive web systemd:nginx'));

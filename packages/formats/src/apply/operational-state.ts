@@ -163,8 +163,12 @@ function withoutReleases(
     .filter(({ name = '', value = '' }) => names.includes(name) && isTrue(value))
     .map(({ name }) => name);
   const isInMaintenance = active.includes('maintenance') || active.includes('maintenance-mode');
+  const endMs = Date.parse(pairsOf(present).find(({ name }) => name === MAINTENANCE_UNTIL)?.value ?? '');
+  const isExtension = (until: string): boolean => Date.parse(until) >= endMs;
   const isRelease = ({ name, value = '' }: NameValue): boolean =>
-    name === MAINTENANCE_UNTIL ? isInMaintenance : active.includes(name) && !isTrue(value);
+    name === MAINTENANCE_UNTIL
+      ? isInMaintenance && !isExtension(value)
+      : active.includes(name) && !isTrue(value);
   return declared.map((block) =>
     isUnconditional(block) ? { ...block, pairs: block.pairs.filter((pair) => !isRelease(pair)) } : block,
   );
