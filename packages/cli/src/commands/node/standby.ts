@@ -1,4 +1,4 @@
-import { type EditResult, fetchConfiguration, waitForGuests } from '@holdfast/admin';
+import { type EditResult, fetchConfiguration, pullImagesFor, waitForGuests } from '@holdfast/admin';
 import { type ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
 import { Flags } from '@oclif/core';
@@ -46,7 +46,14 @@ export class NodeStandby extends NodeEditCommand {
     flags: ChangeFlags & { readonly 'until-reboot': boolean },
     nodes: readonly string[],
   ): Promise<EditResult | undefined> {
+    const standBy = (draft: ConfigurationDraft): void => {
+      for (const node of nodes) setNodeSwitch(draft, node, 'standby', true);
+    };
     if (flags['until-reboot'] && !flags['dry-run']) {
+      const log = (line: string): void => this.logToStderr(line);
+      const warnings =
+        flags.force || this.fileOf(flags) ? [] : await pullImagesFor(this.client(flags), standBy, log);
+      for (const warning of warnings) log(`warning: ${warning}`);
       for (const node of nodes) {
         await this.client(flags).attribute({ node, name: 'standby', value: 'on', lifetime: 'reboot' });
         this.printLines(`${node}: standby until it restarts`);
@@ -65,9 +72,6 @@ export class NodeStandby extends NodeEditCommand {
       });
     }
     // Change all nodes in one transaction, so that no resource moves to a node that is about to be drained.
-    const edit = (draft: ConfigurationDraft): void => {
-      for (const node of nodes) setNodeSwitch(draft, node, 'standby', true);
-    };
-    return this.commit(flags, edit, { done: `${nodes.join(' ')}: standby` });
+    return this.commit(flags, standBy, { done: `${nodes.join(' ')}: standby` });
   }
 }
