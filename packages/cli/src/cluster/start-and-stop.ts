@@ -86,10 +86,7 @@ export async function stopNodes(
   );
   if (other) throw usageError(`${other.name} can be stopped only on its own host, or with --all`);
   if (!namesNode(nodes, status.answeredBy)) return log(`already stopped: ${nodes.join(' ')}`);
-  const answer = await stop([]);
-  // A dry run has no answer.
-  if (answer !== undefined) await waitForExit(control);
-  return answer;
+  return stop([`--wait=${control.waitMs || EXIT_MS}ms`]);
 }
 
 /** Returns the local daemon's report, or undefined if it is not running. */
