@@ -145,6 +145,8 @@ export class Pcs extends EditCommand {
 
   /** Runs a Pacemaker-compatible command the way pcs would. @throws HoldfastError USAGE for an empty list */
   async #call(flags: ChangeFlags, { program, args, list, before, below, omits }: PcsCall): Promise<void> {
+    if (flags['dry-run'] && args.some((each) => each.startsWith('--force-')))
+      throw usageError('the debug commands run the agent, and do not accept --dry-run');
     const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags, typedCommand());
     process.exitCode = code;
     if (before && code === 0) await this.#show(flags, before);

@@ -1,4 +1,4 @@
-import { nodesOf, withoutNode } from '@holdfast/admin';
+import { nodesOf, reportsOf, withoutNode } from '@holdfast/admin';
 import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
@@ -57,13 +57,21 @@ export class Drill extends PreviewableCommand {
     const client = this.client(flags);
     const kind = DRILL_KINDS.find((each) => each === flags.kind) ?? 'move';
     if (kind === 'node' && flags.when === undefined) {
-      const [node] = nodesOf(await client.status(), resource);
+      const status = await client.status();
+      const active = reportsOf(status, resource).find(({ nodes }) => nodes.length > 0);
+      const node =
+        active?.copies?.find(({ role }) => role === 'Promoted')?.node ?? nodesOf(status, resource)[0];
       if (node === undefined)
         throw new HoldfastError('DRILL_REFUSED', { problem: `${resource} is not running` });
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
       const confirmFlags = { ...flags, ask: true };
       if (!(await this.previewOrConfirm(confirmFlags, (now) => withoutNode(now, node), [reset])))
         return undefined;
+    }
+    if (flags['dry-run']) {
+      this.printLines('dry run: nothing was changed');
+      this.printPreview(undefined);
+      return undefined;
     }
     const command = flags.command === undefined ? undefined : `command: ${flags.command}`;
     const answer = await client.drill({
