@@ -80,10 +80,26 @@ rsc_defaults resource-stickiness=1
     await expectRestored(home);
   });
 
-  test('a node drill resets the node, which returns with all its resources', async () => {
+  test('a drill reports a service that does not respond after its return', async () => {
+    const home = (await room.holderOf('web')) ?? '';
+    const firewall = (action: string) =>
+      room.machine(home).script(`iptables ${action} INPUT -p tcp --dport 8080 -j REJECT`);
+    const { id } = await startDrill('move', home);
+    await firewall('-I');
+    const { differences } = await reportOf(id).finally(() => firewall('-D'));
+    expect(differences).toEqual(['web is not responding after its return']);
+  });
+
+  test('a node drill resets the node, which returns with all its resources and constraints', async () => {
     const home = await room.holderOf('web');
+    await room.configure(`primitive other ocf:holdfast:service params command="exec sleep 100001"
+location cli-prefer-other other role=Started inf: ${home}`);
+    await until('its start', 30_000, async () => (await room.holderOf('other')) === home);
+    await room.settled();
     const { id } = await startDrill('node', 'm1');
     expect(await reportOf(id)).toMatchObject({ outcome: 'done', differences: [] });
+    expect(await room.machine('m1').holdfast('configure show')).toContain('cli-prefer-other');
+    await room.machine('m1').holdfast('resource clear other');
     await expectRestored(home);
   });
 
@@ -139,6 +155,13 @@ clone dbs db meta promotable=true`);
       );
       expect(operations).toEqual(['demote', 'promote', 'demote', 'promote']);
       expect(await promoted()).toBe(home);
+      for (const { name } of room.machines) {
+        await room.configure(`location primary dbs role=Promoted inf: ${name}`);
+        await until('the promotion', 30_000, async () => (await promoted()) === name);
+        expect(await room.machine('m1').holdfast('drill dbs --kind node --dry-run')).toMatch(
+          new RegExp(`effects:\n.*${name}`),
+        );
+      }
     },
   );
 });

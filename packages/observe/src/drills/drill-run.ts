@@ -24,7 +24,14 @@ export interface DrillRunOptions {
 }
 
 /** Timeouts of the phases of a drill. The one for `node` allows for a slow reboot. */
-const TIMEOUTS_MS = { first: 5_000, move: 300_000, kill: 300_000, node: 900_000, back: 300_000 } as const;
+const TIMEOUTS_MS = {
+  first: 5_000,
+  move: 300_000,
+  kill: 300_000,
+  node: 900_000,
+  back: 300_000,
+  answer: 30_000,
+} as const;
 /** How long probes must succeed before the service counts as recovered. */
 const STEADY_MS = 1_000;
 const POLL_INTERVAL_MS = 300;
@@ -100,6 +107,9 @@ export class DrillRun {
     const returnMs = performance.now();
     this.#lifecycle.send('restore');
     const returned = await restorePlacement(this.#options.actions, record).catch(failed);
+    const isUp = async () => this.#watch.isUpFor(STEADY_MS / 2);
+    if (result.outcome === 'done' && !(await this.#until(isUp, TIMEOUTS_MS.answer)))
+      this.#differences.push(`${record.resource} is not responding after its return`);
     this.#watch.stop();
     const endMs = performance.now();
     const silences = [

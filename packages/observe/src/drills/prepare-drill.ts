@@ -1,4 +1,4 @@
-import { banNode, movesOf } from '@holdfast/formats';
+import { banNode, ConfigurationDraft, movesOf } from '@holdfast/formats';
 import { assess, isAsConfigured } from '@holdfast/health';
 import {
   type ClusterInformation,
@@ -68,7 +68,9 @@ export async function prepareDrill(
     const top = topOf(report, status);
     return [{ resource: top, node: from, ...(kind === 'promote' ? { promoted: true } : {}) }];
   });
-  const homes = [home, ...others].filter(
+  // An operator's move would be cleared with those of the drill.
+  const draft = new ConfigurationDraft(configuration);
+  const homes = [home, ...others.filter(({ resource }) => movesOf(draft, resource).length === 0)].filter(
     (each, at, all) => all.findIndex(({ resource }) => resource === each.resource) === at,
   );
   const beganAtMs = Date.now();
