@@ -145,9 +145,12 @@ power() {
 
 # Serves one request of fence_lab.
 serve() {
-  local name action result
+  local name action result network
+  network=$(cat "$RUN/network.pid")
   read -r name action
   [ "$action" = status ] || [ ! -e "$RUN/power.delay" ] || sleep "$(cat "$RUN/power.delay")"
+  # A delayed request may outlast its scenario, and must not reach the guests of the next one.
+  [ "$network" = "$(cat "$RUN/network.pid")" ] || return 1
   result=$(power "$name" "$action")
   [ "$action" = status ] || echo "$name $action" >> "$RUN/power.history"
   echo "$result"
