@@ -119,9 +119,8 @@ describe.skipIf(reason)('the containers example with podman', () => {
     await holdfast('resource param store-container set allow_pull false --yes --force');
     await room.settled(WAIT_MS);
     const before = await containers('store-container');
-    await expect(before[0]!.machine.holdfast('node drain -- true')).rejects.toThrow(
-      'store:2 is not available',
-    );
+    for (const command of ['node drain -- true', 'node standby --until-reboot'])
+      await expect(before[0]!.machine.holdfast(command)).rejects.toThrow('store:2 is not available');
     expect(await containers('store-container')).toEqual(before);
     await holdfast('resource param store-container set allow_pull true --yes');
     await room.settled(WAIT_MS);
