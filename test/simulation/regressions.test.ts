@@ -265,6 +265,13 @@ describe('regression seeds', () => {
       ).toEqual([]);
     });
   }
+
+  it('471203: the stop after a slow probe of an inherited instance counted as needless', {
+    tags: ['soak'],
+  }, () => {
+    const modes = { allFaults: true, wide: true, changing: true, settings: true };
+    expect(runSeed({ seed: 471203, minutes: 10, ...modes, computePolicy }).findings).toEqual([]);
+  });
 });
 
 describe('regression seeds of the operator mode', () => {

@@ -179,6 +179,8 @@ export class Checkers {
       this.#knowledge.recordResult(host, run.resource, { saysActive, incarnation, atMs: this.#now() });
     const stopped = (run.operation === 'stop' || run.operation === 'migrate_to') && rcCode === 0;
     const foundStopped = run.operation === 'monitor' && rcCode === 7;
+    if (run.operation !== 'meta-data')
+      this.needless.returned(host, run.resource, foundStopped && run.intervalMs === 0);
     if (stopped || foundStopped) this.recovery.foundStopped(host, run.resource);
     const demoted = (run.operation === 'demote' || run.operation === 'monitor') && rcCode === 0;
     if (run.resource === DATABASE && (stopped || foundStopped || demoted))

@@ -12,6 +12,8 @@ const SETTLED_MS = 5000;
 export class NeedlessStopChecker {
   /** Stop commands not yet executed, by `host#generation resource`. There can be several, as each leader sends one. */
   readonly #ordered = new Map<string, Set<string>>();
+  /** Each `host resource` whose last operation was a probe that found nothing. */
+  readonly #absent = new Set<string>();
   readonly #led = new Set<string>();
   readonly #connectedSinceMs = new Map<string, number>();
   readonly #report: Report;
@@ -38,10 +40,17 @@ export class NeedlessStopChecker {
       if (!this.#connectedSinceMs.has(host)) this.#connectedSinceMs.set(host, nowMs);
   }
 
+  returned(host: string, resource: string, isAbsent: boolean): void {
+    if (isAbsent) this.#absent.add(`${host} ${resource}`);
+    else this.#absent.delete(`${host} ${resource}`);
+  }
+
   stops(host: string, generation: number, run: AgentRun, nowMs: number): void {
     const orders = this.#ordered.get(`${host}#${generation} ${run.resource}`);
     const [order] = orders ?? [];
     if ((order !== undefined && orders?.delete(order)) || this.#led.has(`${host}#${generation}`)) return;
+    // A restarted daemon follows such a probe with a stop, in case its predecessor died during an operation.
+    if (this.#absent.has(`${host} ${run.resource}`)) return;
     const connectedMs = nowMs - (this.#connectedSinceMs.get(host) ?? nowMs);
     if (connectedMs < SETTLED_MS) return;
     const seconds = (connectedMs / 1000).toFixed(1);
