@@ -57,6 +57,7 @@ export interface Balancer {
   remove(): Promise<void>;
 }
 
+const MIN_TIMEOUT_MS = 5000;
 export const KILLED_CODE = 128;
 
 /** A program has failed. */
@@ -72,7 +73,7 @@ export class ToolError extends AgentError {
 
 /**
  * Runs a program with the given stdin. @returns its stdout @throws ToolError with its first line of stderr
- * @param timeoutMs @default half of the operation's timeout, which in the controller process is that of the start
+ * @param timeoutMs @default half of the operation's timeout (in the controller process, the start's), but at least 5 s
  */
 export async function runTool(
   command: string,
@@ -87,7 +88,10 @@ export async function runTool(
     environment: process.env,
     log: () => undefined,
   });
-  const result = await context.run(command, args, { timeoutMs: timeoutMs ?? context.timeoutMs / 2, input });
+  const result = await context.run(command, args, {
+    timeoutMs: timeoutMs ?? Math.max(MIN_TIMEOUT_MS, context.timeoutMs / 2),
+    input,
+  });
   if (result.code !== 0) throw new ToolError(command, result);
   return result.stdout;
 }
