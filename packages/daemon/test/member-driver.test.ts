@@ -131,6 +131,22 @@ describe('member driver', () => {
     expect(core.inputs).toHaveLength(handled);
   });
 
+  test('keeps up with other messages if reading takes most of each turn', async () => {
+    core.script = () => {
+      nowMs += 8;
+      return [];
+    };
+    const message = { parts: [{ kind: 'reportReceived' }] };
+    for (let turn = 0; turn < 20; turn += 1) {
+      nowMs += 160;
+      for (let count = 0; count < 10; count += 1)
+        driver.feed({ kind: 'message', nowMs, from: 'n2', link: 0, message });
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    await driver.stop();
+    expect(core.inputs.length).toBeGreaterThanOrEqual(190);
+  });
+
   test('defers queued inputs to the next turn of the event loop if the current one has taken long', async () => {
     core.script = () => {
       nowMs += 8;

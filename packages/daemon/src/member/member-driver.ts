@@ -33,6 +33,7 @@ import { PersistQueue } from './persist-queue.ts';
 const SLOW_LOOP_MS = 20;
 /** Time budget for inputs per turn of the event loop. The rest wait, so that socket I/O can run. */
 const TURN_BUDGET_MS = 10;
+const MAX_TURN_BUDGET_MS = 200;
 /**
  * While more inputs than this wait, heartbeats and the like do not count against the budget. A node that is short of
  * CPU time would otherwise read more in each turn than it handles. Other messages may carry a client's work (rule 25).
@@ -144,6 +145,8 @@ export class MemberDriver {
   #statusMayHaveChanged = false;
   #nextRequestId = 1;
   #lastStepMs = Number.NEGATIVE_INFINITY;
+  /** When the last turn ended, if it left inputs waiting. */
+  #yieldedMs: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
 
@@ -207,7 +210,8 @@ export class MemberDriver {
     this.#scheduledDrain = undefined;
     this.#draining = true;
     const startMs = this.#now();
-    let endMs = startMs + TURN_BUDGET_MS;
+    let endMs = startMs + turnBudgetMs(startMs - (this.#yieldedMs ?? startMs));
+    this.#yieldedMs = undefined;
     try {
       for (let input = this.#queue.shift(); input && !this.#stopped; input = this.#queue.shift()) {
         const stepMs = this.#now();
@@ -216,6 +220,7 @@ export class MemberDriver {
         this.#step(input);
         if (this.#queue.length > MAX_BACKLOG && isLivenessMessage(input)) endMs += this.#now() - stepMs;
         if (this.#queue.length > 0 && this.#now() > endMs) {
+          this.#yieldedMs = this.#now();
           this.#scheduledDrain = setImmediate(() => this.#drain());
           break;
         }
@@ -402,6 +407,14 @@ export class MemberDriver {
     this.#slow[event] = { count: 0, longestMs: 0, nextLogMs: nowMs + SLOW_LOG_INTERVAL_MS };
     this.#options.guard('the log', () => this.#ports.logger.log({ level: 'warn', event, message, fields }));
   }
+}
+
+/**
+ * Gives waiting inputs as much time as the rest of the event loop has just taken. With a fixed budget, a leader that is
+ * short of CPU time would handle the responses to its appends seconds late, and step down.
+ */
+function turnBudgetMs(waitedMs: number): number {
+  return Math.min(Math.max(TURN_BUDGET_MS, waitedMs), MAX_TURN_BUDGET_MS);
 }
 
 function isLivenessMessage(input: NodeInput): boolean {
