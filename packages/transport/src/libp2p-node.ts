@@ -14,7 +14,7 @@ import { createLibp2p } from 'libp2p';
 import type { MemberGossip } from './member-gossip.ts';
 import { muxerFactory } from './muxer.ts';
 import { noiseCrypto } from './noise-crypto.ts';
-import type { TransportOptions } from './transport-options.ts';
+import type { TransportOptions, TransportTiming } from './transport-options.ts';
 import { withWholeWrites } from './write-batching.ts';
 
 const ignore = (): void => {};
@@ -52,7 +52,7 @@ export interface Libp2pNode {
 /** Creates a libp2p node with automatic dialing and monitoring disabled, as this package does both. */
 export async function makeLibp2pNode(
   options: TransportOptions,
-  parts: { gater: ConnectionGater; gossip: MemberGossip; upgradeTimeoutMs: number },
+  parts: { gater: ConnectionGater; gossip: MemberGossip; timing: TransportTiming },
 ): Promise<Libp2pNode> {
   let dialer: Dialer | undefined;
   const libp2p = await createLibp2p({
@@ -65,7 +65,7 @@ export async function makeLibp2pNode(
       tcp({ inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0, backlog: 128 }),
     ],
     connectionEncrypters: [(components) => withWholeWrites(noise({ crypto: noiseCrypto })(components))],
-    streamMuxers: [muxerFactory],
+    streamMuxers: [() => muxerFactory(parts.timing)],
     connectionGater: parts.gater,
     connectionMonitor: { enabled: false },
     connectionManager: {
@@ -73,7 +73,7 @@ export async function makeLibp2pNode(
       reconnectRetries: 0,
       inboundConnectionThreshold: 100,
       maxIncomingPendingConnections: 256,
-      inboundUpgradeTimeout: parts.upgradeTimeoutMs,
+      inboundUpgradeTimeout: parts.timing.helloTimeoutMs,
     },
     services: {
       // Gossipsub requires the identify service to be present, but it is never run.

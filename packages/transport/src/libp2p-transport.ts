@@ -117,7 +117,7 @@ export class Libp2pTransport implements Transport {
     const node = await makeLibp2pNode(this.#options, {
       gater: this.#gater(),
       gossip: this.#gossip,
-      upgradeTimeoutMs: this.#timing.helloTimeoutMs,
+      timing: this.#timing,
     });
     this.#node = node;
     this.#listeners = new LinkListeners(node.dialer, {

@@ -1,5 +1,6 @@
 import type { Stream, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
+import type { TransportTiming } from './transport-options.ts';
 import { withBatchedWindowUpdates } from './write-batching.ts';
 
 const WINDOW_BYTES = 1024 * 1024;
@@ -20,12 +21,12 @@ const receivedMs = new WeakMap<Muxer, number>();
 const muxers = new Set<WeakRef<Muxer>>();
 
 /** Returns yamux, as libp2p's option `streamMuxers` expects it. */
-export function muxerFactory(): StreamMuxerFactory {
+export function muxerFactory(timing: TransportTiming): StreamMuxerFactory {
   return {
     protocol: factory.protocol,
     createStreamMuxer: (connection) => {
       for (const reference of muxers) if (reference.deref() === undefined) muxers.delete(reference);
-      const muxer = factory.createStreamMuxer(withBatchedWindowUpdates(connection));
+      const muxer = factory.createStreamMuxer(withBatchedWindowUpdates(connection, timing));
       muxers.add(new WeakRef(muxer));
       connection.addEventListener('message', () => receivedMs.set(muxer, performance.now()));
       return muxer;

@@ -27,7 +27,7 @@ export async function requestOutOfBand(request: OutOfBandRequest): Promise<reado
     isMember: () => false,
     onGossip: () => undefined,
   });
-  const parts = { gater: {}, gossip, upgradeTimeoutMs: TRANSPORT_TIMING.helloTimeoutMs };
+  const parts = { gater: {}, gossip, timing: TRANSPORT_TIMING };
   const { libp2p, dialer } = await makeLibp2pNode({ identity, listen: [] }, parts);
   await libp2p.start();
   const abort = new AbortController();

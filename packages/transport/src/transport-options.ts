@@ -46,6 +46,11 @@ export interface TransportTiming {
    */
   readonly silentMs: number;
   /**
+   * Window updates also show the peer that a connection works, so they are not held once nothing else has been sent for
+   * this long. Must exceed the heartbeat interval, or each heartbeat costs an update.
+   */
+  readonly quietMs: number;
+  /**
    * Minimum time between two redials after a probe. It bounds the handshakes with a paused or overloaded peer, and
    * grows with the duration of the last one.
    */
@@ -93,6 +98,7 @@ export const TRANSPORT_TIMING: TransportTiming = {
   knockMaxMs: 2000,
   stallMs: 2500,
   silentMs: 400,
+  quietMs: 250,
   redialGapMs: 1000,
   troubleMs: 30_000,
   probeTimeoutMs: 300,
@@ -108,8 +114,9 @@ export function linkTiming({
   heartbeatIntervalMs,
   detectionTimeoutMs,
 }: MemberTiming): Partial<TransportTiming> {
-  const { lagMs, stuckMs, silentMs } = TRANSPORT_TIMING;
+  const { lagMs, stuckMs, silentMs, quietMs } = TRANSPORT_TIMING;
   return {
+    quietMs: Math.max(quietMs, 1.25 * heartbeatIntervalMs),
     lagMs: Math.min(lagMs, 0.75 * heartbeatIntervalMs),
     stuckMs: Math.min(stuckMs, 0.3 * detectionTimeoutMs),
     silentMs: Math.max(1.5 * heartbeatIntervalMs, Math.min(silentMs, 0.3 * detectionTimeoutMs)),

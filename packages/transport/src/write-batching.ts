@@ -1,6 +1,7 @@
 // By default one small message costs four TCP segments: Noise writes its length and its text separately, and yamux
 // answers it with a window update. These wrappers sit between the libraries and reduce that to one segment.
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface';
+import type { TransportTiming } from './transport-options.ts';
 
 /** A yamux header has a version, a type, two bytes of flags, a stream id and a length. */
 const HEADER_BYTES = 12;
@@ -8,11 +9,6 @@ const HEADER_BYTES = 12;
 const PLAIN_WINDOW_UPDATE = 0x0001_0000;
 /** A small part of any stream's window, so that a sender never waits for credit that is being held. */
 const MAX_HELD_CREDIT_BYTES = 32 * 1024;
-/**
- * Updates also show the peer that the connection works, so they are not held once nothing else has been sent for this
- * long. It lies between the default heartbeat interval and the default `silentMs`.
- */
-const QUIET_MS = 250;
 
 /** Returns an encrypter that writes each message to the socket in one piece. */
 export function withWholeWrites(encrypter: ConnectionEncrypter): ConnectionEncrypter {
@@ -25,13 +21,19 @@ export function withWholeWrites(encrypter: ConnectionEncrypter): ConnectionEncry
 }
 
 /** Returns a connection for yamux that adds up small window updates while other frames are being sent. */
-export function withBatchedWindowUpdates(connection: MessageStream): MessageStream {
+export function withBatchedWindowUpdates(connection: MessageStream, timing: TransportTiming): MessageStream {
   const credits = new Map<number, number>();
   let heldBytes = 0;
   let isQuiet = false;
+  let { quietMs } = timing;
   const send: MessageStream['send'] = (data) => {
     isQuiet = false;
-    quietTimer.refresh();
+    if (quietMs === timing.quietMs) quietTimer.refresh();
+    else {
+      clearTimeout(quietTimer);
+      quietMs = timing.quietMs;
+      quietTimer = setTimeout(onQuiet, quietMs).unref();
+    }
     return connection.send(data);
   };
   const flush = () => {
@@ -40,14 +42,15 @@ export function withBatchedWindowUpdates(connection: MessageStream): MessageStre
     heldBytes = 0;
     return send(updates);
   };
-  const quietTimer = setTimeout(() => {
+  const onQuiet = () => {
     isQuiet = true;
     try {
       if (heldBytes > 0) flush();
     } catch {
       // The connection has closed, so the peer needs no credit.
     }
-  }, QUIET_MS).unref();
+  };
+  let quietTimer = setTimeout(onQuiet, quietMs).unref();
   return withSend(connection, (frame) => {
     if (frame.byteLength !== HEADER_BYTES) return send(frame);
     const header = Buffer.from(frame.subarray());

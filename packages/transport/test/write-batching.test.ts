@@ -1,4 +1,5 @@
 import { Socket } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { connectMembers, startMember, stopMembers, until } from './test-members.ts';
 
@@ -22,6 +23,22 @@ test('a small message costs one write to a socket', async () => {
   }
   // The rest is for gossip and pings.
   expect(write.mock.calls.length).toBeLessThan(500);
+});
+
+test('a heartbeat costs one write if the interval is long', async () => {
+  const { a, b } = await startPair();
+  for (const { transport } of [a, b])
+    transport.setTiming({ heartbeatIntervalMs: 60_000, detectionTimeoutMs: 300_000 });
+  // The subscriptions of gossip and the first ping come first.
+  await setTimeout(1500);
+  const write = vi.spyOn(Socket.prototype, 'write');
+  onTestFinished(() => write.mockRestore());
+  for (let round = 1; round <= 8; round++) {
+    a.transport.send('b', Buffer.alloc(200));
+    b.transport.send('a', Buffer.alloc(200));
+    await setTimeout(300);
+  }
+  expect(write.mock.calls.length).toBeLessThan(28);
 });
 
 test('small messages keep arriving after they have used up several windows', async () => {
