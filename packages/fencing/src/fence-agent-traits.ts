@@ -63,6 +63,21 @@ const KNOWN: Readonly<Record<string, FenceAgentTraits>> = {
   fence_evacuate: { ...POWER, effect: 'nothing' },
 };
 
+/**
+ * The agents of fence-agents 4.12 and fence-virt that stop the host. Metadata cannot show that, because the agents'
+ * library lists `reboot` and a plain `on` for every agent whose author has not declared `fabric_fencing`.
+ */
+const STOPS_HOST: ReadonlySet<string> = new Set(
+  `aliyun alom amt apc apc_snmp aws azure_arm bladecenter cdu cisco_ucs crosslink cyberpower_ssh docker drac
+  drac5 eaton_snmp ecloud emerson eps gce hds_cb hpblade ibm_powervs ibm_vpc ibmblade ibmz idrac ilo ilo2 ilo3
+  ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_moonshot ilo_mp ilo_ssh imm intelmodular ipdu ipmilan ipmilanplus
+  ironic kubevirt ldom lindypdu lpar netio openstack ovh powerman pve raritan raritan_px3 rcd_serial redfish
+  rhevm rsa rsb sbd skalar tripplite_snmp vbox virsh virt vmware vmware_rest vmware_soap vmware_vcloud wti
+  xenapi xvm zvmip`
+    .split(/\s+/)
+    .map((name) => `fence_${name}`),
+);
+
 /** Returns an agent's traits from its name alone. An unknown agent is assumed to control power. */
 export function traitsByName(agent: string): FenceAgentTraits {
   return KNOWN[agent] ?? POWER;
@@ -72,9 +87,17 @@ export function traitsByName(agent: string): FenceAgentTraits {
  * Returns an agent's traits in a device with `provides=unfencing`. Such a device is a fabric device, unless it is known
  * to reboot hosts: a fabric device that carried out `reboot` would reconnect a node that is still running.
  */
-export function traitsWithUnfencing(traits: FenceAgentTraits, rebootAction = 'reboot'): FenceAgentTraits {
+export function traitsWithUnfencing(
+  agent: string,
+  traits: FenceAgentTraits,
+  parameters: ReadonlyMap<string, string>,
+): FenceAgentTraits {
+  // With this parameter, fence_azure_arm reports a host as off as soon as its network is blocked.
+  const blocksNetwork = parameters.has('network_fencing') || parameters.has('network-fencing');
+  const rebootAction = parameters.get('pcmk_reboot_action') ?? 'reboot';
   const reboots = traits.parameters !== undefined && traits.reboots && rebootAction === 'reboot';
-  return traits.effect !== 'power' || reboots ? traits : { ...traits, ...SWITCH, onTarget: traits.onTarget };
+  if (traits.effect !== 'power' || (STOPS_HOST.has(agent) && reboots && !blocksNetwork)) return traits;
+  return { ...traits, ...SWITCH, onTarget: traits.onTarget };
 }
 
 /** An action as listed in the agent's metadata. */

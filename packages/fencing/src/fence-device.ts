@@ -107,7 +107,7 @@ export function fenceDevices(
     const deviceWith = (parameters: ReadonlyMap<string, string>): FenceDevice => {
       const traits =
         resolved.meta(id).get('provides') === 'unfencing'
-          ? traitsWithUnfencing(traitsOf(type), parameters.get('pcmk_reboot_action'))
+          ? traitsWithUnfencing(type, traitsOf(type), parameters)
           : traitsOf(type);
       const parts = { agent: type, traits, parameters, timeoutMs, mayBeOlder };
       const device = { ...makeDevice(id, parts), splitsReboot: maySplitReboot && canSplitReboot(parts) };

@@ -1,12 +1,29 @@
+import { parseCib } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { traitsByMetadata, traitsWithUnfencing } from '../src/fence-agent-traits.ts';
+import { fenceDevices, traitsByMetadata } from '../src/index.ts';
 
 test.each([
-  ['off on', undefined, 'fabric'],
-  ['off on reboot', 'off', 'fabric'],
-  ['off on reboot', undefined, 'power'],
-])('with provides=unfencing, the actions "%s" and the reboot action %s mean %s', (names, reboot, effect) => {
+  ['fence_own', 'off on', {}, 'fabric'],
+  ['fence_own', 'off on reboot', { pcmk_reboot_action: 'off' }, 'fabric'],
+  ['fence_own', 'off on reboot', {}, 'fabric'],
+  ['fence_aws_vpc_net', 'off on reboot', {}, 'fabric'],
+  ['fence_azure_arm', 'off on reboot', { network_fencing: '1' }, 'fabric'],
+  ['fence_azure_arm', 'off on reboot', {}, 'power'],
+  ['fence_aws', 'off on reboot', {}, 'power'],
+  ['fence_ipmilan', 'off on reboot', {}, 'power'],
+  ['fence_ipmilan', 'off on reboot', { pcmk_reboot_action: 'off' }, 'fabric'],
+  ['fence_sbd', 'off on reboot', {}, 'power'],
+  ['fence_virsh', 'off on reboot', {}, 'power'],
+])('with provides=unfencing, %s with the actions "%s" and %j means %s', (agent, names, given, effect) => {
+  const pairs = Object.entries(given).map(
+    ([name, value]) => `<nvpair id="p" name="${name}" value="${value}"/>`,
+  );
+  const { configuration } = parseCib(`<cib><configuration><crm_config/><nodes/><resources>
+    <primitive id="device" class="stonith" type="${agent}">
+      <instance_attributes id="i">${pairs.join('')}</instance_attributes>
+      <meta_attributes id="m"><nvpair id="u" name="provides" value="unfencing"/></meta_attributes>
+    </primitive></resources><constraints/></configuration><status/></cib>`);
   const actions = names.split(' ').map((name) => ({ name, automatic: false, onTarget: false }));
-  const traits = traitsWithUnfencing(traitsByMetadata('fence_own', actions, []), reboot);
-  expect(traits).toMatchObject({ effect, switchesOn: effect === 'power' });
+  const [device] = fenceDevices(configuration, { traitsOf: () => traitsByMetadata(agent, actions, []) });
+  expect(device?.traits).toMatchObject({ effect, switchesOn: effect === 'power' });
 });
