@@ -44,6 +44,8 @@ export class FakeControlServer {
   readonly socket: string;
   /** The path and body of each request other than a configuration change. */
   readonly requests: { readonly path: string; readonly body: unknown }[] = [];
+  /** The response to those requests. */
+  response: object = {};
   /** Called before a change is applied, so that a test can simulate a concurrent operator. */
   beforeChange: (() => void) | undefined;
   /** The input of the policy engine. If undefined, the cluster does not expose it. */
@@ -108,6 +110,7 @@ export class FakeControlServer {
     if (path === '/v1/configuration') return this.#change(body as { change: unknown; dryRun?: boolean });
     if (path === '/v1/agents') return this.#agents(body as AgentsRequest);
     if (path === '/v1/preview' && this.information) return { now: this.information, after: null };
+    if (path === '/v1/state' && this.information) return { information: this.information, isCurrent: true };
     if (path === '/v1/witness-store') {
       this.requests.push({ path, body });
       const trials = ['n1', 'n2'].map((node) => ({ node, problem: this.storeProblem, tookMs: 7 }));
@@ -118,7 +121,7 @@ export class FakeControlServer {
     if (path === '/v1/history/version' && this.version)
       return { ...this.version, base: revisionedConfigurationToJson(this.version.base) };
     this.requests.push({ path, body });
-    return {};
+    return this.response;
   }
 
   #agents({ agents }: AgentsRequest): AgentsReport {

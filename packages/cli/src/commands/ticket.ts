@@ -1,4 +1,9 @@
-import { releasedResources, waitForTicketRelease } from '@holdfast/admin';
+import {
+  fetchConfiguration,
+  isTicketReleased,
+  releasedResources,
+  waitForTicketRelease,
+} from '@holdfast/admin';
 import { listed, type ResourceReport, type StatusReport, ticketStateText } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { timeText } from '@holdfast/pacemaker-tools';
@@ -30,6 +35,12 @@ const OUTCOMES = {
   activate: { standby: false },
 } as const;
 type Change = keyof typeof OUTCOMES;
+
+interface AppliedChange {
+  readonly ticket: string;
+  readonly action: Change;
+  readonly before: StatusReport;
+}
 
 /** `holdfast ticket list`, `holdfast ticket grant|revoke|standby|activate|show|time|delete NAME`. */
 export class Ticket extends HoldfastCommand {
@@ -84,7 +95,10 @@ export class Ticket extends HoldfastCommand {
       if (stdout !== '') this.printLines(value);
       if (stderr !== '') this.logToStderr(stderr.trimEnd());
       if (code !== 0) process.exitCode = 1;
-      else if (before) await this.#report(flags, { ticket, action: action as Change, before });
+      else if (before) {
+        await this.#report(flags, { ticket, action: action as Change, before });
+        await this.#checkUse(flags, { ticket, action: action as Change, before });
+      }
       return { ticket };
     }
     if (code !== 0)
@@ -103,16 +117,25 @@ export class Ticket extends HoldfastCommand {
    */
   #checkName({ tickets = [] }: StatusReport, ticket: string, action: keyof typeof ACTIONS): void {
     if (tickets.length === 0 || tickets.some(({ id }) => id === ticket)) return;
-    if (action !== 'revoke' && action !== 'standby')
-      this.logToStderr(`warning: no constraint uses ticket ${ticket}`);
-    else throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'ticket', id: ticket });
+    if (action === 'revoke' || action === 'standby')
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'ticket', id: ticket });
+  }
+
+  /** Catches a mistyped name that the site knows from an earlier grant. The change stands, so that it can undo that. */
+  async #checkUse(flags: WaitFlags, { ticket, action, before }: AppliedChange): Promise<void> {
+    const { constraints } = (await fetchConfiguration(this.client(flags))).configuration;
+    const used = new Set(constraints.flatMap((each) => (each.kind === 'ticket' ? each.ticket : [])));
+    if (used.has(ticket)) return;
+    this.logToStderr(`warning: no constraint uses ticket ${ticket}`);
+    if (action !== 'revoke' && action !== 'standby') return;
+    for (const held of [...used].filter((each) => !isTicketReleased(before, each))) {
+      this.logToStderr(`error: ticket ${held} is not released; do not grant it to another site`);
+      process.exitCode = 1;
+    }
   }
 
   /** Prints the ticket's new state. After `revoke` and `standby`, waits for its resources and lists them. */
-  async #report(
-    flags: WaitFlags,
-    { ticket, action, before }: { ticket: string; action: Change; before: StatusReport },
-  ): Promise<void> {
+  async #report(flags: WaitFlags, { ticket, action, before }: AppliedChange): Promise<void> {
     const known = before.tickets?.find(({ id }) => id === ticket);
     const { granted = false, standby = false } = { ...known, ...OUTCOMES[action] };
     this.printLines(`ticket ${ticket} is ${ticketStateText({ id: ticket, granted, standby, usedBy: [] })}`);
