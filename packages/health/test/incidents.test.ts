@@ -11,7 +11,8 @@ const FAILURE = { resource: 'web', node: 'n1', operation: 'start', rcCode: 1, fa
 class Leader {
   readonly ledger = new IncidentLedger();
   readonly opened: string[] = [];
-  readonly #detector = new IncidentDetector(() => `i${this.opened.length}`);
+  readonly #detector = new IncidentDetector(() => `i${this.#ids++}`);
+  #ids = 0;
   #nowMs = 0;
 
   get open() {
@@ -148,4 +149,17 @@ test('the summary stops naming a resource that is back, and a cleanup does not e
   expect(leader.open).toMatchObject([
     { summary: 'web is not running', cause: 'bad (start failed on n1); no node' },
   ]);
+});
+
+test('an offline node that holds DLM locks opens an incident, unless it awaits fencing or is drained', () => {
+  const about = { nodes: ['n3'] };
+  const locks = statusWarning('DLM_MEMBER_OFFLINE', 'n3 is offline but still holds DLM locks.', about);
+  const opened = (state: 'offline' | 'unclean', warnings = [locks]) =>
+    new Leader().show(
+      { nodes: [node('n1'), node('n2'), node('n3', { state })], ...warningFields(warnings) },
+      70,
+    ).opened;
+  expect(opened('offline')).toEqual(['NODE_DOWN', 'DLM_MEMBER_OFFLINE']);
+  expect(opened('unclean')).toEqual(['FENCING_FAILED']);
+  expect(opened('offline', [locks, statusWarning('NODE_DRAINING', 'n3 is drained.', about)])).toEqual([]);
 });

@@ -380,7 +380,10 @@ function warningConditions(
   const { code, level, nodes, resources } = warning;
   const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
   if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
-  const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
+  // NODE_DOWN does not say that the node's locks block the others, whereas FENCING_FAILED is already critical.
+  const explains = (node: NodeReport) =>
+    code === 'DLM_MEMBER_OFFLINE' ? awaitsFencing(node, status) : node.state !== 'online';
+  const isAboutAbsent = status.nodes.some((node) => nodes.includes(node.name) && explains(node));
   const isExplained =
     (resources.length > 0 && status.nodes.some((node) => awaitsFencing(node, status))) ||
     (wait === 'warning' && (isAboutAbsent || resources.some((id) => affected.has(id))));
