@@ -151,8 +151,7 @@ test.for(CASES)(
       dashboard: isWhole ? 'well' : level === 'OK' ? 'note' : level.toLowerCase(),
       drill: isWhole,
       drain: isFaultless,
-      // A migrating guest is about to be on another node, so this one takes no new clients.
-      balancer: serves && !text.includes('migrate'),
+      balancer: serves,
     });
   },
 );

@@ -117,7 +117,9 @@ function checkInstance({ view, node, question, resource, copy }: InstanceCheck):
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
   const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
-  const leaves = resource.managed && !resource.maintenance && (isUnwanted || isStandby(node));
+  // A guest serves here until it has migrated, and no other node could take its clients meanwhile.
+  const isEvicted = isStandby(node) && resource.liveMigration === undefined;
+  const leaves = resource.managed && !resource.maintenance && (isUnwanted || isEvicted);
   if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop on this node` };
   return { ...known, state: 'up', text: `${name} is ${copy.role.toLowerCase()}` };
 }
@@ -167,6 +169,14 @@ function resourcesNamed({ resources }: StatusReport, name: string): ResourceRepo
 
 /** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */
 function instanceOn(resource: ResourceReport, node: string): InstanceCheck['copy'] {
-  const here = instancesOf(resource).filter((each) => each.node === node);
+  const all = instancesOf(resource);
+  const here = all
+    .filter((each) => each.node === node)
+    .map((each): CopyReport => (hasMigratingGuest(each, all) ? { ...each, role: 'Started' } : each));
   return here.find((each) => each.role === 'Promoted') ?? here.find(isSteady) ?? here[0];
+}
+
+/** The status lists only the source during `migrate_to`, and afterwards the target before the source. */
+function hasMigratingGuest(instance: CopyReport, all: readonly CopyReport[]): boolean {
+  return instance.role === 'Migrating' && all.find(({ id }) => id === instance.id) === instance;
 }
