@@ -2,6 +2,7 @@ import { nodesOf, reportsOf, withoutNode } from '@holdfast/admin';
 import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
+import { consentFor } from '../../command/confirmation.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
 import { followDrill } from '../../drill/follow-drill.ts';
@@ -73,6 +74,9 @@ export class Drill extends PreviewableCommand {
       this.printPreview(undefined);
       return undefined;
     }
+    // The daemon refuses any drill that leaves a resource stopped, but a kill fences the node under `on-fail=fence`.
+    if (kind === 'kill' || (kind === 'node' && flags.when !== undefined))
+      await consentFor(flags)?.(undefined);
     const command = flags.command === undefined ? undefined : `command: ${flags.command}`;
     const answer = await client.drill({
       resource,

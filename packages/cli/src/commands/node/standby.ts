@@ -1,5 +1,5 @@
 import { type EditResult, fetchConfiguration, pullImagesFor, waitForGuests } from '@holdfast/admin';
-import { type ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
+import { ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
@@ -50,6 +50,11 @@ export class NodeStandby extends NodeEditCommand {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', true);
     };
     if (flags['until-reboot'] && !flags['dry-run']) {
+      await this.previewOrConfirm(flags, (now) => {
+        const draft = new ConfigurationDraft(now.configuration);
+        standBy(draft);
+        return { ...now, configuration: draft.configuration() };
+      });
       const log = (line: string): void => this.logToStderr(line);
       const warnings =
         flags.force || this.fileOf(flags) ? [] : await pullImagesFor(this.client(flags), standBy, log);
