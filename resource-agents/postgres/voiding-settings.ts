@@ -27,11 +27,14 @@ const MAX_NAMED = 5;
 /** Returns one sentence for each setting that voids the guarantee of synchronous replication. */
 export function voidingSettings({ parameters }: Context, { fsync, commits }: Durability): string[] {
   if (parameters.synchronous === 'off') return [];
-  const skipping = commits
-    .filter(({ value }) => /^(off|local|false|no|0)$/i.test(value))
+  const unsafe = commits
+    .filter(({ value }) => /^(off|local|false|no|0|remote_write)$/i.test(value))
     .slice(0, MAX_NAMED)
-    .map(
-      ({ value, scope }) => `synchronous_commit is ${value}${scope}, so commits do not wait for a standby`,
-    );
-  return fsync === 'off' ? ['fsync is off, so a power failure loses commits', ...skipping] : skipping;
+    .map(({ value, scope }) => {
+      const effect = /^remote_write$/i.test(value)
+        ? 'a power failure can lose commits on the standbys'
+        : 'commits do not wait for a standby';
+      return `synchronous_commit is ${value}${scope}, so ${effect}`;
+    });
+  return fsync === 'off' ? ['fsync is off, so a power failure loses commits', ...unsafe] : unsafe;
 }

@@ -137,6 +137,15 @@ describe.skipIf(isMissing(needs, 'adopting PostgreSQL'))(
       for (const statement of ['alter system reset fsync', 'select pg_reload_conf()']) n1.query(statement);
     });
 
+    test('is not safe to lose while standbys acknowledge commits that they have not flushed', async () => {
+      n2.query('create role app; alter role app set synchronous_commit = remote_write');
+      await n2.monitor();
+      expect(n2.record()).toContain('wait=0');
+      expect(reportOf(n2)?.trouble).toContain('synchronous_commit is remote_write for role app');
+      n2.query('drop role app');
+      await after(n2, () => n2.record()).toContain('wait=1');
+    });
+
     test('does not let a foreign standby acknowledge commits in place of a replica', async () => {
       const shown = () => n2.query('show synchronous_standby_names');
       n2.query(`alter system set synchronous_standby_names = 'ANY 1 (\\"pg@n1\\", barman)'`);

@@ -40,6 +40,18 @@ describe.skipIf(isMissing(needs, 'inspecting PostgreSQL'))('the inspection of Po
     expect([await hazards(n1), await hazards(n2)]).toEqual([[], []]);
   });
 
+  test('names a synchronous_commit with which standbys acknowledge WAL before they flush it', async () => {
+    const withCommit = (value: string, synchronous = 'on') => {
+      n1.parameters = { synchronous, options: `-c synchronous_commit=${value}` };
+      return hazards(n1);
+    };
+    expect(await withCommit('remote_write')).toEqual([
+      'synchronous_commit is remote_write, so a power failure can lose commits on the standbys',
+    ]);
+    expect([await withCommit('remote_write', 'off'), await withCommit('remote_apply')]).toEqual([[], []]);
+    n1.parameters = {};
+  });
+
   test('names a systemctl that fails', async () => {
     expect(await hazards(n1, 'echo Failed to connect to bus >&2; exit 1')).toEqual([
       expect.stringMatching(/systemd units are unknown.*Failed to connect to bus/),
