@@ -12,7 +12,7 @@ import {
   primaryServerId,
   withActualDomain,
 } from './gtid.ts';
-import { lostCommits, prepareAdoptedData } from './lineage.ts';
+import { lostCommits, mayBeErrant, prepareAdoptedData } from './lineage.ts';
 import { type MariadbState, readState } from './read-state.ts';
 import { seeding } from './seeding.ts';
 import { readStoppedPosition } from './stopped-position.ts';
@@ -99,6 +99,7 @@ export const MARIADB: Flavor<MariadbState> = {
 
   includes: ([one = '', other = ''], wanted) => includes(newestOf(one, other), wanted),
   countErrant: (own, primary) => replication.dataBeyond(own.position, primary.position),
+  mayBeErrant: ({ position }, _source, reported) => mayBeErrant(position, reported),
   lostCommits: (node, { position }, record) => lostCommits(node, position, record),
   planPromotion({ position, domain }, record, positions) {
     const serverId = primaryServerId(record, positions, Math.random());

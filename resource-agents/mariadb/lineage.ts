@@ -1,11 +1,22 @@
 import { replication } from '@holdfast/agent-sdk';
-import { replicaServerId } from '../mysql-family/server.ts';
+import { FIRST_REPLICA_ID, replicaServerId } from '../mysql-family/server.ts';
 import { quoted, type Sql } from '../mysql-family/sql.ts';
 import { binlogStateAt, includes, primaryIdsIn } from './gtid.ts';
 import type { MariadbState } from './read-state.ts';
 
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
+
+/**
+ * Returns true if a domain ends with a write on a replica that the primary has not reported. The server notices such a
+ * write only when the primary uses the same sequence number, and then merely stops applying.
+ */
+export function mayBeErrant(position: DataPosition, reported: DataPosition = {}): boolean {
+  const local = Object.entries(position).filter(
+    ([, { branches }]) => Number(branches.at(-1)?.name) >= FIRST_REPLICA_ID,
+  );
+  return replication.dataBeyond(Object.fromEntries(local), reported) > 0n;
+}
 
 /**
  * Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless. Those of the

@@ -80,9 +80,9 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   countErrant(own: State, primary: State): bigint;
   /**
    * Returns true if a replica must be compared with the running primary, because the primary's report does not rule out
-   * errant transactions. Absent if the server itself refuses to replicate with any.
+   * errant transactions.
    */
-  mayBeErrant?(own: State, source: string, reported: DataPosition | undefined): boolean;
+  mayBeErrant(own: State, source: string, reported: DataPosition | undefined): boolean;
   /** Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless. */
   lostCommits(
     node: string,

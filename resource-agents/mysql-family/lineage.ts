@@ -55,7 +55,7 @@ export async function refusalToFollow(
   const { flavor, nodeName = '' } = context;
   const { source, primary, record } = target;
   let live: ReplicationState | undefined;
-  if (flavor.mayBeErrant?.(state, source, primary?.position)) {
+  if (flavor.mayBeErrant(state, source, primary?.position)) {
     live = await readReplicationState(new Sql(context, source)).catch(() => undefined);
     if (!live) return { trouble: 'its transactions cannot be compared with those of the primary' };
   }

@@ -22,7 +22,7 @@ const START_BYTES = 16 * 1024 * 1024;
 /** The server is considered hung if this many connections in a row nearly reach their 2 s timeout. */
 const HUNG = { attempts: 2, silentMs: 1800 };
 /** Lowest server ID of replicas. Primaries use lower IDs. */
-const FIRST_REPLICA_ID = 2 ** 31;
+export const FIRST_REPLICA_ID = 2 ** 31;
 
 /** Returns a handle to the server process. */
 export function serverProcess(context: Context): SupervisedProcess {

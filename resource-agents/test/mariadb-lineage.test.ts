@@ -8,7 +8,7 @@ import {
   positionOf,
   withActualDomain,
 } from '../mariadb/gtid.ts';
-import { lostCommits } from '../mariadb/lineage.ts';
+import { lostCommits, mayBeErrant } from '../mariadb/lineage.ts';
 import type { Context } from '../mariadb/parameters.ts';
 import { configuredFilters } from '../mysql-family/filters.ts';
 import { isVerified, wasGivenUp } from '../mysql-family/lineage.ts';
@@ -66,6 +66,16 @@ test('commits count as lost if a lossless promotion lacks them, except on the pr
   const harmless = ['0-1-10,0-5000000-19', '0-1-10,0-5000000-20,0-5000001-90', '0-7-90', ''];
   for (const each of [...harmless, `0-1-10,0-5000000-20,0-${replicaServerId('n3')}-21`])
     expect(lostCommits('n3', at(each), second({ lost: 0n })), each).toBe(0n);
+});
+
+test('a write on a replica may be errant unless the primary has reported it, but replicated ones are not', () => {
+  const [reported, id] = ['0-1-10,0-5000000-20', replicaServerId('n3')];
+  const written = `${reported},0-${id}-21`;
+  for (const each of [written, `${reported},7-${id}-1`])
+    expect(mayBeErrant(at(each), at(reported)), each).toBe(true);
+  for (const each of ['0-1-9', '0-1-10,0-5000000-90', `${reported},7-5000000-1`, ''])
+    expect(mayBeErrant(at(each), at(reported)), each).toBe(false);
+  expect(mayBeErrant(at(written), at(`${written},0-5000001-22`))).toBe(false);
 });
 
 test('a promotion is recorded in the domain of the server, and a record of 0.10.0 is corrected', () => {

@@ -1,6 +1,7 @@
 // @module-tag soak
 
 import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -95,5 +96,33 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     for (const name of [promoted, second]) await room.machine(promoted).holdfast(`node online ${name}`);
     await databases.ready();
     expect(await sql(first, 'select count(*) from old.alone')).toBe('0');
+  });
+
+  test('rebuilds a replica with an errant transaction if synchronous=off, and keeps its data', async () => {
+    const admin = room.machine(await databases.ready());
+    await admin.holdfast('resource param db set synchronous off');
+    const followers = async () => {
+      const status = await admin.holdfast('db status');
+      return [...status.matchAll(/(m\d) +replica .*replicating from m\d$/gm)].map(([, name]) => name ?? '');
+    };
+    const [stray = ''] = await until('two asynchronous replicas', 60_000, async () => {
+      const names = await followers();
+      return names.length === 2 && names;
+    });
+    const { disk } = room.machine(stray);
+    const asides = () => readdirSync(disk).filter((name) => name.startsWith('mysql.aside-'));
+    const before = asides();
+    await sql(stray, 'create table old.errant select 1 as value');
+    await sql((await databases.promoted()) ?? '', 'create table old.later select 2 as value');
+    const aside = await until('the data aside', 30_000, () =>
+      asides().find((name) => !before.includes(name)),
+    );
+    expect(existsSync(join(disk, aside, 'old/errant.ibd'))).toBe(true);
+    await until(
+      'the rebuilt replica',
+      60_000,
+      async () => (await sql(stray, 'select * from old.later')) === '2',
+    );
+    expect(await sql(stray, "show tables from old like 'errant'")).toBe('');
   });
 });
