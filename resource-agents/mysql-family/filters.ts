@@ -62,7 +62,7 @@ export function filterFlags(
   context: Context,
   state: ReplicationState,
   role: 'primary' | 'replica',
-): Pick<replication.CopyReport, 'incomplete' | 'stalled' | 'trouble'> {
+): Pick<replication.CopyReport, 'incomplete' | 'stalled' | 'trouble' | 'hazards'> {
   const reason = role === 'replica' ? filterReason(context, state) : undefined;
   if (reason !== undefined) {
     const trouble = `${LACKS_CHANGES} ${reason}: remove the setting, then rebuild this replica`;
@@ -74,5 +74,6 @@ export function filterFlags(
   const names = [...new Set([...configured, ...state.filters, ...state.fallbacks, ...state.unsynced])];
   if (names.length === 0) return {};
   const trouble = `commits can be lost because of ${names.join(', ')}`;
-  return role === 'primary' && logFilters(context).length > 0 ? { incomplete: true, trouble } : { trouble };
+  if (role === 'replica') return { trouble, hazards: [trouble] };
+  return logFilters(context).length > 0 ? { incomplete: true, trouble } : { trouble };
 }

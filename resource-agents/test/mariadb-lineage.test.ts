@@ -1,5 +1,11 @@
 import { replication } from '@holdfast/agent-sdk';
-import { replicationRecordFromText, replicationRecordToText } from '@holdfast/model';
+import {
+  blocksCommits,
+  replicaReportFromText,
+  replicaReportToText,
+  replicationRecordFromText,
+  replicationRecordToText,
+} from '@holdfast/model';
 import { expect, test } from 'vitest';
 import {
   isOriginal,
@@ -10,7 +16,7 @@ import {
 } from '../mariadb/gtid.ts';
 import { lostCommits, mayBeErrant } from '../mariadb/lineage.ts';
 import type { Context } from '../mariadb/parameters.ts';
-import { configuredFilters } from '../mysql-family/filters.ts';
+import { configuredFilters, filterFlags } from '../mysql-family/filters.ts';
 import { isVerified, wasGivenUp } from '../mysql-family/lineage.ts';
 import type { ReplicationState } from '../mysql-family/replication-state.ts';
 import { replicaServerId } from '../mysql-family/server.ts';
@@ -96,4 +102,29 @@ test('filters are found in the configuration file and in the parameter options',
   const options = '--binlog_do_db=a\n--binlog-format=row\n--slave-skip-errors=OFF\n--replicate-do-db=\n';
   expect(configuredFilters(context, options)).toEqual(['binlog_do_db', 'replicate_wild_do_table']);
   expect(configuredFilters(context, '--slave_skip_errors=1062')).toContain('slave_skip_errors');
+});
+
+test('a replica with a relaxed sync_binlog causes a warning, but does not count as blocking commits', () => {
+  const context = { parameters: { datadir: '/nonexistent' } } as Context;
+  const state = { ...stateOf(''), filters: [], fallbacks: [], unsynced: ['sync_binlog'] };
+  const flags = filterFlags(context, state, 'replica');
+  expect(flags.trouble).toBe('commits can be lost because of sync_binlog');
+  const blocks = (lost: string[], more: Partial<replication.CopyReport> = {}) => {
+    const report = {
+      node: '',
+      role: 'replica',
+      atMs: 1,
+      sync: 'waits',
+      lagMs: 0,
+      ...flags,
+      ...more,
+    } as const;
+    const replicas = ['n2', 'n3'].flatMap(
+      (node) => replicaReportFromText(node, replicaReportToText(report)) ?? [],
+    );
+    const reports = [{ node: 'n1', role: 'primary', atMs: 1 } as const, ...replicas];
+    return blocksCommits((name) => (name === 'synchronous' ? 'strict' : undefined), reports, 1, lost);
+  };
+  expect([blocks([]), blocks(['n1']), blocks(['n2'])]).toEqual([false, false, false]);
+  expect([blocks(['n2', 'n3']), blocks([], { trouble: 'the file system is full' })]).toEqual([true, true]);
 });

@@ -48,7 +48,10 @@ export interface CopyReport {
   readonly verified?: true;
   /** The instance has commits that the primary lacks, although the promotion was recorded as lossless. */
   readonly hasLostCommits?: true;
-  /** Settings and units of this host that endanger the data. Only the agent's `inspect` action reports them. */
+  /**
+   * Settings and units of this host that endanger the data, as the agent's `inspect` action reports them. A monitor
+   * repeats its `trouble` here if that is only such a setting, and does not keep the instance from replicating.
+   */
   readonly hazards?: readonly string[];
   /** Identifies the replication session for which the report is valid. The agent chooses the value. */
   readonly session?: string;

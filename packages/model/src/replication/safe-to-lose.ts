@@ -70,11 +70,14 @@ export function blocksCommits(
   // A replica that is following and synchronous acknowledges commits even if it could not be promoted.
   const acknowledges = (each: CopyReport) =>
     each.sync === 'waits' && each.lagMs !== undefined && each.incomplete && !isStaleReport(each, nowMs);
+  // A replica whose only trouble is a risky setting acknowledges commits and can be promoted.
+  const isWorking = ({ trouble, ...rest }: CopyReport) =>
+    (trouble === undefined || rest.hazards?.includes(trouble)) && !replicaProblem(rest, nowMs);
   const healthy = reports.filter(
     (each) =>
       each.role === 'replica' &&
       !lost.includes(each.node) &&
-      (!replicaProblem(each, nowMs) || (acknowledges(each) && !lost.includes(primary.node))),
+      (isWorking(each) || (acknowledges(each) && !lost.includes(primary.node))),
   );
   // If the primary is lost, one replica is promoted and no longer counts as a replica.
   const replicas = healthy.length - (lost.includes(primary.node) ? 1 : 0);
