@@ -127,6 +127,7 @@ export { liveScores } from './status/live-scores.ts';
 export { heldGuestOf, MigrationWatch } from './status/migration-watch.ts';
 export { CHECK_EXIT, checkExit } from './status/one-line-status.ts';
 export {
+  drillNodeOf,
   explainState,
   instancesOf,
   isFullyRunning,

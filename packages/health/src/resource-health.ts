@@ -85,6 +85,12 @@ export function instancesOf({ copies, id, nodes, role, failed }: ResourceReport)
   return copies ?? nodes.map((node) => ({ id, node, role, failed }));
 }
 
+/** Returns the node that a drill disrupts: that of the first active primitive, or of its promoted instance. */
+export function drillNodeOf(reports: readonly ResourceReport[]): string | undefined {
+  const active = reports.find(({ nodes }) => nodes.length > 0);
+  return active?.copies?.find(({ role }) => role === 'Promoted')?.node ?? active?.nodes[0];
+}
+
 function stateOf(report: ResourceReport, nodes: readonly NodeReport[]): ResourceState {
   const instances = instancesOf(report);
   if (report.removed) return 'removed';

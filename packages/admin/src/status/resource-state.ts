@@ -1,8 +1,15 @@
 import type { ResourceReport, StatusReport } from '@holdfast/client';
-import { assessResource, instancesOf, isServing, problemsOf, sentenceOf } from '@holdfast/health';
+import {
+  assessResource,
+  drillNodeOf,
+  instancesOf,
+  isServing,
+  problemsOf,
+  sentenceOf,
+} from '@holdfast/health';
 import { HoldfastError, matchNodeName } from '@holdfast/model';
 
-export { instancesOf };
+export { drillNodeOf, instancesOf };
 
 /** Returns the reports of a resource, its clone instances and its descendants, or of one part of a bundle. */
 export function reportsOf(status: StatusReport, id: string): ResourceReport[] {

@@ -1,5 +1,5 @@
 import { banNode, ConfigurationDraft, movesOf } from '@holdfast/formats';
-import { assess, isAsConfigured } from '@holdfast/health';
+import { assess, drillNodeOf, isAsConfigured } from '@holdfast/health';
 import {
   type ClusterInformation,
   type Configuration,
@@ -132,8 +132,9 @@ function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome 
   const inside = resourcesIn(resource, status);
   const [first] = inside;
   if (!first) refuse(`unknown resource ${resource}`);
+  const node = drillNodeOf(inside);
   const active = inside.find(({ nodes }) => nodes.length > 0);
-  if (!active) refuse(`${resource} is not running`);
+  if (!active || node === undefined) refuse(`${resource} is not running`);
   if (status.failures.some((each) => inside.some(({ id }) => id === reportedId(inside, each.resource))))
     refuse(`${resource} has recorded failures: see holdfast resource cleanup ${resource}`);
   if (kind === 'kill' && first.parts)
@@ -142,12 +143,11 @@ function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome 
     refuse(
       `${resource} contains several resources; specify the one to kill: ${inside.map(({ id }) => id).join(', ')}`,
     );
-  const promoted = active.copies?.find(({ role }) => role === 'Promoted');
   const top = topOf(first, status);
-  if (promoted) return { resource: top, node: promoted.node, promoted: true };
+  if (active.copies?.some(({ role }) => role === 'Promoted')) return { resource: top, node, promoted: true };
   if (active.nodes.length > 1 && kind === 'move')
     refuse(`${resource} cannot be moved because it is running on several nodes: ${active.nodes.join(', ')}`);
-  return { resource: top, node: active.nodes[0] ?? '' };
+  return { resource: top, node };
 }
 
 /** Returns the id of the resource's outermost parent, which is the id that constraints refer to. */

@@ -1,4 +1,4 @@
-import { nodesOf, reportsOf, withoutNode } from '@holdfast/admin';
+import { drillNodeOf, reportsOf, withoutNode } from '@holdfast/admin';
 import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
@@ -58,10 +58,7 @@ export class Drill extends PreviewableCommand {
     const client = this.client(flags);
     const kind = DRILL_KINDS.find((each) => each === flags.kind) ?? 'move';
     if (kind === 'node' && flags.when === undefined) {
-      const status = await client.status();
-      const active = reportsOf(status, resource).find(({ nodes }) => nodes.length > 0);
-      const node =
-        active?.copies?.find(({ role }) => role === 'Promoted')?.node ?? nodesOf(status, resource)[0];
+      const node = drillNodeOf(reportsOf(await client.status(), resource));
       if (node === undefined)
         throw new HoldfastError('DRILL_REFUSED', { problem: `${resource} is not running` });
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
