@@ -13,8 +13,10 @@ export function stalledAtMs({ timing }: Pick<View, 'timing'>, sinceMs = Number.P
 /** Returns since when a reachable node has left entries of the log unwritten. Only the leader knows that of others. */
 export function unwrittenSinceMs({ replica, membership, options }: View, name: string): number | undefined {
   const sinceMs = replica.consensus.writeStalledSinceMs(name);
-  if (sinceMs === undefined) return undefined;
-  return name === options.name || membership.stateOf(name) === 'alive' ? sinceMs : undefined;
+  if (sinceMs === undefined || name === options.name) return sinceMs;
+  // The time for which a node was away says nothing about its disk.
+  const peer = membership.peer(name);
+  return peer?.state === 'alive' ? Math.max(sinceMs, peer.aliveSinceMs) : undefined;
 }
 
 /**

@@ -322,6 +322,7 @@ function viewOf(peer: Peer): PeerView {
     state: peer.state,
     incarnation: peer.incarnation,
     lastHeardMs: finiteOrUndefined(lastReceivedMs(peer)),
+    aliveSinceMs: peer.aliveSinceMs,
     health: peer.health,
     unreached: peer.unreached,
     isReportedDown: peer.isReportedDown,

@@ -72,6 +72,8 @@ export interface PeerView {
   readonly incarnation: number | undefined;
   /** Time of the last message on any link, on this node's clock; undefined if none. */
   readonly lastHeardMs: number | undefined;
+  /** When the peer last became alive after an absence. A suspicion or a tolerated silence is none. */
+  readonly aliveSinceMs: number;
   /** The health that the peer reports for itself. */
   readonly health: OwnHealth;
   /** The number of nodes that the peer, by its own account, does not reach directly. */
