@@ -164,10 +164,11 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
     state === 'unknown' ||
     (state === 'online' && context.stalledReports.sinceMs(context, name) !== undefined);
   const unreachable = base.nodes.filter(isUnheard).map(({ name }) => name);
+  const pending = base.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);
   const shown = resources.map((each) =>
     withAwaitedTicket(
       withMissingPrimary(
-        withSuspension(unlessUnreachable(each, unreachable), drbd?.warnings ?? []),
+        withSuspension(unlessUnreachable(each, unreachable, pending), drbd?.warnings ?? []),
         databases,
       ),
       tickets,
@@ -217,13 +218,22 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   return leadership.degradedSince.stamp(joined, context.wallMs);
 }
 
-/** A node's last report proves nothing once the node is unreachable, even if the log cannot record its loss. */
-function unlessUnreachable(resource: ResourceReport, unreachable: readonly string[]): ResourceReport {
+/**
+ * A node's last report proves nothing once the node is unreachable, even if the log cannot record its loss. A pending
+ * node has yet to probe what its previous daemon ran.
+ */
+function unlessUnreachable(
+  resource: ResourceReport,
+  unreachable: readonly string[],
+  pending: readonly string[],
+): ResourceReport {
   const promoted = resource.copies?.flatMap(({ node, role }) => (role === 'Promoted' ? node : [])) ?? [];
   // A new leader has no report from a silent node at all.
   const isUnreported = resource.nodes.length === 0 || resource.lacksPromoted === true;
   const needed = promoted.length > 0 ? promoted : isUnreported ? (resource.mayRunOn ?? []) : resource.nodes;
-  if (needed.length === 0 || !needed.every((name) => unreachable.includes(name))) return resource;
+  const isUnknown = (name: string) =>
+    unreachable.includes(name) || (pending.includes(name) && !resource.nodes.includes(name));
+  if (needed.length === 0 || !needed.every(isUnknown)) return resource;
   const reason = `no report from ${needed.join(', ')}, where it may still be running`;
   return { ...resource, role: 'Unknown', reason };
 }
