@@ -8,9 +8,11 @@ export class ProbeTracker {
   readonly #reports: ReportRegistry;
   /** The nodes, with their incarnation, whose probes are part of the current transition. */
   readonly #unprobed = new Map<string, number>();
+  readonly #onRefused: () => void;
   #recording = 0;
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: NodeContext, reports: ReportRegistry, onRefused: () => void) {
+    this.#onRefused = onRefused;
     this.#context = context;
     this.#reports = reports;
   }
@@ -43,8 +45,9 @@ export class ProbeTracker {
     }
     if (commands.length === 0) return;
     this.#recording++;
-    replica.propose(commands, () => {
+    replica.propose(commands, (outcomes) => {
       this.#recording--;
+      if (outcomes === null) this.#onRefused();
     });
   }
 }

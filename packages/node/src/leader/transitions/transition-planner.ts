@@ -89,7 +89,9 @@ export class TransitionPlanner implements PlannerView {
       log: context.outbox.log,
     });
     this.#guardedRetries = context.boundaries.around('the retry of failed starts', this.retries);
-    this.#probes = new ProbeTracker(context, reports);
+    this.#probes = new ProbeTracker(context, reports, () =>
+      parts.schedule.invalidate('the log does not accept entries'),
+    );
     this.#locks = new ShutdownLocks(context, parts.schedule);
     this.#awaited = new AwaitedReports(context, reports);
   }
@@ -258,7 +260,8 @@ export class TransitionPlanner implements PlannerView {
     if (this.#walks.length === 0) current.delays.retain(graph);
     current.delays.isUrgent = this.#hasDeadline(answer);
     // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
-    const survey = this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports);
+    const survey =
+      this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports, () => undefined);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
     this.unannounced.started(graph, walk.walker);
     current.number = number;
