@@ -136,6 +136,8 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
       clearFailCount(state, resource, node, 'resource parameters have changed');
     return false;
   }
+  if (hasFailedWithOtherAgent(context, resource, node, history))
+    clearFailCount(state, resource, node, 'the agent has changed');
   if (state.options.shutdownLock) unpackShutdownLock(context, history, resource, node);
   const savedRole = resource.role;
   const isAbsent = isOnlyStoppedProbe(history) && resource.failureTimeoutMs === 0;
@@ -190,4 +192,17 @@ function isOutdated(
 ): boolean {
   if (!neverRan || triedWith === undefined || resource.removed || needsHostAddress(resource)) return false;
   return parameterDigest(resourceParameters(state, resource, node)) !== triedWith;
+}
+
+/** Returns whether a node's failures belong to a previous agent. A failed stop still counts, as that service may run. */
+function hasFailedWithOtherAgent(
+  { state }: UnpackContext,
+  resource: ResourceInstance,
+  node: NodeInstance,
+  history: ResourceHistory,
+): boolean {
+  if (state.pacemakerCompatible || resource.removed || !agentChanged(resource, history)) return false;
+  if (history.operations.some(({ operation, rcCode }) => operation === 'stop' && rcCode !== OCF.ok))
+    return false;
+  return failCount(state, resource, node, { effective: false }).count > 0;
 }
