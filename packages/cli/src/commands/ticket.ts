@@ -4,16 +4,22 @@ import {
   releasedResources,
   waitForTicketRelease,
 } from '@holdfast/admin';
-import { listed, type ResourceReport, type StatusReport, ticketStateText } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
-import { timeText } from '@holdfast/pacemaker-tools';
+import {
+  type ControlClient,
+  listed,
+  type ResourceReport,
+  type StatusReport,
+  ticketStateText,
+} from '@holdfast/client';
+import { EXIT, HoldfastError } from '@holdfast/model';
+import { type ToolResult, timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
 import { typedCommand } from '../command/command-line.ts';
 import { waitFlag } from '../command/duration-flag.ts';
 import { HoldfastCommand, type WaitFlags } from '../command/holdfast-command.ts';
 import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
 
-/** How long `revoke` and `standby` wait without `--wait`. Milliseconds. */
+/** How long `revoke`, `delete` and `standby` wait without `--wait`. Milliseconds. */
 const RELEASE_MS = 60_000;
 
 /** The `crm_ticket` options for each action. */
@@ -31,15 +37,21 @@ const ACTIONS = {
 const OUTCOMES = {
   grant: { granted: true },
   revoke: { granted: false },
+  delete: { granted: false },
   standby: { standby: true },
   activate: { standby: false },
 } as const;
 type Change = keyof typeof OUTCOMES;
 
+/** The actions whose success is the signal to grant the ticket at another site. */
+const RELEASES: readonly string[] = ['revoke', 'delete', 'standby'];
+
 interface AppliedChange {
   readonly ticket: string;
   readonly action: Change;
   readonly before: StatusReport;
+  /** The tickets that constraints use. */
+  readonly used: readonly string[];
 }
 
 /** `holdfast ticket list`, `holdfast ticket grant|revoke|standby|activate|show|time|delete NAME`. */
@@ -47,13 +59,13 @@ export class Ticket extends HoldfastCommand {
   static override summary = 'Grant, revoke or show the tickets of this site.';
   static override description =
     'Resources with an rsc_ticket constraint need their ticket to start or to be promoted. Holdfast cannot check ' +
-    'whether another site has the ticket, so "grant" and "revoke" require --force.\n\n' +
+    'whether another site has the ticket, so "grant", "revoke" and "delete" require --force.\n\n' +
     '"revoke" applies the loss policy of the resources; with loss-policy=freeze they keep running. "standby" stops or ' +
     'demotes them, without fencing or freezing, until "activate". ' +
     'Both wait until the resources that need the ticket, and those that depend on them, are stopped or demoted. ' +
     'If booth manages the ticket, use "booth grant" and "booth revoke" instead. "list" lists all tickets, "show" ' +
     'prints whether a ticket is granted, "time" prints when it was last granted, and "delete" deletes its "granted" ' +
-    'attribute.';
+    'attribute, which revokes it and waits as "revoke" does.';
   static override examples = ['<%= config.bin %> ticket grant siteA --force'];
   static override args = {
     action: Args.string({
@@ -68,7 +80,7 @@ export class Ticket extends HoldfastCommand {
       description: 'Confirm the change, which may start or stop resources',
       default: false,
     }),
-    wait: waitFlag('Wait for the resources (default: 1min for revoke and standby)'),
+    wait: waitFlag('Wait for the resources (default: 1min for revoke, delete and standby)'),
   };
 
   override async run(): Promise<unknown> {
@@ -79,28 +91,28 @@ export class Ticket extends HoldfastCommand {
       if (code !== 0) {
         this.logToStderr(stderr.trimEnd());
         process.exitCode = code;
-      } else this.printLines(stdout === '' ? 'no tickets found' : stdout.trimEnd());
+        return {
+          tickets: [],
+          error: new HoldfastError('TICKET_FAILED', { problem: stderr.trim() }).toJSON(),
+        };
+      }
+      this.printLines(stdout === '' ? 'no tickets found' : stdout.trimEnd());
       return { tickets: stdout.split('\n').filter(Boolean) };
     }
     if (ticket === undefined) throw new HoldfastError('USAGE', { problem: 'missing ticket name' });
     const action = args.action as keyof typeof ACTIONS;
     const force = flags.force ? ['--force'] : [];
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
-    const isLive = action in OUTCOMES && !this.fileOf(flags);
-    const before = isLive ? await this.client(flags).status() : undefined;
-    if (before) this.#checkName(before, ticket, action);
-    const { code, stdout, stderr } = await runPacemakerCommand('crm_ticket', words, flags, typedCommand());
-    const value = stdout.trim();
+    const runTool = () => runPacemakerCommand('crm_ticket', words, flags, typedCommand());
     if (action !== 'show' && action !== 'time') {
-      if (stdout !== '') this.printLines(value);
-      if (stderr !== '') this.logToStderr(stderr.trimEnd());
-      if (code !== 0) process.exitCode = 1;
-      else if (before) {
-        await this.#report(flags, { ticket, action: action as Change, before });
-        await this.#checkUse(flags, { ticket, action: action as Change, before });
-      }
-      return { ticket };
+      const error = await this.#change(flags, ticket, action, runTool);
+      if (!error) return { ticket };
+      this.logToStderr(`error: ${error.message}`);
+      process.exitCode = EXIT.error;
+      return { ticket, error: error.toJSON() };
     }
+    const { code, stdout } = await runTool();
+    const value = stdout.trim();
     if (code !== 0)
       throw new HoldfastError('NO_SUCH_OBJECT', {
         kind: `attribute ${action === 'time' ? 'last-granted' : 'granted'} of ticket`,
@@ -111,32 +123,55 @@ export class Ticket extends HoldfastCommand {
     return { ticket, value };
   }
 
+  /** Makes a change and reports its outcome. Returns the failures that exit with 1, like those of `crm_ticket`. */
+  async #change(
+    flags: WaitFlags,
+    ticket: string,
+    action: Change,
+    runTool: () => Promise<ToolResult>,
+  ): Promise<HoldfastError | undefined> {
+    let applied: AppliedChange | undefined;
+    if (!this.fileOf(flags)) {
+      const client = this.client(flags);
+      // This read waits for the end of an election, which `crm_ticket` does not.
+      const used = await usedTickets(client);
+      if (used instanceof HoldfastError) return used;
+      applied = { ticket, action, used, before: await client.status() };
+      this.#checkName(applied);
+    }
+    const { code, stdout, stderr } = await runTool();
+    if (stdout !== '') this.printLines(stdout.trim());
+    if (code !== 0) return new HoldfastError('TICKET_FAILED', { problem: stderr.trim() });
+    if (stderr !== '') this.logToStderr(stderr.trimEnd());
+    if (!applied) return undefined;
+    await this.#report(flags, applied);
+    return this.#checkUse(applied);
+  }
+
   /**
    * Catches a mistyped name. Nothing would stop, and the success would be taken as the signal to grant the ticket at
    * the other site. @throws HoldfastError NO_SUCH_OBJECT
    */
-  #checkName({ tickets = [] }: StatusReport, ticket: string, action: keyof typeof ACTIONS): void {
+  #checkName({ ticket, action, before: { tickets = [] } }: AppliedChange): void {
     if (tickets.length === 0 || tickets.some(({ id }) => id === ticket)) return;
-    if (action === 'revoke' || action === 'standby')
-      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'ticket', id: ticket });
+    if (RELEASES.includes(action)) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'ticket', id: ticket });
   }
 
   /** Catches a mistyped name that the site knows from an earlier grant. The change stands, so that it can undo that. */
-  async #checkUse(flags: WaitFlags, { ticket, action, before }: AppliedChange): Promise<void> {
-    const { constraints } = (await fetchConfiguration(this.client(flags))).configuration;
-    const used = new Set(constraints.flatMap((each) => (each.kind === 'ticket' ? each.ticket : [])));
-    if (used.has(ticket)) return;
+  #checkUse({ ticket, action, before, used }: AppliedChange): HoldfastError | undefined {
+    if (used.includes(ticket)) return undefined;
     this.logToStderr(`warning: no constraint uses ticket ${ticket}`);
-    if (action !== 'revoke' && action !== 'standby') return;
-    for (const held of [...used].filter((each) => !isTicketReleased(before, each))) {
-      this.logToStderr(`error: ticket ${held} is not released; do not grant it to another site`);
-      process.exitCode = 1;
-    }
+    const held = used.filter((each) => !isTicketReleased(before, each));
+    if (held.length === 0 || !RELEASES.includes(action)) return undefined;
+    const problem = held.map((each) => `ticket ${each} is not released; do not grant it to another site`);
+    return new HoldfastError('TICKET_FAILED', { problem: problem.join('; ') });
   }
 
-  /** Prints the ticket's new state. After `revoke` and `standby`, waits for its resources and lists them. */
-  async #report(flags: WaitFlags, { ticket, action, before }: AppliedChange): Promise<void> {
+  /** Prints the ticket's new state. After a release, waits for its resources and lists them. */
+  async #report(flags: WaitFlags, { ticket, action, before, used }: AppliedChange): Promise<void> {
     const known = before.tickets?.find(({ id }) => id === ticket);
+    // Unlike the other actions, `delete` does not create a ticket, so the status would never report it.
+    if (action === 'delete' && !known && !used.includes(ticket)) return;
     const { granted = false, standby = false } = { ...known, ...OUTCOMES[action] };
     this.printLines(`ticket ${ticket} is ${ticketStateText({ id: ticket, granted, standby, usedBy: [] })}`);
     if (known?.managedBy === 'booth' && 'granted' in OUTCOMES[action])
@@ -160,5 +195,16 @@ export class Ticket extends HoldfastCommand {
     if (stopped.length > 0) this.printLines(`stopped: ${listed(stopped)}`);
     if (demoted.length > 0) this.printLines(`demoted: ${listed(demoted)}`);
     if (stopped.length + demoted.length === 0) this.printLines('no resource that needs the ticket is active');
+  }
+}
+
+/** Returns the tickets that constraints use, or the error if no leader responds. */
+async function usedTickets(client: ControlClient): Promise<string[] | HoldfastError> {
+  try {
+    const { constraints } = (await fetchConfiguration(client)).configuration;
+    return [...new Set(constraints.flatMap((each) => (each.kind === 'ticket' ? each.ticket : [])))];
+  } catch (error) {
+    if (error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code)) return error;
+    throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { type CatalogueEntry, EXIT } from './catalogue-entry.ts';
 
-/** The errors with which drains, deletion protection and waits back off. They are part of `CATALOGUE`. */
+/** The errors with which drains, deletion protection, tickets and waits back off. They are part of `CATALOGUE`. */
 export const AUTOMATION_ERRORS = {
   DRAIN_FAILED: {
     what: 'the drain of {node} failed: {problem}',
@@ -25,6 +25,12 @@ export const AUTOMATION_ERRORS = {
     why: 'nothing was applied',
     action: 'if that is intended, confirm it with --yes (crm and pcs: --force; API: "allowDeletion")',
     exitCode: EXIT.unsafe,
+  },
+  TICKET_FAILED: {
+    what: '{problem}',
+    why: 'the ticket command failed, or left a ticket that constraints use unreleased',
+    action: '',
+    exitCode: EXIT.error,
   },
   WAIT_FAILED: {
     what: '{operation} failed: {problem}',
