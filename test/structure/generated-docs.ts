@@ -99,7 +99,8 @@ ${list.join('\n')}
 
 ## changes
 
-Every command that changes where or whether resources run accepts these flags:
+Most commands that change where or whether resources run accept the flags below, and say so in their sections.
+The others, such as \`ticket\` and \`cluster remove\`, accept only the flags that their sections list.
 
 - \`--dry-run\`: Change nothing, and show what would stop, start or be fenced.
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
