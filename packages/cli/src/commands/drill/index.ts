@@ -1,6 +1,15 @@
-import { drillNodeOf, reportsOf, withoutNode } from '@holdfast/admin';
-import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
-import { EXIT, HoldfastError } from '@holdfast/model';
+import {
+  drillNodeOf,
+  fetchConfiguration,
+  instancesOf,
+  planChange,
+  reportsOf,
+  withoutNode,
+} from '@holdfast/admin';
+import { type ControlClient, DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
+import { banNode, ConfigurationDraft } from '@holdfast/formats';
+import { changeToJson, diffConfigurations, EXIT, HoldfastError } from '@holdfast/model';
+import { previewLines, type TransitionPreview } from '@holdfast/simulate';
 import { Args, Flags } from '@oclif/core';
 import { consentFor } from '../../command/confirmation.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
@@ -59,16 +68,16 @@ export class Drill extends PreviewableCommand {
     const kind = DRILL_KINDS.find((each) => each === flags.kind) ?? 'move';
     if (kind === 'node' && flags.when === undefined) {
       const node = drillNodeOf(reportsOf(await client.status(), resource));
-      if (node === undefined)
-        throw new HoldfastError('DRILL_REFUSED', { problem: `${resource} is not running` });
+      if (node === undefined) refuse(`${resource} is not running`);
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
       const confirmFlags = { ...flags, ask: true };
       if (!(await this.previewOrConfirm(confirmFlags, (now) => withoutNode(now, node), [reset])))
         return undefined;
     }
     if (flags['dry-run']) {
+      const plan = kind === 'move' && flags.when === undefined ? await planMove(client, resource) : undefined;
       this.printLines('dry run: nothing was changed');
-      this.printPreview(undefined);
+      this.printPreview(plan);
       return undefined;
     }
     // The daemon refuses any drill that leaves a resource stopped, but a kill fences the node under `on-fail=fence`.
@@ -103,4 +112,26 @@ export class Drill extends PreviewableCommand {
     if (report.outcome !== 'done' || report.differences.length > 0) process.exitCode = EXIT.error;
     return report;
   }
+}
+
+/** Previews the ban with which a move drill begins. @throws HoldfastError DRILL_REFUSED */
+async function planMove(client: ControlClient, resource: string): Promise<TransitionPreview | undefined> {
+  const reports = reportsOf(await client.status(), resource);
+  const node = drillNodeOf(reports);
+  if (node === undefined) refuse(`${resource} is not running`);
+  const isPromoted = reports.flatMap(instancesOf).some(({ role }) => role === 'Promoted');
+  const { configuration } = await fetchConfiguration(client);
+  const draft = new ConfigurationDraft(configuration);
+  banNode(draft, reports[0]?.parents[0] ?? resource, { node, ...(isPromoted ? { role: 'Promoted' } : {}) });
+  const plan = await planChange(
+    client,
+    changeToJson(diffConfigurations(configuration, draft.configuration())),
+  );
+  const steps = plan?.steps.filter(({ hurts }) => hurts) ?? [];
+  if (steps.length > 0) refuse(`some resources would not recover: ${previewLines({ steps }).join('; ')}`);
+  return plan;
+}
+
+function refuse(problem: string): never {
+  throw new HoldfastError('DRILL_REFUSED', { problem });
 }
