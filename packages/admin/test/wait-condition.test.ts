@@ -18,7 +18,7 @@ describe('a wait condition', () => {
     ['web@n2', false],
     ['n2=online', true],
     ['n2=offline', false],
-    ['n9=offline', false],
+    ['n9=online', false],
   ])('%s: %s', (text, met) => {
     const condition = readCondition(text);
     expect(condition.isMet(present)).toBe(met);
@@ -36,6 +36,13 @@ describe('a wait condition', () => {
         details: { kind: 'resource', id: 'wbe', meant: 'web' },
       }),
     );
+  });
+
+  test('rejects waiting for an unknown node to go offline, once a leader has listed the nodes', () => {
+    const { isMet } = readCondition('n9=offline');
+    for (const early of [{ quorate: false }, { resources: [], ageMs: null }])
+      expect(isMet({ ...present, ...early })).toBe(false);
+    expect(() => isMet(present)).toThrow('node n9 not found');
   });
 
   test('counts a deleted resource as stopped once no instance of it remains', () => {

@@ -3,11 +3,18 @@ import { noSuchObject } from '@holdfast/formats';
 import { assess, isUnheard, sentenceOf } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { stripSentenceEnd } from './one-line-status.ts';
-import { explainState, isPromoted, isRunning, isStopped, reportsOf } from './resource-state.ts';
+import {
+  explainState,
+  isPromoted,
+  isRunning,
+  isStopped,
+  reportsOf,
+  requireKnownNode,
+} from './resource-state.ts';
 
 /** A condition on the cluster status that a script can wait for. */
 export interface WaitCondition {
-  /** @throws HoldfastError NO_SUCH_OBJECT if the condition names an unknown resource */
+  /** @throws HoldfastError NO_SUCH_OBJECT if the condition waits for an unknown resource or node to stop */
   readonly isMet: (status: StatusReport) => boolean;
   /** Describes why the condition is not met yet. */
   readonly problem: (status: StatusReport | undefined) => string;
@@ -112,6 +119,8 @@ function member(name: string, state: 'online' | 'offline'): WaitCondition {
     status?.nodes.find((each) => each.name === name)?.state;
   return {
     isMet: (status) => {
+      // An unknown node may yet join and come online, but a wait for it to go offline is a typing error.
+      if (state === 'offline' && status.quorate && !isUnheard(status)) requireKnownNode(status, name);
       const present = stateOf(status);
       return state === 'online' ? present === 'online' : present === 'offline' || present === 'fenced';
     },

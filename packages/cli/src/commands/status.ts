@@ -48,7 +48,7 @@ export class Status extends HoldfastCommand {
         'Wait for a condition: quorum (the cluster has quorum), idle (quorum, and no transition is in progress), ' +
         'well (quorum, no critical problem, and every resource that should run is running), ' +
         'RESOURCE=running|stopped|promoted, RESOURCE@NODE (running on that node), NODE=online, or NODE=offline ' +
-        '(offline or fenced)',
+        '(offline or fenced; fails at once for an unknown node)',
     }),
     within: durationFlagOr('1min', 'Timeout for --wait'),
   };
