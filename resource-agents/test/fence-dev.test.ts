@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { findProcess } from '@holdfast/agent-sdk';
 import { parseAgentMetadata } from '@holdfast/formats';
@@ -112,7 +113,7 @@ describe('fence_dev', () => {
         const order = data.toString().trim();
         orders.push(order);
         socket.end(
-          order.startsWith('status') ? 'off' : order.endsWith('n1') ? 'ok' : 'there is no machine n8',
+          order.startsWith('status') ? 'off' : order.split(' ')[1] === 'n1' ? 'ok' : 'there is no machine n8',
         );
       });
     });
@@ -128,6 +129,6 @@ describe('fence_dev', () => {
     });
     switchboard.close();
     expect(await order('off', 'n1')).toMatchObject({ rcCode: 1 });
-    expect(orders).toEqual(['off n1', 'on n1', 'status n1', 'off n8']);
+    expect(orders).toEqual(['off n1', 'on n1', 'status n1', 'off n8'].map((each) => `${each} ${hostname()}`));
   });
 });

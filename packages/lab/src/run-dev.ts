@@ -39,7 +39,8 @@ const USAGE = `usage: holdfast dev [start]        Start the example cluster on t
        holdfast dev stop           Stop the cluster
 start resumes the cluster that was stopped in this directory, with its changes; --fresh creates a new one
 options: --dir DIR  --fresh  --example NAME  --nodes N  --port PORT
---example hot-standby and the other examples (holdfast example) run in containers with their own IPs and require root`;
+--example hot-standby and the other examples (holdfast example) run in containers with their own IPs and require root;
+they do not support pause, resume and fail`;
 
 type Log = (line: string) => void;
 

@@ -53,7 +53,7 @@ export function exampleHints(
     [`${type} enter client ${probeCommand}`, 'send a request as a client'],
     [`${type} enter n1 holdfast status`, 'run a command on a node'],
     [`${type} kill n1`, 'power off a node (it is fenced and reboots)'],
-    [`${type} cut n1`, 'disconnect a node from the network (undo: heal)'],
+    [`${type} cut n1`, 'disconnect a node until it is fenced (up to 2 min with two nodes; undo: heal)'],
     [`${type} enter n1 holdfast node standby n1`, 'move all resources off a node (undo: node online)'],
   ];
   return [

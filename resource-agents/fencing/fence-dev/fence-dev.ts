@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import {
   AgentError,
@@ -116,11 +117,14 @@ export const fenceDev = defineFenceAgent({
   },
 });
 
-/** Sends a power command to the `switchboard` socket. @throws AgentError unless it succeeds */
+/**
+ * Sends a power command to the `switchboard` socket, which refuses it if this host is cut off from the network.
+ * @throws AgentError unless it succeeds
+ */
 function sendPowerCommand(path: string, action: 'on' | 'off' | 'status', node: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let response = '';
-    const socket = connect(path, () => socket.write(`${action} ${node}\n`));
+    const socket = connect(path, () => socket.write(`${action} ${node} ${hostname()}\n`));
     socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('timed out waiting for a response')));
     socket.on('data', (data) => {
       response += data;

@@ -14,7 +14,8 @@ export class Dev extends HoldfastCommand {
     'directory of an example), --nodes N (number of nodes), --port PORT (HTTP port of the example service).\n\n' +
     'The examples that "holdfast example" lists require root, and run each node in a container with its own IP ' +
     'address. "enter NODE COMMAND" runs a command on such a node, and "enter client COMMAND" runs it outside the ' +
-    'cluster, as a client.';
+    'cluster, as a client. In these clusters, "kill" powers the node off, "cut" also disconnects it from the fence ' +
+    'device, and "pause", "resume" and "fail" are not available.';
   static override examples = [
     '<%= config.bin %> dev',
     '<%= config.bin %> dev kill n1',

@@ -55,11 +55,14 @@ export async function serveContainers(plan: MachinesPlan): Promise<void> {
   await machines.close();
 }
 
-class Machines {
+/** The containers, and the socket that controls their power and network. */
+export class Machines {
   readonly #plan: MachinesPlan;
   readonly #network = new VirtualSwitch();
   readonly #machines = new Map<string, SystemdContainer>();
   readonly #boots = new Map<string, Promise<void>>();
+  /** The containers that are disconnected from the network. */
+  readonly #cut = new Set<string>();
   /** Creation time of the cluster's directory, to distinguish it from a later one with the same name. */
   readonly #directoryBirthtimeMs: number | undefined;
 
@@ -110,7 +113,9 @@ class Machines {
     const server = createServer((socket) => {
       socket.on('error', () => undefined);
       socket.once('data', (data) => {
-        const [action = '', name = ''] = data.toString().trim().split(' ');
+        const [action = '', name = '', sender = ''] = data.toString().trim().split(' ');
+        // The socket stands for a fence device on the network, but remains reachable through the file system.
+        if (this.#cut.has(sender)) return void socket.end(`${sender} is disconnected from the network`);
         this.#handleAction(action, name).then(
           (answer) => socket.end(answer),
           (error: Error) => socket.end(`failed: ${error.message}`),
@@ -140,12 +145,14 @@ class Machines {
         await machine.powerOff();
         return 'ok';
       case 'cut':
+        this.#cut.add(name);
         await this.#network.cut(machine, NETWORKS);
         return 'ok';
       case 'heal':
         // Also power the container on, because after the loss of a majority no other node may do so.
         await this.#boot(machine);
         await this.#network.heal(machine, NETWORKS);
+        this.#cut.delete(name);
         return 'ok';
       default:
         return `unknown action "${action}"`;
@@ -158,6 +165,8 @@ class Machines {
     const { name } = machine;
     const current = this.#boots.get(name);
     if (current || machine.poweredOn) return current;
+    // A container boots with new interfaces, which are connected.
+    this.#cut.delete(name);
     const file = pidFileOf(directory, name);
     const boot = machine
       .powerOn(async (exited) => {
