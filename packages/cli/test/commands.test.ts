@@ -447,6 +447,8 @@ test('cluster recover is rejected on a possibly removed node while other nodes a
   const words = ['--survivor', 'n1', '--reason', 'test', '--yes'];
   const refused = await run(ClusterRecover, ...words);
   expect(refused.err).toContain('n2 still accepts connections; this node may have been replaced or removed');
+  server.reach = server.reach.map((each) => ({ ...each, connected: each.addresses.map(() => true) }));
+  expect((await run(ClusterRecover, ...words)).err).toContain('this node is still connected to n2');
   expect(server.requests.map(({ path }) => path)).not.toContain('/v1/recover');
   other.close();
   await once(other, 'close');

@@ -167,6 +167,14 @@ test('a container cluster rejects unsupported commands and lists the hosts that 
   }
 });
 
+test('a command in a directory without a development cluster says so', async () => {
+  await expect(runDev(['--dir', '/nonexistent', 'enter', 'n1'], () => undefined)).rejects.toMatchObject({
+    message: 'no development cluster is running in /nonexistent',
+    action: expect.stringContaining('--dir'),
+    exitCode: EXIT.notConnected,
+  });
+});
+
 test('the timeline records each step once, in failover order', () => {
   const options = { victim: 'n1', resource: 'web', faultMs: performance.now(), faultWallMs: 1000 };
   const recorder = new TimelineRecorder(options);

@@ -155,14 +155,10 @@ export function writeDevRecord(directory: string, record: DevRecord): void {
   replaceFileSync(join(directory, 'cluster.json'), JSON.stringify(record, null, 2));
 }
 
-/** @throws HoldfastError NOT_CONNECTED when no development cluster was started in the directory */
+/** @throws HoldfastError NO_DEV_CLUSTER */
 export function readDevRecord(directory: string): DevRecord {
   const path = join(directory, 'cluster.json');
-  if (!existsSync(path)) {
-    const problem =
-      'no development cluster has been started in this directory: run npm start or holdfast dev';
-    throw new HoldfastError('NOT_CONNECTED', { socket: path, problem });
-  }
+  if (!existsSync(path)) throw new HoldfastError('NO_DEV_CLUSTER', { directory });
   return JSON.parse(readFileSync(path, 'utf8')) as DevRecord;
 }
 

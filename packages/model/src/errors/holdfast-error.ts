@@ -38,8 +38,9 @@ export class HoldfastError extends Error {
     return fill(this.entry.why, this.details);
   }
 
+  /** The remedy from the catalogue, unless the detail `hint` gives a more specific one. */
   get action(): string {
-    return fill(this.entry.action, this.details);
+    return String(this.details.hint ?? fill(this.entry.action, this.details));
   }
 
   toJSON(): {

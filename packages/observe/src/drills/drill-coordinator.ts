@@ -99,7 +99,8 @@ export class DrillCoordinator {
       await this.#request(running.runner, { kind: 'stop', id: name });
       return;
     }
-    if (!calendar.has(name)) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'drill', id: name });
+    const hint = 'list the running and scheduled drills with holdfast drill list';
+    if (!calendar.has(name)) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'drill', id: name, hint });
     await actions.edit((before) => withCalendar(before, name, null));
   }
 

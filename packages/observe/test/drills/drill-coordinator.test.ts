@@ -77,3 +77,11 @@ test('a drill can be stopped from a node that has not yet seen it start', async 
   await coordinator.cancel('web-move-1', by);
   expect(told).toEqual([{ kind: 'stop', id: 'web-move-1' }]);
 });
+
+test('stopping an unknown drill points to the list of drills', async () => {
+  const { coordinator } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'));
+  await expect(coordinator.cancel('web', by)).rejects.toMatchObject({
+    code: 'NO_SUCH_OBJECT',
+    action: expect.stringContaining('holdfast drill list'),
+  });
+});

@@ -70,6 +70,11 @@ async function refuseIfOthersLive(client: ControlClient): Promise<void> {
   });
   const reachable = (await Promise.all(probes)).flat();
   if (reachable.length === 0) return;
+  const linked = reach.flatMap(({ name, connected }) => (connected.includes(true) ? [name] : []));
+  if (linked.length > 0) {
+    const problem = `this node is still connected to ${listed(linked)}, so the cluster may have quorum: see holdfast status`;
+    throw new HoldfastError('RECOVERY_REFUSED', { problem });
+  }
   const problem =
     `${listed(reachable)} still accept${reachable.length === 1 ? 's' : ''} connections; ` +
     'this node may have been replaced or removed from the cluster: run holdfast status there ' +
