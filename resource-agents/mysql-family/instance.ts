@@ -112,7 +112,7 @@ export class Instance {
           : 'the server denies access to admin_user: check admin_password';
       const warning = isAlive ? refusal : 'the server is not responding';
       // Report even if the monitor fails, or the stale report would count until the stop, which may take long.
-      if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning));
+      if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning, isAlive));
       // A refusal is not a failure: the next primary would have the same clients, limit and password.
       if (!isAlive) failWhileRunning(error);
       return wasWritable(context) ? 'promoted' : 'running';
@@ -125,10 +125,14 @@ export class Instance {
     return state.isWritable ? 'promoted' : 'running';
   }
 
-  /** Republishes the last report with a warning. An unreachable replica is not complete and not promotable. */
-  async #reportNoConnection(warning: string): Promise<void> {
+  /**
+   * Republishes the last report with a warning. An unreachable replica is not complete and not promotable. A failed
+   * primary gives up its score as a dead one does, or the cluster would promote it again after its crash recovery.
+   */
+  async #reportNoConnection(warning: string, isAlive: boolean): Promise<void> {
     const last = (await this.board.reports()).find(({ node }) => node === this.#context.nodeName);
-    if (!wasWritable(this.#context)) await this.board.setPromotionScore(undefined);
+    if (!wasWritable(this.#context) || (!isAlive && (await this.#canReplicaTakeOver())))
+      await this.board.setPromotionScore(undefined);
     if (!last) return;
     const { cutAt: _, lagMs: __, ...known } = last;
     const unfit = last.role === 'replica' ? ({ incomplete: true, stalled: true } as const) : {};

@@ -98,7 +98,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   });
 
   test('when the primary hangs while the replicas lag, and is replaced within seconds', async () => {
-    await awaitHealthy();
+    const before = await awaitHealthy();
     const { lost, awayMs } = await databases.underWriteLoad(async (primary) => {
       const unblock = await blockReplicas(primary);
       await room.machine(primary).exec('kill', '-STOP', await databases.serverPid(primary));
@@ -107,6 +107,19 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     });
     expect(lost).toEqual([]);
     expect(awayMs).toBeLessThan(50_000);
+    expect(await databases.promoted()).not.toBe(before.name);
+  });
+
+  test('when the primary is killed while its monitor waits for an answer, and is replaced', async () => {
+    const before = await awaitHealthy();
+    const { lost } = await databases.underWriteLoad(async (primary) => {
+      await before.exec('kill', '-STOP', await databases.serverPid(primary));
+      // The monitor interval is 2 s, and its query times out after 10 s.
+      await pause(5000);
+      await databases.killServer(primary);
+    });
+    expect(lost).toEqual([]);
+    expect(await databases.promoted()).not.toBe(before.name);
   });
 
   test('when all nodes lose power while the replicas lag, and the replicas boot first', async () => {
