@@ -169,7 +169,8 @@ test('a container cluster rejects unsupported commands and lists the hosts that 
 
 test('a command in a directory without a development cluster says so', async () => {
   await expect(runDev(['--dir', '/nonexistent', 'enter', 'n1'], () => undefined)).rejects.toMatchObject({
-    message: 'no development cluster is running in /nonexistent',
+    code: 'NOT_CONNECTED',
+    why: 'no development cluster is running in /nonexistent',
     action: expect.stringContaining('--dir'),
     exitCode: EXIT.notConnected,
   });

@@ -155,10 +155,15 @@ export function writeDevRecord(directory: string, record: DevRecord): void {
   replaceFileSync(join(directory, 'cluster.json'), JSON.stringify(record, null, 2));
 }
 
-/** @throws HoldfastError NO_DEV_CLUSTER */
+/** @throws HoldfastError NOT_CONNECTED when no development cluster was started in the directory */
 export function readDevRecord(directory: string): DevRecord {
   const path = join(directory, 'cluster.json');
-  if (!existsSync(path)) throw new HoldfastError('NO_DEV_CLUSTER', { directory });
+  if (!existsSync(path))
+    throw new HoldfastError('NOT_CONNECTED', {
+      socket: path,
+      problem: `no development cluster is running in ${directory}`,
+      hint: 'change to the directory where you started it, pass --dir DIR, or start one with holdfast dev',
+    });
   return JSON.parse(readFileSync(path, 'utf8')) as DevRecord;
 }
 

@@ -452,12 +452,6 @@ export const CATALOGUE = {
     action: 'send a large change in parts, as holdfast configure does (POST /v1/configuration/parts)',
     exitCode: EXIT.data,
   },
-  NO_DEV_CLUSTER: {
-    what: 'no development cluster is running in {directory}',
-    why: '',
-    action: 'change to the directory where you started it, pass --dir DIR, or start one with holdfast dev',
-    exitCode: EXIT.notConnected,
-  },
   NO_MACHINES: {
     what: 'cannot run this example on this host: {problem}',
     why: 'it runs in containers with systemd and their own network, which requires root and kernel namespaces',
