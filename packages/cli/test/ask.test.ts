@@ -1,5 +1,6 @@
 import { parseCib } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { Configure } from '../src/commands/configure/index.ts';
 import { Drill } from '../src/commands/drill/index.ts';
 import { NodeStandby } from '../src/commands/node/standby.ts';
 import { FakeControlServer } from './fake-control-server.ts';
@@ -27,6 +28,18 @@ test.each([[['--kind', 'kill']], [['--kind', 'node', '--when', 'daily 03:00']]])
     expect(paths()).toHaveLength(1);
   },
 );
+
+test('a node drill is refused if the resource has moved since the node was confirmed', async () => {
+  await runAt(server.socket, Configure, ['primitive', 'web', 'ocf:heartbeat:Dummy']);
+  const nodes = ['n1', 'n2'];
+  server.alter = (status) => {
+    const now = nodes.splice(0, 1);
+    return { ...status, resources: status.resources.map((each) => ({ ...each, nodes: now })) };
+  };
+  const { err } = await runAt(server.socket, Drill, ['web', '--kind', 'node', '--yes']);
+  expect(err).toContain('web has left n1');
+  expect(paths()).not.toContain('/v1/drill');
+});
 
 test('node standby --until-reboot --ask needs --yes only if a resource would stay stopped', async () => {
   const member = 'in_ccm="true" crmd="online" join="member" expected="member"';

@@ -67,12 +67,15 @@ export class Drill extends PreviewableCommand {
     const client = this.client(flags);
     const kind = DRILL_KINDS.find((each) => each === flags.kind) ?? 'move';
     if (kind === 'node' && flags.when === undefined) {
-      const node = drillNodeOf(reportsOf(await client.status(), resource));
+      const currentNode = async () => drillNodeOf(reportsOf(await client.status(), resource));
+      const node = await currentNode();
       if (node === undefined) refuse(`${resource} is not running`);
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
       const confirmFlags = { ...flags, ask: true };
       if (!(await this.previewOrConfirm(confirmFlags, (now) => withoutNode(now, node), [reset])))
         return undefined;
+      // The daemon resets the node that runs the resource now, and the prompt may have been open for long.
+      if ((await currentNode()) !== node) refuse(`${resource} has left ${node} since the confirmation`);
     }
     if (flags['dry-run']) {
       const plan = kind === 'move' && flags.when === undefined ? await planMove(client, resource) : undefined;
