@@ -106,6 +106,14 @@ test('a change fails with exit code 1 if no leader is elected', async () => {
   expect(server.requests).toEqual([]);
 });
 
+test.each(['show', 'time'])('%s does not take a failed query for a missing attribute', async (action) => {
+  const errorOf = async () =>
+    JSON.parse((await runAt(server.socket, Ticket, [action, 'main', '--json'])).out).error;
+  expect(await errorOf()).toMatchObject({ code: 'NO_SUCH_OBJECT' });
+  vi.spyOn(ControlClient.prototype, 'state').mockRejectedValue(new HoldfastError('REQUEST_TOO_LARGE'));
+  expect(await errorOf()).toMatchObject({ code: 'TICKET_FAILED' });
+});
+
 test('the JSON of a failed list contains the error', async () => {
   vi.spyOn(ControlClient.prototype, 'state').mockRejectedValue(new HoldfastError('REQUEST_TOO_LARGE'));
   const { out } = await runAt(server.socket, Ticket, ['list', '--json']);

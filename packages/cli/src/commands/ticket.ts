@@ -111,8 +111,10 @@ export class Ticket extends HoldfastCommand {
       process.exitCode = EXIT.error;
       return { ticket, error: error.toJSON() };
     }
-    const { code, stdout } = await runTool();
+    const { code, stdout, stderr } = await runTool();
     const value = stdout.trim();
+    if (code !== 0 && code !== EXIT.noSuchObject)
+      throw new HoldfastError('TICKET_FAILED', { problem: stderr.trim() });
     if (code !== 0)
       throw new HoldfastError('NO_SUCH_OBJECT', {
         kind: `attribute ${action === 'time' ? 'last-granted' : 'granted'} of ticket`,
