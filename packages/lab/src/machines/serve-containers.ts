@@ -140,8 +140,9 @@ export class Machines {
       case 'off':
         // Wait for a boot in progress, which would otherwise continue after the power-off.
         await this.#boots.get(name)?.catch(() => undefined);
-        // Disconnect first: the kernel responds on the addresses for up to a second after the last process exits.
-        await this.#network.disconnect(machine);
+        // Detach first: the kernel responds on the addresses for up to a second after the last process exits.
+        // The interfaces keep their carrier, because the node would otherwise react to its own power cut.
+        if (machine.poweredOn) await this.#network.cut(machine, NETWORKS).catch(() => undefined);
         await machine.powerOff();
         return 'ok';
       case 'cut':
@@ -174,6 +175,8 @@ export class Machines {
         // Remove the PID file on exit, or commands could enter a host process that has reused the PID.
         void exited.then(() => rmSync(file, { force: true }));
         const index = names.indexOf(name) + 1;
+        // The interfaces of the previous boot can outlive its processes.
+        await this.#network.disconnect(machine);
         await this.#network.connect(machine, index);
         // Declare the addresses in networkd, as on a real host, so that no resource may remove them.
         const own = NETWORKS.map((network) => `Address=${addressOf(network, index)}/24\n`).join('');
