@@ -279,7 +279,20 @@ export class Instance {
       count === 0 || sync === 'waits' || among.includes(node) || !replication.isOutdated(position, record);
     await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
     await this.#context.flavor.seeding.serve?.(this.#context);
-    await this.board.advanceRecord(record, reports);
+    if (this.#context.parameters.synchronous === 'on' && (state.acknowledging === 0 || !state.waits))
+      await this.#recordOwnPosition();
+    else await this.board.advanceRecord(record, reports);
+  }
+
+  /** Records the position of a primary without replicas. This monitor may have just let its commits continue. */
+  async #recordOwnPosition(): Promise<void> {
+    const record = await this.board.readRecord();
+    const { position, waits, unsynced } = await readReplicationState(this.sql);
+    if (waits || !record || record.primary !== this.#context.nodeName) return;
+    // After a crash, the server would be taken for an old copy if it had lost part of the recorded position.
+    if (unsynced.length > 0 || (await this.#context.flavor.isPositionDurable?.(this.sql)) === false) return;
+    const own = { node: record.primary, role: 'primary', position, atMs: Date.now() } as const;
+    await this.board.advanceRecord(record, [own], true);
   }
 
   /** Makes a replica replicate from the primary, or seeds it. Without a primary, reports its position. */

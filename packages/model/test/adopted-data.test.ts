@@ -131,6 +131,22 @@ test('a last primary that has verified its data needs no other report', () => {
   expect(chooseCopy({ record, reports, expected: [], acceptsLoss: false })).toMatchObject({ node: 'n1' });
 });
 
+test('a primary that commits alone records its own position, so that its old copy is refused', () => {
+  const { current, reached, behind } = PRODUCTS.postgres;
+  const waiting = recordOf(behind, ['n2']);
+  const primary: CopyReport = { node: 'n1', role: 'primary', position: current, atMs: 0 };
+  const replica: CopyReport = { node: 'n2', role: 'replica', position: reached, atMs: 0, cutAt: 9 };
+  expect(advancedRecord(waiting, [primary, replica], true)?.since).toEqual(reached);
+  const alone = { ...waiting, acknowledgement: { count: 0, among: ['n2'] } };
+  const record = advancedRecord(alone, [primary, replica], true);
+  const choose = (acceptsLoss: boolean, ...others: CopyReport[]) =>
+    chooseCopy({ record, reports: [replica, ...others], expected: [], acceptsLoss });
+  expect(choose(false, { ...replica, node: 'n1' })).toMatchObject({ why: 'outdated', nodes: ['n1'] });
+  expect(choose(false, { ...replica, node: 'n1', position: current })).toMatchObject({ node: 'n1' });
+  expect(choose(false)).toMatchObject({ why: 'too-few', nodes: ['n1'] });
+  expect(choose(true)).toMatchObject({ node: 'n2', mayLose: true });
+});
+
 test('the record advances to the oldest position of the primary and its replicas', () => {
   const { current, reached, behind } = PRODUCTS.postgres;
   const record = recordOf(behind, ['n2']);

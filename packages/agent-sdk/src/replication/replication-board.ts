@@ -1,4 +1,4 @@
-import { statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   advancedRecord,
@@ -80,14 +80,26 @@ export class ReplicationBoard {
     throw clusterCommandError('cibadmin', written);
   }
 
-  /** Advances the position in the record if that is due. The primary calls this in each monitor. */
-  async advanceRecord(record: ReplicationRecord, reports: readonly CopyReport[]): Promise<void> {
+  /**
+   * Advances the position in the record if that is due. The primary calls this in each monitor.
+   * @param isAlone whether the primary should wait for a replica but has none. Its own position is then recorded, the
+   * first time at once.
+   */
+  async advanceRecord(
+    record: ReplicationRecord,
+    reports: readonly CopyReport[],
+    isAlone = false,
+  ): Promise<void> {
     const marker = join(this.#context.runFolder, `${this.#name}.advanced`);
     const ageMs = Date.now() - (record.promotions.at(-1)?.atMs ?? 0);
     const pauseMs = Math.min(ADVANCE_MS.longest, Math.max(ADVANCE_MS.shortest, ageMs / 2));
     const lastMs = statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    const advanced = Math.abs(Date.now() - lastMs) >= pauseMs && advancedRecord(record, reports);
-    if (advanced && (await this.writeRecord(record, advanced))) writeFileSync(marker, '');
+    const isDue =
+      Math.abs(Date.now() - lastMs) >= pauseMs ||
+      (isAlone && readFileSync(marker, 'utf8') !== String(record.revision));
+    const advanced = isDue && advancedRecord(record, reports, isAlone);
+    if (advanced && (await this.writeRecord(record, advanced)))
+      writeFileSync(marker, isAlone ? String(advanced.revision) : '');
   }
 
   /**

@@ -91,7 +91,10 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   const conflicting = best.filter((each) => first && relation(first, each) !== 'same');
   if (!first || conflicting.length > 0) return refuse('diverged', best);
   const isBehindRecord = record !== undefined && isOutdated(first.position ?? {}, record);
-  if (isBehindRecord && !acceptsLoss) return refuse('outdated', candidates);
+  // If commits waited for no replica, only the primary is expected to have reached the recorded position.
+  const outdated =
+    record?.acknowledgement.count === 0 ? withData.filter(({ node }) => node === record.primary) : candidates;
+  if (isBehindRecord && !acceptsLoss && outdated.length > 0) return refuse('outdated', outdated);
   const isCovered = !isBehindRecord && haveLastCommit(choice, candidates, best);
   // The loss that asynchronous replication accepts does not include everything since an old copy was made.
   const mayBeOldCopy = !acceptsLoss || best.some(({ node }) => node === record?.primary);

@@ -27,7 +27,7 @@ export function isOutdated(position: DataPosition, { since = {} }: ReplicationRe
   return dataBeyond(Object.fromEntries(reached), position) > 0n;
 }
 
-/** Returns true once the primary has advanced the position, which all of its replicas had then reached. */
+/** Returns true once the primary has advanced the position, which all replicas that it waited for had then reached. */
 export function hasAdvanced({ since = {} }: ReplicationRecord): boolean {
   return Object.values(since).some(({ at, branches }) => at > (branches.at(-1)?.from ?? 0n) + 1n);
 }
@@ -35,14 +35,18 @@ export function hasAdvanced({ since = {} }: ReplicationRecord): boolean {
 /**
  * Returns the record with the newest position that the primary and all of its replicas have reported, or undefined if
  * that is not newer. A position that only the primary has reached could be lost in a legitimate failover.
+ * @param isAlone whether the primary should wait for a replica but has none. No failover is possible while the record
+ * says so, and nothing but the primary's own position can reveal that it has returned with an old copy.
  */
 export function advancedRecord(
   record: ReplicationRecord,
   reports: readonly CopyReport[],
+  isAlone = false,
 ): ReplicationRecord | undefined {
   const { primary, acknowledgement, withinLagLimit = [], since = {} } = record;
   const following = reports.filter(({ role, upstream }) => role === 'replica' && upstream === primary);
-  const nodes = [primary, ...acknowledgement.among, ...withinLagLimit, ...following.map(({ node }) => node)];
+  const replicas = [...acknowledgement.among, ...withinLagLimit, ...following.map(({ node }) => node)];
+  const nodes = isAlone && acknowledgement.count === 0 ? [primary] : [primary, ...replicas];
   const positions = nodes.map((name) => reports.find(({ node }) => node === name)?.position);
   const isReachedBy = (one: DataPosition) => (other: DataPosition | undefined) =>
     other !== undefined && dataBeyond(one, other) === 0n;
