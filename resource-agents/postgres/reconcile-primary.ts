@@ -65,17 +65,16 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
-  if (context.parameters.synchronous === 'on' && streamingNodes(context, facts).length === 0)
-    await recordOwnPosition(context, view);
+  if (streamingNodes(context, facts).length === 0) await recordLonePosition(context, view);
   else if (record && view.own)
     await board.advanceRecord(record, [view.own, ...view.reports].map(withoutPartialRecord));
 }
 
-/** Records the position of a primary without standbys. This monitor may have just let its commits continue. */
-async function recordOwnPosition(context: Context, { board, node }: ClusterView): Promise<void> {
-  const record = await board.readRecord();
-  const own = { ...reportOf(context, await readServerStatus(context)), node };
-  if (record?.primary === node) await board.advanceRecord(record, [withoutPartialRecord(own)], true);
+/** Reads the position again, because this monitor may have just let commits continue without a standby. */
+async function recordLonePosition(context: Context, { board, node }: ClusterView): Promise<void> {
+  const facts = await readServerStatus(context);
+  const { position } = withoutPartialRecord({ ...reportOf(context, facts), node });
+  if (position && facts.fsync !== 'off') await board.recordLonePosition(position);
 }
 
 /** Drops a position at a page boundary. It may be inside a record, and then no server reaches it after a crash. */

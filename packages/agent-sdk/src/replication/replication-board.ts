@@ -1,4 +1,4 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   advancedRecord,
@@ -6,6 +6,7 @@ import {
   type DataPosition,
   REINIT_RESPONSE,
   type ReplicationRecord,
+  recordWithLonePosition,
   reinitRequestName,
   replicaReportFromText,
   replicaReportToText,
@@ -80,26 +81,32 @@ export class ReplicationBoard {
     throw clusterCommandError('cibadmin', written);
   }
 
+  /** Advances the position in the record if that is due. The primary calls this in each monitor. */
+  async advanceRecord(record: ReplicationRecord, reports: readonly CopyReport[]): Promise<void> {
+    await this.#advance(record, advancedRecord(record, reports), false);
+  }
+
   /**
-   * Advances the position in the record if that is due. The primary calls this in each monitor.
-   * @param isAlone whether the primary should wait for a replica but has none. Its own position is then recorded, the
-   * first time at once.
+   * Takes the place of `advanceRecord` while the primary has no replica, which could reveal that it has returned with an
+   * old copy. The first position is recorded at once. @param position must survive a crash of the server
    */
-  async advanceRecord(
+  async recordLonePosition(position: DataPosition): Promise<void> {
+    const record = await this.readRecord();
+    if (!record || record.primary !== this.#context.nodeName) return;
+    await this.#advance(record, recordWithLonePosition(record, position), record.alone === undefined);
+  }
+
+  async #advance(
     record: ReplicationRecord,
-    reports: readonly CopyReport[],
-    isAlone = false,
+    advanced: ReplicationRecord | undefined,
+    isUrgent: boolean,
   ): Promise<void> {
     const marker = join(this.#context.runFolder, `${this.#name}.advanced`);
     const ageMs = Date.now() - (record.promotions.at(-1)?.atMs ?? 0);
     const pauseMs = Math.min(ADVANCE_MS.longest, Math.max(ADVANCE_MS.shortest, ageMs / 2));
     const lastMs = statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    const isDue =
-      Math.abs(Date.now() - lastMs) >= pauseMs ||
-      (isAlone && readFileSync(marker, 'utf8') !== String(record.revision));
-    const advanced = isDue && advancedRecord(record, reports, isAlone);
-    if (advanced && (await this.writeRecord(record, advanced)))
-      writeFileSync(marker, isAlone ? String(advanced.revision) : '');
+    const isDue = isUrgent || Math.abs(Date.now() - lastMs) >= pauseMs;
+    if (isDue && advanced && (await this.writeRecord(record, advanced))) writeFileSync(marker, '');
   }
 
   /**

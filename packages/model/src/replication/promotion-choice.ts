@@ -1,5 +1,5 @@
 import { compareData, sharesHistory } from './data-position.ts';
-import { hasAdvanced, isOtherDatabase, isOutdated } from './recorded-position.ts';
+import { hasAdvanced, isOldCopyOfPrimary, isOtherDatabase, isOutdated } from './recorded-position.ts';
 import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
@@ -91,10 +91,7 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   const conflicting = best.filter((each) => first && relation(first, each) !== 'same');
   if (!first || conflicting.length > 0) return refuse('diverged', best);
   const isBehindRecord = record !== undefined && isOutdated(first.position ?? {}, record);
-  // If commits waited for no replica, only the primary is expected to have reached the recorded position.
-  const outdated =
-    record?.acknowledgement.count === 0 ? withData.filter(({ node }) => node === record.primary) : candidates;
-  if (isBehindRecord && !acceptsLoss && outdated.length > 0) return refuse('outdated', outdated);
+  if (isBehindRecord && !acceptsLoss) return refuse('outdated', candidates);
   const isCovered = !isBehindRecord && haveLastCommit(choice, candidates, best);
   // The loss that asynchronous replication accepts does not include everything since an old copy was made.
   const mayBeOldCopy = !acceptsLoss || best.some(({ node }) => node === record?.primary);
@@ -123,7 +120,7 @@ function recordedData(record: ReplicationRecord, reports: readonly CopyReport[])
   if (following.length === 0) return refuse('diverged', own);
   // A replica may lag, but a last primary that is behind its own position has returned with an old copy.
   const current = following.filter(
-    ({ node, position = {} }) => node !== primary || !isOutdated(position, record),
+    ({ node, position = {} }) => node !== primary || !isOldCopyOfPrimary(position, record),
   );
   if (current.length === 0) return refuse('outdated', following);
   // The extra commits of a replica that has diverged from the last primary were never acknowledged. `since` can miss

@@ -27,7 +27,12 @@ export function isOutdated(position: DataPosition, { since = {} }: ReplicationRe
   return dataBeyond(Object.fromEntries(reached), position) > 0n;
 }
 
-/** Returns true once the primary has advanced the position, which all replicas that it waited for had then reached. */
+/** Returns true if the last primary's data lacks something that it is known to have had. */
+export function isOldCopyOfPrimary(position: DataPosition, record: ReplicationRecord): boolean {
+  return isOutdated(position, record) || dataBeyond(record.alone ?? {}, position) > 0n;
+}
+
+/** Returns true once the primary has advanced the position, which all of its replicas had then reached. */
 export function hasAdvanced({ since = {} }: ReplicationRecord): boolean {
   return Object.values(since).some(({ at, branches }) => at > (branches.at(-1)?.from ?? 0n) + 1n);
 }
@@ -35,18 +40,14 @@ export function hasAdvanced({ since = {} }: ReplicationRecord): boolean {
 /**
  * Returns the record with the newest position that the primary and all of its replicas have reported, or undefined if
  * that is not newer. A position that only the primary has reached could be lost in a legitimate failover.
- * @param isAlone whether the primary should wait for a replica but has none. No failover is possible while the record
- * says so, and nothing but the primary's own position can reveal that it has returned with an old copy.
  */
 export function advancedRecord(
   record: ReplicationRecord,
   reports: readonly CopyReport[],
-  isAlone = false,
 ): ReplicationRecord | undefined {
   const { primary, acknowledgement, withinLagLimit = [], since = {} } = record;
   const following = reports.filter(({ role, upstream }) => role === 'replica' && upstream === primary);
-  const replicas = [...acknowledgement.among, ...withinLagLimit, ...following.map(({ node }) => node)];
-  const nodes = isAlone && acknowledgement.count === 0 ? [primary] : [primary, ...replicas];
+  const nodes = [primary, ...acknowledgement.among, ...withinLagLimit, ...following.map(({ node }) => node)];
   const positions = nodes.map((name) => reports.find(({ node }) => node === name)?.position);
   const isReachedBy = (one: DataPosition) => (other: DataPosition | undefined) =>
     other !== undefined && dataBeyond(one, other) === 0n;
@@ -55,9 +56,21 @@ export function advancedRecord(
   return { ...record, revision: record.revision + 1, since: oldest };
 }
 
-/** Returns true if two encoded records differ only as `advancedRecord` makes them differ. */
+/** Returns the record with the position of a primary whose commits wait for no replica, or undefined if it is not newer. */
+export function recordWithLonePosition(
+  record: ReplicationRecord,
+  position: DataPosition,
+): ReplicationRecord | undefined {
+  const { acknowledgement, since = {}, alone = since } = record;
+  if (acknowledgement.count > 0 || compareData(position, alone) !== 'ahead') return undefined;
+  return { ...record, revision: record.revision + 1, alone: position };
+}
+
+/** Returns true if two encoded records differ only in a position that the primary has advanced. */
 export function isMerelyAdvanced(before = '', after = ''): boolean {
   const [one, other] = [before, after].map(replicationRecordFromText);
+  const lone = one && other?.alone && recordWithLonePosition(one, other.alone);
+  if (lone) return replicationRecordToText(lone) === after;
   if (!one || !other?.since || compareData(other.since, one.since ?? {}) !== 'ahead') return false;
   return replicationRecordToText({ ...one, revision: one.revision + 1, since: other.since }) === after;
 }
