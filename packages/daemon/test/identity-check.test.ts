@@ -52,6 +52,14 @@ describe('a daemon that starts with an identity', () => {
     expect(await startOn(true, [[lastSeen(null), lastSeen(20_000)]])).toBe('after 0 s');
   });
 
+  test('repeats an unanswered query with a longer timeout after a boot, because its host may be slow', async () => {
+    const slow = vi.fn(async (timeoutMs = 1000) => (timeoutMs > 3000 ? [lastSeen(100)] : []));
+    const outcome = refuseDuplicateIdentity(slow, FACTS, DEFAULT_TIMING, true).catch((error) => error.code);
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(await outcome).toBe('MEMBER_COPIED');
+    expect(await startOn(true, [[], []])).toBe('after 0 s');
+  });
+
   test('does not mistake the pause between two slow heartbeats for an exit', async () => {
     const rounds = [[lastSeen(1900)], [lastSeen(1900)], [lastSeen(1900)]];
     expect(await startOn(false, rounds, timingFor(10_000))).toBe('MEMBER_COPIED');

@@ -3,7 +3,7 @@ import type { LinkState, TransportPeer } from '@holdfast/ports';
 import type { IdentityStanding, MemberTiming } from '@holdfast/protocol';
 
 /** Queries the other nodes for the status of this daemon's identity. */
-export type QueryIdentity = () => Promise<readonly IdentityStanding[]>;
+export type QueryIdentity = (timeoutMs?: number) => Promise<readonly IdentityStanding[]>;
 
 /** Time between two queries, unless the timing calls for another. Milliseconds. */
 const ROUND_MS = 1000;
@@ -15,6 +15,11 @@ const ROUNDS = 3;
  * no resources are running. Milliseconds.
  */
 const BOOT_MS = 5000;
+/**
+ * Timeout of the second query after a boot, if no node has answered the first. A busy host can need longer for its first
+ * handshakes than the usual timeout, which is short because it delays every start while a node is off. Milliseconds.
+ */
+const SECOND_QUERY_MS = 5000;
 
 /** Returns the status of a peer's identity, in response to its query. */
 export function identityStatusOf(
@@ -46,7 +51,8 @@ export async function refuseDuplicateIdentity(
   const roundMs = Math.max(2 * heartbeatIntervalMs, Math.min(ROUND_MS, detectionTimeoutMs));
   const quietMs = hasBooted ? Math.max(BOOT_MS, roundMs) : roundMs;
   for (let activeRounds = 0; activeRounds < ROUNDS; ) {
-    const responses = await ask();
+    let responses = await ask();
+    if (responses.length === 0 && hasBooted) responses = await ask(SECOND_QUERY_MS);
     refuseReplaced(responses, facts);
     const silences = responses.map((response) => (response.kind === 'member' ? response.silentMs : null));
     const silentMs = Math.min(...silences.map((each) => each ?? Number.POSITIVE_INFINITY));

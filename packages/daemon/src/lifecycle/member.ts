@@ -144,7 +144,8 @@ export class Member implements MeasuredMember {
         this.#driver.feed({ kind: 'gossip', nowMs: now(), from, topic, payload });
       },
       verifyIdentity: (members) => {
-        const queryPeer = () => adapters.queryIdentity(options.identity, identityWitnesses(members));
+        const queryPeer = (timeoutMs?: number) =>
+          adapters.queryIdentity(options.identity, identityWitnesses(members), timeoutMs);
         const hasBooted = hasBootedSince(options.stored.records, readBootId());
         return refuseDuplicateIdentity(queryPeer, this.#facts, configuration, hasBooted).catch((error) => {
           options.onFatal(error);
