@@ -83,7 +83,9 @@ export class ReplicationBoard {
 
   /** Advances the position in the record if that is due. The primary calls this in each monitor. */
   async advanceRecord(record: ReplicationRecord, reports: readonly CopyReport[]): Promise<void> {
-    await this.#advance(record, advancedRecord(record, reports), false);
+    const { alone, ...rest } = record;
+    if (alone) await this.writeRecord(record, { ...rest, revision: record.revision + 1 });
+    else await this.#advance(record, advancedRecord(record, reports), false);
   }
 
   /**

@@ -16,7 +16,7 @@ const ROUNDS = 3;
  */
 const BOOT_MS = 5000;
 /**
- * Timeout of the second query after a boot, if no node has answered the first. A busy host can need longer for its first
+ * Timeout of the second query after a boot, if no node has answered the first. A busy host can need longer for its
  * handshakes than the usual timeout, which is short because it delays every start while a node is off. Milliseconds.
  */
 const SECOND_QUERY_MS = 5000;

@@ -56,7 +56,7 @@ export function advancedRecord(
   return { ...record, revision: record.revision + 1, since: oldest };
 }
 
-/** Returns the record with the position of a primary whose commits wait for no replica, or undefined if it is not newer. */
+/** Returns the record with the position of a primary that commits alone, or undefined if that is not newer. */
 export function recordWithLonePosition(
   record: ReplicationRecord,
   position: DataPosition,
