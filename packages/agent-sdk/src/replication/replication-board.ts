@@ -89,8 +89,8 @@ export class ReplicationBoard {
   }
 
   /**
-   * Takes the place of `advanceRecord` while the primary has no replica, which could reveal that it has returned with an
-   * old copy. The first position is recorded at once. @param position must survive a crash of the server
+   * Takes the place of `advanceRecord` while the primary has no replica that could expose an old copy of its data.
+   * The first position is recorded at once. @param position must survive a crash of the server
    */
   async recordLonePosition(position: DataPosition): Promise<void> {
     const record = await this.readRecord();

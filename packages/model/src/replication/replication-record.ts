@@ -30,8 +30,8 @@ export interface ReplicationRecord {
   /** A position in the primary's history that the database has reached. Other or older data is never promoted. */
   readonly since?: DataPosition;
   /**
-   * A position that the primary has reached without replicas, and that only its own data is compared with. It is removed
-   * once a replica follows, because an agent of 0.10.0 cannot replace a record that has an unknown field.
+   * A position that the primary has reached without replicas, and that only its own data is compared with. It is
+   * removed once a replica follows, because an agent of 0.10.0 cannot replace a record that has an unknown field.
    */
   readonly alone?: DataPosition;
   readonly acknowledgement: Acknowledgement;
