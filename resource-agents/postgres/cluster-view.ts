@@ -73,8 +73,7 @@ export function isRecordedPrimary(
 ): boolean {
   if (record?.primary !== node) return false;
   return (
-    !position ||
-    !(replication.isOtherDatabase(position, record) || replication.isOldCopyOfPrimary(position, record))
+    !position || !(replication.isOtherDatabase(position, record) || replication.isOutdated(position, record))
   );
 }
 

@@ -65,16 +65,8 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
-  if (streamingNodes(context, facts).length === 0) await recordLonePosition(context, view);
-  else if (record && view.own)
+  if (record && view.own)
     await board.advanceRecord(record, [view.own, ...view.reports].map(withoutPartialRecord));
-}
-
-/** Reads the position again, because this monitor may have just let commits continue without a standby. */
-async function recordLonePosition(context: Context, { board, node }: ClusterView): Promise<void> {
-  const facts = await readServerStatus(context);
-  const { position } = withoutPartialRecord({ ...reportOf(context, facts), node });
-  if (position && facts.fsync !== 'off') await board.recordLonePosition(position);
 }
 
 /** Drops a position at a page boundary. It may be inside a record, and then no server reaches it after a crash. */

@@ -11,7 +11,6 @@ export {
   type DataPosition,
   dataBeyond,
   type HistoryBranch,
-  isOldCopyOfPrimary,
   isOtherDatabase,
   isOutdated,
   isSameAcknowledgement,
