@@ -13,7 +13,7 @@ import {
   withActualDomain,
 } from './gtid.ts';
 import { lostCommits, mayBeErrant, prepareAdoptedData } from './lineage.ts';
-import { type MariadbState, readState } from './read-state.ts';
+import { isPositionDurable, type MariadbState, readState } from './read-state.ts';
 import { seeding } from './seeding.ts';
 import { readStoppedPosition } from './stopped-position.ts';
 
@@ -107,6 +107,7 @@ export const MARIADB: Flavor<MariadbState> = {
     return { serverId, since, isFirst: positions.flatMap(primaryIdsIn).length === 0 };
   },
   correctSince: withActualDomain,
+  isPositionDurable,
 };
 
 function waitForReplicas(isOn: boolean): string {

@@ -42,6 +42,9 @@ select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_
   (select max(id) from information_schema.processlist where command = 'Slave_IO') as io_thread,
   (select max(id) from information_schema.processlist where command = 'Slave_SQL') as sql_thread;
 show slave status;`;
+/** Waits for the lock that a commit holds until it has synced the binary log. */
+const AWAIT_SYNC = 'show master status';
+const SYNC_TIMEOUT_MS = 2000;
 
 /** Queries a server's replication state, after running the statements in `before`. @throws AgentError */
 export async function readState(sql: Sql, before = ''): Promise<MariadbState> {
@@ -69,4 +72,20 @@ export async function readState(sql: Sql, before = ''): Promise<MariadbState> {
     acknowledges: row.acknowledges === '1',
     upstream,
   };
+}
+
+/**
+ * Returns true once the GTID position that was last read is on disk. The position includes a commit that is blocked by
+ * a full or hung disk, which crash recovery discards.
+ */
+export async function isPositionDurable(sql: Sql): Promise<boolean> {
+  // The server cannot end a blocked statement, so one in each monitor would use up its connections.
+  const { blocked } = await sql.query(
+    `select count(*) as blocked from information_schema.processlist where info = '${AWAIT_SYNC}'`,
+  );
+  if (blocked !== '0') return false;
+  return sql.query(AWAIT_SYNC, SYNC_TIMEOUT_MS).then(
+    () => true,
+    () => false,
+  );
 }

@@ -101,6 +101,8 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   ): { serverId: number; since: DataPosition; isFirst: boolean };
   /** Returns the correction of a position that an earlier version has recorded wrongly, if there is one. */
   correctSince?(since: DataPosition, data: DataPosition): DataPosition | undefined;
+  /** Returns true if the position that was last read survives a crash. @default always */
+  isPositionDurable?(sql: Sql): Promise<boolean>;
 }
 
 /** SQL that the servers spell differently. */

@@ -51,7 +51,9 @@ export async function readClusterView(context: Context): Promise<ClusterView> {
   const [node, known, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
   const record = known ?? (await adoptRecord(context, board));
   const reports = all.filter((each) => each.node !== node);
-  const primary = reports.find((each) => each.role === 'primary' && isRecordedPrimary(record, each));
+  // The report of a running primary may be older than the position that it has recorded, which it checks itself.
+  const shared = record && { ...record, alone: {} };
+  const primary = reports.find((each) => each.role === 'primary' && isRecordedPrimary(shared, each));
   return { board, node, record, own: all.find((each) => each.node === node), reports, primary };
 }
 
@@ -73,7 +75,8 @@ export function isRecordedPrimary(
 ): boolean {
   if (record?.primary !== node) return false;
   return (
-    !position || !(replication.isOtherDatabase(position, record) || replication.isOutdated(position, record))
+    !position ||
+    !(replication.isOtherDatabase(position, record) || replication.isOldCopyOfPrimary(position, record))
   );
 }
 

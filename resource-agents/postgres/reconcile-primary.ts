@@ -47,7 +47,10 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   const view = await readClusterView(context);
   const { board, node, record } = view;
   const report = reportOf(context, facts);
-  const isOurs = isRecordedPrimary(record, { ...report, node });
+  // A concurrent monitor may have recorded a position since `facts` was read, so confirm a mismatch.
+  const isOurs =
+    isRecordedPrimary(record, { ...report, node }) ||
+    isRecordedPrimary(record, { ...reportOf(context, await readServerStatus(context)), node });
   const intrusion =
     record?.primary === node
       ? 'the server was started outside the cluster, on an old copy or another database; check the mounts'
@@ -65,8 +68,16 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
-  if (record && view.own)
+  if (streamingNodes(context, facts).length === 0) await recordLonePosition(context, view);
+  else if (record && view.own)
     await board.advanceRecord(record, [view.own, ...view.reports].map(withoutPartialRecord));
+}
+
+/** Reads the position again, because this monitor may have just let commits continue without a standby. */
+async function recordLonePosition(context: Context, { board, node }: ClusterView): Promise<void> {
+  const facts = await readServerStatus(context);
+  const { position } = withoutPartialRecord({ ...reportOf(context, facts), node });
+  if (position && facts.fsync !== 'off') await board.recordLonePosition(position);
 }
 
 /** Drops a position at a page boundary. It may be inside a record, and then no server reaches it after a crash. */

@@ -17,6 +17,7 @@ import {
   primaryServerId,
 } from '../mariadb/gtid.ts';
 import type { Context } from '../mariadb/parameters.ts';
+import { isPositionDurable, readState } from '../mariadb/read-state.ts';
 import { choosePrimary, refusalText } from '../mysql-family/choose-primary.ts';
 import { isProofValid } from '../mysql-family/completeness.ts';
 import { findProgram } from '../mysql-family/data-directory.ts';
@@ -162,7 +163,9 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     sh(`chown mysql ${directory}`);
     const place = ['--no-defaults', `--datadir=${directory}/data`, '--user=mysql'];
     sh(`mariadb-install-db ${place.join(' ')} --skip-test-db`);
-    server = spawn('/usr/sbin/mariadbd', [...place, `--socket=${socket}`, '--skip-networking'], {
+    const options = [`--socket=${socket}`, '--skip-networking', `--log-bin=${directory}/log/bin`];
+    const smallLogDisk = 'mkdir "$0" && mount -t tmpfs -o size=1m tmpfs "$0" && exec /usr/sbin/mariadbd "$@"';
+    server = spawn('unshare', ['-m', 'sh', '-c', smallLogDisk, `${directory}/log`, ...place, ...options], {
       stdio: 'ignore',
     });
     while (!existsSync(socket)) await new Promise((resolve) => setTimeout(resolve, 100));
@@ -244,6 +247,25 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     } finally {
       for (const { pid } of others) process.kill(-pid!, 'SIGKILL');
     }
+  }, 50_000);
+
+  test('show that the GTID position is not durable while a commit waits for disk space', async () => {
+    const parameters = { socket, admin_user: 'root', admin_password: '' } as Context['parameters'];
+    const environment = { PATH: process.env.PATH };
+    const sql = new Sql(
+      withFlavor(
+        new AgentContext({ parameters, operation: 'monitor', environment, log: () => undefined }),
+        MARIADB,
+      ),
+    );
+    await sql.query('create database app; create table app.large (data longtext)');
+    const before = await readState(sql);
+    expect(await isPositionDurable(sql)).toBe(true);
+    void sql.query("set binlog_format = row; insert into app.large values (repeat('x', 2e6))").catch(String);
+    await expect.poll(async () => (await readState(sql)).gtid, { timeout: 20_000 }).not.toBe(before.gtid);
+    expect([await isPositionDurable(sql), await isPositionDurable(sql)]).toEqual([false, false]);
+    const blocked = "select count(*) as number from information_schema.processlist where info like 'show%'";
+    expect(await sql.query(blocked)).toEqual({ number: '1' });
   }, 50_000);
 });
 

@@ -9,7 +9,9 @@ import {
   dataPositionFromText,
   isMerelyAdvanced,
   type ReplicationRecord,
+  recordWithLonePosition,
   refusalReason,
+  replicationRecordFromText,
   replicationRecordToText,
 } from '../src/index.ts';
 
@@ -129,6 +131,32 @@ test('a last primary that has verified its data needs no other report', () => {
   const reports = [{ ...(own as CopyReport), verified: true as const }, ...others];
   const record = recordOf(postgres.reached, ['n2', 'n3']);
   expect(chooseCopy({ record, reports, expected: [], acceptsLoss: false })).toMatchObject({ node: 'n1' });
+});
+
+test('the position of a primary that commits alone exposes its old copy, and concerns no replica', () => {
+  const { current, reached, behind } = PRODUCTS.postgres;
+  const waiting = recordOf(behind, ['n2', 'n3']);
+  expect(recordWithLonePosition(waiting, current)).toBeUndefined();
+  const before = { ...waiting, acknowledgement: { count: 0, among: ['n2', 'n3'] } };
+  const alone = recordWithLonePosition(before, current) as ReplicationRecord;
+  expect(replicationRecordFromText(replicationRecordToText(alone))).toEqual(alone);
+  expect(isMerelyAdvanced(replicationRecordToText(before), replicationRecordToText(alone))).toBe(true);
+  const report = (node: string, position: DataPosition): CopyReport => ({
+    node,
+    role: 'replica',
+    position,
+    atMs: 0,
+    cutAt: 9,
+  });
+  const choose = (record: ReplicationRecord, ...reports: CopyReport[]) =>
+    chooseCopy({ record, reports, expected: [], acceptsLoss: false });
+  expect(choose(alone, report('n1', reached))).toMatchObject({ why: 'outdated', nodes: ['n1'] });
+  expect(choose(alone, report('n1', reached), report('n2', reached))).toMatchObject({ kind: 'refused' });
+  expect(choose(alone, report('n1', current), report('n2', reached))).toMatchObject({ node: 'n1' });
+
+  const again = { ...alone, acknowledgement: waiting.acknowledgement };
+  expect(choose(again, report('n2', current), report('n3', reached))).toMatchObject({ node: 'n2' });
+  expect(replicationRecordToText(again)).not.toContain('alone');
 });
 
 test('the record advances to the oldest position of the primary and its replicas', () => {

@@ -8,8 +8,8 @@ export class NodeAgentContext extends AgentContext {
   readonly #world: InMemoryWorld;
   readonly #node: string;
 
-  constructor(world: InMemoryWorld, node: string) {
-    const environment = { OCF_RESOURCE_INSTANCE: 'db:1' };
+  constructor(world: InMemoryWorld, node: string, more: Readonly<Record<string, string>> = {}) {
+    const environment = { OCF_RESOURCE_INSTANCE: 'db:1', ...more };
     super({ parameters: {}, operation: 'monitor', environment, log: () => undefined });
     this.#world = world;
     this.#node = node;

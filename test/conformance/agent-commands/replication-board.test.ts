@@ -1,6 +1,9 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ReplicationBoard } from '@holdfast/agent-sdk';
 import { isReplicationRecord, promotedRecord } from '@holdfast/model';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
 import { NodeAgentContext } from './node-agent-context.ts';
@@ -34,6 +37,24 @@ test('only one of two concurrent writes succeeds', async () => {
   ]);
   expect(written.toSorted()).toEqual([false, true]);
   expect((await first.readRecord())?.term).toBe((before?.term ?? 0) + 1);
+});
+
+test("a lone primary's position is recorded at once, then after a pause, and removed when a replica follows", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-board-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const environment = { HA_RSCTMP: folder, OCF_RESKEY_CRM_meta_on_node: 'n1' };
+  const board = new ReplicationBoard(new NodeAgentContext(world, 'n1', environment));
+  const at = (offset: bigint) => ({ db: { at: offset, branches: [{ name: '1', from: 0n }] } });
+  const before = await board.readRecord();
+  await board.writeRecord(before, promotedRecord(before, { node: 'n1', atMs: Date.now(), since: at(1n) }));
+  await board.recordLonePosition(at(5n));
+  await board.recordLonePosition(at(6n));
+  const alone = await board.readRecord();
+  expect(alone).toMatchObject({ since: at(1n), alone: at(5n) });
+  await board.advanceRecord(alone!, []);
+  expect(await board.readRecord()).not.toHaveProperty('alone');
+  await board.recordLonePosition(at(7n));
+  expect((await board.readRecord())?.alone).toEqual(at(7n));
 });
 
 test('each instance can read the reports of the others', async () => {

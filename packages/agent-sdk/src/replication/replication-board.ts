@@ -6,6 +6,7 @@ import {
   type DataPosition,
   REINIT_RESPONSE,
   type ReplicationRecord,
+  recordWithLonePosition,
   reinitRequestName,
   replicaReportFromText,
   replicaReportToText,
@@ -82,12 +83,32 @@ export class ReplicationBoard {
 
   /** Advances the position in the record if that is due. The primary calls this in each monitor. */
   async advanceRecord(record: ReplicationRecord, reports: readonly CopyReport[]): Promise<void> {
+    const { alone, ...rest } = record;
+    if (alone) await this.writeRecord(record, { ...rest, revision: record.revision + 1 });
+    else await this.#advance(record, advancedRecord(record, reports), false);
+  }
+
+  /**
+   * Takes the place of `advanceRecord` while the primary has no replica that could expose an old copy of its data.
+   * The first position is recorded at once. @param position must survive a crash of the server
+   */
+  async recordLonePosition(position: DataPosition): Promise<void> {
+    const record = await this.readRecord();
+    if (!record || record.primary !== this.#context.nodeName) return;
+    await this.#advance(record, recordWithLonePosition(record, position), record.alone === undefined);
+  }
+
+  async #advance(
+    record: ReplicationRecord,
+    advanced: ReplicationRecord | undefined,
+    isUrgent: boolean,
+  ): Promise<void> {
     const marker = join(this.#context.runFolder, `${this.#name}.advanced`);
     const ageMs = Date.now() - (record.promotions.at(-1)?.atMs ?? 0);
     const pauseMs = Math.min(ADVANCE_MS.longest, Math.max(ADVANCE_MS.shortest, ageMs / 2));
     const lastMs = statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    const advanced = Math.abs(Date.now() - lastMs) >= pauseMs && advancedRecord(record, reports);
-    if (advanced && (await this.writeRecord(record, advanced))) writeFileSync(marker, '');
+    const isDue = isUrgent || Math.abs(Date.now() - lastMs) >= pauseMs;
+    if (isDue && advanced && (await this.writeRecord(record, advanced))) writeFileSync(marker, '');
   }
 
   /**

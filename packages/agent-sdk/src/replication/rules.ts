@@ -11,6 +11,7 @@ export {
   type DataPosition,
   dataBeyond,
   type HistoryBranch,
+  isOldCopyOfPrimary,
   isOtherDatabase,
   isOutdated,
   isSameAcknowledgement,

@@ -1,5 +1,5 @@
 import { compareData, sharesHistory } from './data-position.ts';
-import { hasAdvanced, isOtherDatabase, isOutdated } from './recorded-position.ts';
+import { hasAdvanced, isOldCopyOfPrimary, isOtherDatabase, isOutdated } from './recorded-position.ts';
 import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
@@ -120,7 +120,7 @@ function recordedData(record: ReplicationRecord, reports: readonly CopyReport[])
   if (following.length === 0) return refuse('diverged', own);
   // A replica may lag, but a last primary that is behind its own position has returned with an old copy.
   const current = following.filter(
-    ({ node, position = {} }) => node !== primary || !isOutdated(position, record),
+    ({ node, position = {} }) => node !== primary || !isOldCopyOfPrimary(position, record),
   );
   if (current.length === 0) return refuse('outdated', following);
   // The extra commits of a replica that has diverged from the last primary were never acknowledged. `since` can miss

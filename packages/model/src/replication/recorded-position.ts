@@ -27,6 +27,11 @@ export function isOutdated(position: DataPosition, { since = {} }: ReplicationRe
   return dataBeyond(Object.fromEntries(reached), position) > 0n;
 }
 
+/** Returns true if the last primary's data lacks something that it is known to have had. */
+export function isOldCopyOfPrimary(position: DataPosition, record: ReplicationRecord): boolean {
+  return isOutdated(position, record) || dataBeyond(record.alone ?? {}, position) > 0n;
+}
+
 /** Returns true once the primary has advanced the position, which all of its replicas had then reached. */
 export function hasAdvanced({ since = {} }: ReplicationRecord): boolean {
   return Object.values(since).some(({ at, branches }) => at > (branches.at(-1)?.from ?? 0n) + 1n);
@@ -51,9 +56,21 @@ export function advancedRecord(
   return { ...record, revision: record.revision + 1, since: oldest };
 }
 
-/** Returns true if two encoded records differ only as `advancedRecord` makes them differ. */
+/** Returns the record with the position of a primary that commits alone, or undefined if that is not newer. */
+export function recordWithLonePosition(
+  record: ReplicationRecord,
+  position: DataPosition,
+): ReplicationRecord | undefined {
+  const { acknowledgement, since = {}, alone = since } = record;
+  if (acknowledgement.count > 0 || compareData(position, alone) !== 'ahead') return undefined;
+  return { ...record, revision: record.revision + 1, alone: position };
+}
+
+/** Returns true if two encoded records differ only in a position that the primary has advanced. */
 export function isMerelyAdvanced(before = '', after = ''): boolean {
   const [one, other] = [before, after].map(replicationRecordFromText);
+  const lone = one && other?.alone && recordWithLonePosition(one, other.alone);
+  if (lone) return replicationRecordToText(lone) === after;
   if (!one || !other?.since || compareData(other.since, one.since ?? {}) !== 'ahead') return false;
   return replicationRecordToText({ ...one, revision: one.revision + 1, since: other.since }) === after;
 }

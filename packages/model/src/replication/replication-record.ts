@@ -29,6 +29,11 @@ export interface ReplicationRecord {
   readonly primary: string;
   /** A position in the primary's history that the database has reached. Other or older data is never promoted. */
   readonly since?: DataPosition;
+  /**
+   * A position that the primary has reached without replicas, and that only its own data is compared with. It is
+   * removed once a replica follows, because an agent of 0.10.0 cannot replace a record that has an unknown field.
+   */
+  readonly alone?: DataPosition;
   readonly acknowledgement: Acknowledgement;
   /** Agent-defined identifier of the primary's clean shutdown. Cleared by the next promotion. */
   readonly shutdown?: string;
@@ -87,6 +92,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     wait: String(acknowledgement.count),
     among: acknowledgement.among.join(','),
     since: since && dataPositionToText(since),
+    alone: acknowledgement.count === 0 ? record.alone && dataPositionToText(record.alone) : undefined,
     shutdown: record.shutdown,
     withinLagLimit: record.withinLagLimit?.join(',') || undefined,
     ...Object.fromEntries(notes),
@@ -99,15 +105,19 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
   const { revision, term, wait, primary, among = '' } = fields;
   const [number, termNumber, count] = [revision, term, wait].map((each) => Number(each || Number.NaN));
   if (!primary || !isCount(number) || !isCount(termNumber) || !isCount(count)) return undefined;
-  const since = fields.since === undefined ? undefined : dataPositionFromText(fields.since);
+  const [since, alone] = [fields.since, fields.alone].map((each) =>
+    each === undefined ? undefined : dataPositionFromText(each),
+  );
   const notes = Object.entries(fields).filter(([name]) => name.startsWith('promotion-'));
   const promotions = notes.flatMap(([name, value]) => promotionFromText(name, value));
-  if ((fields.since && !since) || promotions.length < notes.length) return undefined;
+  if ((fields.since && !since) || (fields.alone && !alone) || promotions.length < notes.length)
+    return undefined;
   return {
     revision: number,
     term: termNumber,
     primary,
     ...(since ? { since } : {}),
+    ...(alone ? { alone } : {}),
     acknowledgement: { count, among: among.split(',').filter((each) => each !== '') },
     ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
     ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
