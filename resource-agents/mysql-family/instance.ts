@@ -280,19 +280,17 @@ export class Instance {
     await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
     await this.#context.flavor.seeding.serve?.(this.#context);
     // A replica that reports this node as its source may be unable to connect.
+    const mayFallBack = this.#context.parameters.synchronous === 'on';
     const isAlone =
       !reports.some(({ upstream }) => upstream === record.primary) ||
-      (this.#context.parameters.synchronous === 'on' && (state.acknowledging === 0 || !state.waits));
-    if (isAlone) await this.#recordLonePosition();
-    else await this.board.advanceRecord(record, reports);
-  }
-
-  /** Reads the position again, because this monitor may have just let commits continue without a replica. */
-  async #recordLonePosition(): Promise<void> {
+      (mayFallBack && (state.acknowledging === 0 || !state.waits));
+    if (!isAlone) return this.board.advanceRecord(record, reports);
+    // Read the position again, because this monitor may have just let commits continue without a replica.
     const { position, waits, unsynced } = await readReplicationState(this.sql);
     if (waits || unsynced.length > 0) return;
-    if ((await this.#context.flavor.isPositionDurable?.(this.sql)) ?? true)
-      await this.board.recordLonePosition(position);
+    if ((await this.#context.flavor.isPositionDurable?.(this.sql)) === false) return;
+    if (mayFallBack) await this.board.recordLonePosition(position, reports);
+    else await this.board.advanceRecord(record, reports);
   }
 
   /** Makes a replica replicate from the primary, or seeds it. Without a primary, reports its position. */

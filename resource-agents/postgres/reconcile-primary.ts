@@ -68,16 +68,18 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
-  if (streamingNodes(context, facts).length === 0) await recordLonePosition(context, view);
-  else if (record && view.own)
-    await board.advanceRecord(record, [view.own, ...view.reports].map(withoutPartialRecord));
+  await advanceRecord(context, view, facts);
 }
 
-/** Reads the position again, because this monitor may have just let commits continue without a standby. */
-async function recordLonePosition(context: Context, { board, node }: ClusterView): Promise<void> {
-  const facts = await readServerStatus(context);
-  const { position } = withoutPartialRecord({ ...reportOf(context, facts), node });
-  if (position && facts.fsync !== 'off') await board.recordLonePosition(position);
+async function advanceRecord(context: Context, view: ClusterView, facts: ServerStatus): Promise<void> {
+  const { board, node, record, own } = view;
+  if (!record) return;
+  const reports = [own ?? [], view.reports].flat().map(withoutPartialRecord);
+  if (context.parameters.synchronous !== 'on' || streamingNodes(context, facts).length > 0)
+    return board.advanceRecord(record, reports);
+  // Read the position again, because this monitor may have just let commits continue without a standby.
+  const { position } = withoutPartialRecord({ ...reportOf(context, await readServerStatus(context)), node });
+  if (position && facts.fsync !== 'off') await board.recordLonePosition(position, reports);
 }
 
 /** Drops a position at a page boundary. It may be inside a record, and then no server reaches it after a crash. */

@@ -45,16 +45,30 @@ test("a lone primary's position is recorded at once, then after a pause, and rem
   const environment = { HA_RSCTMP: folder, OCF_RESKEY_CRM_meta_on_node: 'n1' };
   const board = new ReplicationBoard(new NodeAgentContext(world, 'n1', environment));
   const at = (offset: bigint) => ({ db: { at: offset, branches: [{ name: '1', from: 0n }] } });
+  const reportsAt = (offset: bigint) => [
+    { node: 'n1', role: 'primary' as const, position: at(offset), atMs: 0 },
+  ];
+  const endPause = () => rmSync(join(folder, 'replication-of-db.advanced'));
   const before = await board.readRecord();
   await board.writeRecord(before, promotedRecord(before, { node: 'n1', atMs: Date.now(), since: at(1n) }));
-  await board.recordLonePosition(at(5n));
-  await board.recordLonePosition(at(6n));
+  await board.recordLonePosition(at(5n), reportsAt(5n));
+  await board.recordLonePosition(at(6n), reportsAt(6n));
   const alone = await board.readRecord();
   expect(alone).toMatchObject({ since: at(1n), alone: at(5n) });
   await board.advanceRecord(alone!, []);
   expect(await board.readRecord()).not.toHaveProperty('alone');
-  await board.recordLonePosition(at(7n));
-  expect((await board.readRecord())?.alone).toEqual(at(7n));
+  await board.recordLonePosition(at(7n), reportsAt(7n));
+  expect(await board.readRecord()).toMatchObject({ since: at(1n), alone: at(7n) });
+
+  // The database's position advances too, because it outlasts the primary's own.
+  endPause();
+  await board.recordLonePosition(at(8n), reportsAt(8n));
+  expect(await board.readRecord()).toMatchObject({ since: at(8n), alone: at(7n) });
+  // A replica that cannot connect holds back only the database's position.
+  endPause();
+  const stuck = { node: 'n2', role: 'replica' as const, upstream: 'n1', position: at(8n), atMs: 0 };
+  await board.recordLonePosition(at(9n), [...reportsAt(9n), stuck]);
+  expect(await board.readRecord()).toMatchObject({ since: at(8n), alone: at(9n) });
 });
 
 test('each instance can read the reports of the others', async () => {

@@ -89,13 +89,15 @@ export class ReplicationBoard {
   }
 
   /**
-   * Takes the place of `advanceRecord` while the primary has no replica that could expose an old copy of its data.
-   * The first position is recorded at once. @param position must survive a crash of the server
+   * Takes the place of `advanceRecord` while a synchronous primary continues without a replica that could expose an old
+   * copy of its data. The first position is recorded at once. @param position must survive a crash of the server
    */
-  async recordLonePosition(position: DataPosition): Promise<void> {
+  async recordLonePosition(position: DataPosition, reports: readonly CopyReport[]): Promise<void> {
     const record = await this.readRecord();
     if (!record || record.primary !== this.#context.nodeName) return;
-    await this.#advance(record, recordWithLonePosition(record, position), record.alone === undefined);
+    const lone = recordWithLonePosition(record, position);
+    if (record.alone) await this.#advance(record, advancedRecord(record, reports) ?? lone, false);
+    else await this.#advance(record, lone, true);
   }
 
   async #advance(
