@@ -400,6 +400,8 @@ export class Admissions {
           if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
           outbox.log('info', 'member-left', `${node} left the cluster`, { node, incarnation });
           this.#reports.drop(node);
+          // A command may have been sent while the entry was being committed, such as the stop of a fence device.
+          this.#parts.current.memberGone(node);
           this.#schedule.invalidateAndRetry(`${node} left the cluster`, 'membership');
           this.#sendReleased(node, incarnation);
         }
