@@ -279,8 +279,8 @@ export class Instance {
       count === 0 || sync === 'waits' || among.includes(node) || !replication.isOutdated(position, record);
     await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
     await this.#context.flavor.seeding.serve?.(this.#context);
-    // A replica that reports this node as its source may be unable to connect.
     const mayFallBack = this.#context.parameters.synchronous === 'on';
+    // A replica that reports this node as its source may be unable to connect.
     const isAlone =
       !reports.some(({ upstream }) => upstream === record.primary) ||
       (mayFallBack && (state.acknowledging === 0 || !state.waits));
