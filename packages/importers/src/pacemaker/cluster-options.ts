@@ -160,7 +160,7 @@ export function optionOutcome({ element, isConditional }: SourceObject, cluster:
     return ['dropped', 'sbd holds the watchdog, so a lost node never counts as fenced by its timeout alone'];
   if (name === MAINTENANCE)
     return isConditional
-      ? ['dropped', 'a rule cannot schedule maintenance: use holdfast maintenance on and off']
+      ? ['dropped', 'its rule could end maintenance during the migration: add it again afterwards']
       : ['changed', 'set to true until you turn it off: holdfast maintenance off'];
   if (name === '' || value === undefined)
     return ['changed', 'only the policy engine reads a pair without a name or a value: write both'];
