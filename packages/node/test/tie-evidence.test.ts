@@ -168,6 +168,25 @@ test('a non-voter that is lost together with the other voter does not block the 
   expect(cluster.run(15_000, () => cluster.where('web').includes('n1'))).toBe(true);
 });
 
+test('no operator can confirm that the other voter is off while a non-voter reaches it', () => {
+  const cluster = serving('n2', '', NODES);
+  cluster.submit({ kind: 'memberVote', node: 'n3', voter: false, origin: 'ann' });
+  cluster.run(5000);
+  cluster.cut('n1', 'n2');
+  cluster.run(15_000);
+  const request = cluster.request('n1', {
+    kind: 'confirmFenced',
+    node: 'n2',
+    operator: 'ann',
+    reason: 'off',
+  });
+  cluster.run(30_000);
+  expect(cluster.answers.get(request)).toMatchObject({ ok: false, error: { code: 'FENCING_REFUSED' } });
+  expect(cluster.host('n1').node?.inspect().voters).toEqual(['n1', 'n2']);
+  expect(resets(cluster)).toEqual([]);
+  expect(cluster.where('web')).toEqual(['n2']);
+});
+
 describe("an operator's fencing in a tie", () => {
   function fence(cluster: PowerCluster, from: string) {
     const request = cluster.request(from, {

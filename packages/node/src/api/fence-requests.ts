@@ -55,6 +55,19 @@ function mayRegainFabric(
   );
 }
 
+/** Refuses an operator's confirmation that a node is off while any node reaches it. */
+export function reachabilityProblem(
+  { replica, membership }: NodeContext,
+  node: string,
+): ApiResponse | undefined {
+  const state = membership.stateOf(node);
+  // A node that is `unreachable` from here still responds to other nodes.
+  const responds = state === 'alive' || state === 'suspected' || state === 'unreachable';
+  return node === replica.consensus.self || responds
+    ? refusal('FENCING_REFUSED', { node, problem: 'it is still reachable' })
+    : undefined;
+}
+
 /** Records a named operator's confirmation that a node is off (S11). Refused while the node is reachable. */
 export function confirmFenced(
   context: NodeContext,
@@ -62,18 +75,16 @@ export function confirmFenced(
   request: Extract<ApiRequest, { kind: 'confirmFenced' }>,
   respond: Respond,
 ): void {
-  const { replica, membership, wallMs } = context;
+  const { replica, wallMs } = context;
   const { node, operator, reason } = request;
   const record = replica.state.members.get(node);
   if (!record) {
     respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
     return;
   }
-  const state = membership.stateOf(node);
-  // A node that is `unreachable` from here still responds to other nodes.
-  const responds = state === 'alive' || state === 'suspected' || state === 'unreachable';
-  if (node === replica.consensus.self || responds) {
-    respond(refusal('FENCING_REFUSED', { node, problem: 'it is still reachable' }));
+  const reachable = reachabilityProblem(context, node);
+  if (reachable) {
+    respond(reachable);
     return;
   }
   if (request.incarnation !== record.incarnation) {

@@ -10,7 +10,7 @@ import type { ShutdownController } from '../shutdown-controller.ts';
 import { claimProblem } from './claim-requests.ts';
 import { type DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
-import { unfencingProblem } from './fence-requests.ts';
+import { reachabilityProblem, unfencingProblem } from './fence-requests.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
 
 /** The components of a node that serve requests from local clients. */
@@ -94,7 +94,9 @@ export class LocalRequests {
   }: Extract<ApiRequest, { kind: 'confirmFenced' }>): ApiResponse | undefined {
     const { replica, options } = this.#context;
     const { tieBreak } = this.#parts;
-    if (replica.consensus.leader !== undefined || !tieBreak.isUnreachablePeer(node)) return undefined;
+    if (replica.consensus.leader !== undefined || !tieBreak.isOtherVoter(node)) return undefined;
+    const reachable = reachabilityProblem(this.#context, node);
+    if (reachable) return reachable;
     const problem = tieBreak.confirmByOperator(node, operator);
     return problem === undefined
       ? undefined

@@ -256,15 +256,13 @@ export class TieBreak {
     return this.silentPeers.result(result) || this.#fencing.result(result);
   }
 
-  /** Returns true if `node` is the other of two voters and is unreachable, so that this node has no quorum. */
-  isUnreachablePeer(node: string): boolean {
-    const { replica, options, membership } = this.#context;
+  /** Returns true if `node` is the other of two voters. */
+  isOtherVoter(node: string): boolean {
+    const { replica, options } = this.#context;
     const { members, committedMembers } = replica.consensus;
-    const state = membership.stateOf(node);
     // A node still counts as a voter while the entry that takes its vote is not committed.
     const isVoter = [members, committedMembers].some((list) => findVoter(list.members, node));
-    const isOther = node !== options.name && isVoter && members.members.voters.length <= 2;
-    return isOther && state !== 'alive' && state !== 'suspected';
+    return node !== options.name && isVoter && members.members.voters.length <= 2;
   }
 
   /**
