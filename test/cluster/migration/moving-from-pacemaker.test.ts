@@ -68,6 +68,8 @@ const ask = () => {
 };
 ask();`;
 
+const PACEMAKER_STATUS = '/usr/sbin/crm_mon -1';
+
 const missing = ['/usr/sbin/pacemakerd', '/usr/sbin/crm', '/usr/sbin/nginx', `${PROGRAMS}/psql`].find(
   (program) => !existsSync(program),
 );
@@ -101,7 +103,7 @@ describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster',
         .replace('NODE', promoted)
         .replace('master-ID', 'master-roles');
       const type = (machine: SystemdContainer): Promise<string> =>
-        line === 'crm status' ? allOnline(machine) : machine.type(line);
+        line === PACEMAKER_STATUS ? allOnline(machine) : machine.type(line);
       const texts = await Promise.all(chosen.map(type));
       token = /cluster join (\S+)/.exec(texts[0] ?? '')?.[1] ?? token;
       outputs.push(...texts);
@@ -109,10 +111,10 @@ describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster',
     return outputs;
   }
 
-  /** Polls `crm status` until Pacemaker shows all nodes online. */
+  /** Polls Pacemaker until it shows all nodes online. */
   function allOnline(machine: SystemdContainer): Promise<string> {
     return until('Pacemaker on every machine', 60_000, async () => {
-      const text = await machine.type('crm status');
+      const text = await machine.type(PACEMAKER_STATUS);
       if (text.includes('Online: [ m1 m2 m3 ]')) return text;
       throw new Error(text);
     });
