@@ -105,6 +105,9 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
       const args = [`--dbpath=${dbpath}`, `--port=${OWN_PORT}`, '--nounixsocket'];
       await server.start({ command: `${MONGODB_DIRECTORY}/mongod`, args, env: {}, logFile: `${dbpath}.log` });
       const client = new MongoClient(`mongodb://127.0.0.1:${OWN_PORT}`);
+      await client.connect().catch((cause) => {
+        throw new Error(`mongod did not start:\n${readFileSync(`${dbpath}.log`, 'utf8')}`, { cause });
+      });
       await client.db('shop').collection('orders').insertOne({});
       await client.close();
       await server.stop({ graceMs: 30_000 });

@@ -46,6 +46,20 @@ test('a program runs in the background, logs to its file, and is stopped with al
   expect(existsSync(join(directory, 'pid'))).toBe(false);
 });
 
+test.runIf(process.platform === 'linux')('a program runs until its last thread has exited', async () => {
+  const program = [
+    'import ctypes, threading, time',
+    'threading.Thread(target=time.sleep, args=[60]).start()',
+    'ctypes.CDLL(None).pthread_exit(None)',
+  ].join('; ');
+  await start(`echo $$ > ${directory}/main; exec python3 -c '${program}'`);
+  const pid = await pidFrom('main');
+  await expect.poll(() => readFileSync(`/proc/${pid}/status`, 'utf8')).toMatch(/^State:\s+Z/m);
+  expect(supervised.find()).toMatchObject({ pid });
+  await supervised.stop({ graceMs: 200 });
+  await expect.poll(() => existsSync(`/proc/${pid}`)).toBe(false);
+});
+
 test('a program is found by its environment marker if the pid file is lost', async () => {
   await start('sleep 60; true');
   const before = supervised.find();

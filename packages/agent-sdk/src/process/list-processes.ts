@@ -61,7 +61,8 @@ function readProc(pid: number, ignored: readonly string[] = []): HostProcess | u
   if (stat === undefined) return undefined;
   // The command name in parentheses can contain any character, so count fields from the last `)`.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
+  // The state is that of the first thread. Until the last one has exited, the process holds its files and ports.
+  if ((fields[0] === 'Z' || fields[0] === 'X') && Number(fields[17]) <= 1) return undefined;
   return {
     pid,
     parentPid: Number(fields[1]),

@@ -44,7 +44,8 @@ function readEntry(procDirectory: string, pid: number): ProcessEntry | undefined
     const stat = readFileSync(`${procDirectory}/${pid}/stat`, 'latin1');
     // The command name can contain spaces and parentheses, so count fields from the last `)`.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
-    if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
+    // The state is that of the first thread, and the others may still run.
+    if ((fields[0] === 'Z' || fields[0] === 'X') && Number(fields[17]) <= 1) return undefined;
     const uninterruptible = fields[0] === 'D';
     const mark = uninterruptible ? undefined : readMark(procDirectory, pid);
     const [, parentId, groupId, sessionId] = fields.map(Number) as [number, number, number, number];

@@ -72,7 +72,7 @@ export class PidFileWatcher {
 }
 
 /** Verifies an exit, because a watcher also calls back if it cannot watch, for example for lack of descriptors. */
-function hasExited(pid: number): boolean {
+export function hasExited(pid: number): boolean {
   try {
     process.kill(pid, 0);
     // A process whose first thread has exited is shown as a zombie while its other threads still run.

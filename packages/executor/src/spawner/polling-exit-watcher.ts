@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
-import type { ExitWatcher } from './pid-file-watcher.ts';
+import { type ExitWatcher, hasExited } from './pid-file-watcher.ts';
 
 /** Polling interval, as long as polling costs no more than `MAX_SHARE`. */
 const POLL_MS = 20;
@@ -50,9 +50,11 @@ function openStatm(pid: number): number | undefined {
 
 function isAlive({ pid, statm }: Watched): boolean {
   try {
-    // A zombie process reports a memory size of 0.
-    if (statm !== undefined)
-      return readSync(statm, STATM_BUFFER, 0, STATM_BUFFER.length, 0) > 0 && STATM_BUFFER[0] !== 0x30;
+    if (statm !== undefined) {
+      if (readSync(statm, STATM_BUFFER, 0, STATM_BUFFER.length, 0) === 0) return false;
+      // The memory size is 0 as soon as the first thread begins to exit.
+      return STATM_BUFFER[0] !== 0x30 || !hasExited(pid);
+    }
     if (existsSync('/proc/self/statm')) return false;
     process.kill(pid, 0);
     return true;
