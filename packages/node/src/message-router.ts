@@ -96,6 +96,9 @@ export class MessageRouter {
       case 'standings':
         if (this.#to.failover.peers.receive(from, part)) dirtyFlags.dirty = true;
         return;
+      case 'rebootNotice':
+        this.#to.member.rebootNotice(part.run);
+        return;
       case 'lease':
         if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();
         return;

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { NODES, service } from './crm-cluster.ts';
 import { PowerCluster, powerDevice } from './power-cluster.ts';
 
@@ -123,3 +123,93 @@ test.each([
     expect(cluster.leader() !== undefined).toBe(awayMs === 0);
   },
 );
+
+describe('with a slow device', () => {
+  function slowCluster(devices = powerDevice()): PowerCluster {
+    const cluster = new PowerCluster(`${devices}\n${WEB}`, NODES);
+    cluster.offMs = 20_000;
+    return cluster;
+  }
+
+  /** Cuts a node off until a device has the order to fence it, and lets it vote again before that takes effect. */
+  function cutUntilOrdered(cluster: PowerCluster, node: string): void {
+    const { length } = cluster.orders;
+    cluster.isolate(node);
+    cluster.run(10_000, () => cluster.orders.length > length);
+    cluster.cuts.clear();
+    cluster.run(2000);
+  }
+
+  const isWhole = (cluster: PowerCluster) =>
+    NODES.every((name) => cluster.host(name).node?.inspect().authority === true);
+
+  test('the nodes do not switch each other off in a circle', () => {
+    const cluster = slowCluster();
+    cluster.offMs = 40_000;
+    for (const node of NODES) cutUntilOrdered(cluster, node);
+    expect(cluster.run(200_000, () => cluster.off.size === NODES.length)).toBe(false);
+    expect(isWhole(cluster)).toBe(true);
+  });
+
+  test('the target of an order that has failed runs fence agents again at once', () => {
+    const cluster = slowCluster(`${powerDevice()}\nlocation away power -inf: n3`);
+    cluster.refused.add('n2');
+    cluster.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'ann' });
+    cluster.run(5000);
+    cluster.losePower('n1');
+    expect(cluster.run(5000, () => cluster.orders.includes('n2 off n1'))).toBe(true);
+  });
+
+  /** Leaves n2 off and n1 dead, with n3 as the only node that knows of the reboot. */
+  function loseExecutor(cluster: PowerCluster): void {
+    cluster.hang('n2');
+    cluster.run(60_000, () => cluster.orders.length > 0);
+    cluster.run(500);
+    cluster.losePower('n1');
+    cluster.kill('n3', false);
+    cluster.boot('n3');
+    cluster.run(120_000);
+  }
+
+  test('a third node completes the reboot, even after its own restart', () => {
+    const cluster = slowCluster();
+    loseExecutor(cluster);
+    expect(cluster.orders.slice(0, 2)).toEqual(['n1 off n2', 'n3 on n2']);
+  });
+
+  test('a node that is banned from the device does not complete the reboot', () => {
+    const cluster = slowCluster(`${powerDevice()}\nlocation away power -inf: n3`);
+    loseExecutor(cluster);
+    expect(cluster.orders).toEqual(['n1 off n2']);
+  });
+
+  test('only the last of two power supplies is switched on without a confirmation', () => {
+    const cluster = slowCluster(`${powerDevice('', 'a')}\n${powerDevice('', 'b')}\nfencing_topology n2: a,b`);
+    const switchedOn: unknown[] = [];
+    const { onOutput } = cluster;
+    cluster.onOutput = (host, output) => {
+      if (output.kind === 'runFence' && output.run.action === 'on' && output.run.target === 'n2')
+        switchedOn.push(output.run.device);
+      onOutput?.(host, output);
+    };
+    cluster.hang('n2');
+    cluster.run(60_000, () => cluster.orders.length === 2);
+    cluster.run(50);
+    cluster.losePower('n1');
+    cluster.run(120_000, () => !cluster.off.has('n2'));
+    expect(switchedOn).toEqual(['b']);
+  });
+
+  test('a node that is switched off after its reboot stays off without a leader', () => {
+    const cluster = slowCluster();
+    cluster.offMs = 1000;
+    cluster.hang('n2');
+    cluster.run(5000);
+    cluster.run(20_000, () => isWhole(cluster));
+    cluster.request('n1', { kind: 'fence', node: 'n2', action: 'off', origin: 'ann' });
+    cluster.run(10_000);
+    cluster.losePower('n1');
+    cluster.run(120_000);
+    expect(actionsOf(cluster)).toEqual(['off n2', 'on n2', 'off n2']);
+  });
+});

@@ -31,6 +31,18 @@ describe('peer envelopes', () => {
       parts: [
         { kind: 'leaseAsk', incarnation: 3, sentAtMs: 12.5 },
         { kind: 'statusAsk' },
+        {
+          kind: 'rebootNotice',
+          run: {
+            target: 'n2',
+            targetIncarnation: 3,
+            method: 'off',
+            device: 'ipmi',
+            powerOn: ['ipmi'],
+            done: false,
+            remainingMs: 60_000,
+          },
+        },
         { kind: 'wholeStatus', term: 2, life: 'n1-1', sequence: 7, body: { hasForecast: false } },
         {
           kind: 'standings',

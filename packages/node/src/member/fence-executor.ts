@@ -1,10 +1,12 @@
+import { type OwnRecords, POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import { canConfirm, deviceOn, targetName } from '@holdfast/fencing';
+import { ownFenceBans } from '@holdfast/planning';
 import { type FenceResult, NEVER } from '@holdfast/ports';
-import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
+import type { FenceAnswer, FenceCommand, FencingNote } from '@holdfast/protocol';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
-import type { NodeContext } from '../node-context.ts';
+import { type NodeContext, readOnly } from '../node-context.ts';
 import { logFenceRun } from './fence-run-log.ts';
-import type { Reboot } from './local-fence-runs.ts';
+import type { Reboot, RebootOrder } from './local-fence-runs.ts';
 import type { RunIds } from './run-ids.ts';
 
 /** Time without a leader after which a node completes a reboot itself, in detection timeouts. */
@@ -27,6 +29,7 @@ interface Running {
 export class FenceExecutor {
   readonly #context: NodeContext;
   readonly #runIds: RunIds;
+  readonly #operations: OwnRecords;
   readonly #hasAuthority: () => boolean;
   readonly #running = new Map<number, Running>();
   /** Results of the newest term, resent if the leader missed one and repeats its command. */
@@ -34,10 +37,15 @@ export class FenceExecutor {
   #resultsTerm = 0;
   /** Since when a run on this host has left its target off. */
   #leftOffSinceMs = NEVER;
+  /** When the other voters are told again of the reboots that this node is running. */
+  #noticeDueMs = NEVER;
+  /** Until when a device may be switching this host off. */
+  #targetedUntilMs = 0;
 
-  constructor(context: NodeContext, runIds: RunIds, hasAuthority: () => boolean) {
+  constructor(context: NodeContext, runIds: RunIds, operations: OwnRecords, hasAuthority: () => boolean) {
     this.#context = context;
     this.#runIds = runIds;
+    this.#operations = operations;
     this.#hasAuthority = hasAuthority;
   }
 
@@ -52,15 +60,13 @@ export class FenceExecutor {
       this.#leftOffSinceMs = NEVER;
       for (const run of fenceRuns.leftOff) this.#switchOnAlone(run);
     }
-    this.#completeInterrupted();
+    for (const order of fenceRuns.orders) if (nowMs >= this.#dueMs(order)) this.#settle(order);
+    if (nowMs >= this.#noticeDueMs) this.#sendNotices();
   }
 
   nextDeadlineMs(): number {
-    const { fenceRuns, nowMs, clock } = this.#context;
-    return Math.min(
-      this.#leaderlessDueMs(),
-      nowMs + (fenceRuns.interrupted?.endsAtMs ?? NEVER) - clock.hostTimeAt(nowMs),
-    );
+    const dues = this.#context.fenceRuns.orders.map((order) => this.#dueMs(order));
+    return Math.min(this.#leaderlessDueMs(), this.#noticeDueMs, ...dues);
   }
 
   #leaderlessDueMs(): number {
@@ -69,19 +75,53 @@ export class FenceExecutor {
     return Math.max(leaderlessSinceMs, this.#leftOffSinceMs) + LEADERLESS_DETECTIONS * timing.detectionMs;
   }
 
-  /**
-   * Completes the reboot of the other of two voters, once the device must have carried out the `off`. With more voters,
-   * a leader may be fencing the target again, and power from one of two supplies would void its confirmation.
-   */
-  #completeInterrupted(): void {
-    const { fenceRuns, replica, clock, nowMs } = this.#context;
-    const wallMs = clock.hostTimeAt(nowMs);
-    const reboot = fenceRuns.interrupted;
-    if (!reboot || wallMs < reboot.endsAtMs) return;
-    const { leader, soleVoterNeeds } = replica.consensus;
-    const isNeeded = leader === undefined && soleVoterNeeds?.other === reboot.target;
-    if (isNeeded && wallMs < reboot.endsAtMs + LATEST_POWER_ON_MS) this.#switchOnAlone(reboot);
-    else fenceRuns.finishReboot(reboot);
+  /** Tells the other voters of the reboots in progress, because this node may be the next to be switched off. */
+  #sendNotices(): void {
+    const { fenceRuns, nowMs, timing } = this.#context;
+    const runs = fenceRuns.list(nowMs).filter(({ done, powerOn }) => !done && powerOn);
+    this.#noticeDueMs = runs.length > 0 ? nowMs + timing.repeatMs : NEVER;
+    for (const run of runs) this.#sendNotice(run);
+  }
+
+  #sendNotice(run: FencingNote): void {
+    const { replica, outbox, options } = this.#context;
+    if (replica.state.featureLevel < POWER_ON_LEVEL) return;
+    for (const { name } of replica.consensus.members.members.voters)
+      if (name !== options.name) outbox.send(name, { kind: 'rebootNotice', run });
+  }
+
+  receiveNotice(run: FencingNote): void {
+    const { fenceRuns, options, nowMs } = this.#context;
+    if (run.target === options.name) this.#targetedUntilMs = nowMs + run.remainingMs;
+    else if (!run.done) fenceRuns.noteOrder(run, this.#context);
+  }
+
+  /** Returns when the device must have carried out an order, and the effect on the quorum must have shown. */
+  #dueMs({ endsAtMs }: RebootOrder): number {
+    const { replica, clock, timing } = this.#context;
+    const { leaderlessSinceMs = -NEVER } = replica.consensus;
+    const sinceMs = Math.max(endsAtMs - clock.hostTimeAt(0), leaderlessSinceMs);
+    return Math.ceil(sinceMs + LEADERLESS_DETECTIONS * timing.detectionMs);
+  }
+
+  /** Completes a reboot whose result is unknown, unless a leader can, or the log shows that nothing remains to do. */
+  #settle(order: RebootOrder): void {
+    const { fenceRuns, replica, membership, clock, outbox, options, nowMs } = this.#context;
+    const { target, targetIncarnation, device, powerOn = [], endsAtMs } = order;
+    const proof = replica.state.proofs.get(target);
+    const isClosed =
+      proof !== undefined &&
+      proof.targetIncarnation >= targetIncarnation &&
+      (proof.method === 'operator' || (proof.method === 'off' && !proof.powerOn));
+    const isAbsent = target !== options.name && membership.stateOf(target) !== 'alive';
+    const isNeeded = isAbsent && replica.consensus.leader === undefined;
+    fenceRuns.finishReboot(order);
+    if (isClosed || !isNeeded || clock.hostTimeAt(nowMs) >= endsAtMs + LATEST_POWER_ON_MS) return;
+    // The target may be running, and a leader may be fencing it again. Power from an earlier device of the level would
+    // void that confirmation, whereas the last device confirms at an instant when all are off.
+    const others = powerOn.filter((id) => id !== device).join(', ');
+    if (others) outbox.log('warn', 'power-on-failed', `${target} may still be off at ${others}`, { target });
+    this.#switchOnAlone({ ...order, powerOn: powerOn.filter((id) => id === device) });
   }
 
   /**
@@ -89,10 +129,14 @@ export class FenceExecutor {
    * back. This needs no authority, as a node that boots has none (rule 6).
    */
   #switchOnAlone(reboot: Reboot): void {
-    const { fenceRuns, fenceSetup, replica, outbox, options } = this.#context;
+    const { fenceRuns, fenceSetup, replica, outbox, options, boundaries } = this.#context;
     const { target, targetIncarnation, powerOn } = reboot;
     fenceRuns.finishReboot(reboot);
-    const own = fenceSetup.devices.flatMap((each) => deviceOn(each, options.name) ?? []);
+    const bans = boundaries.attempt('the bans of fence devices', () =>
+      ownFenceBans(readOnly(this.#context), this.#operations),
+    );
+    const allowed = fenceSetup.devices.filter(({ id }) => !bans?.[id]?.includes(options.name));
+    const own = allowed.flatMap((each) => deviceOn(each, options.name) ?? []);
     for (const device of own.filter((each) => powerOn?.includes(each.id) && canConfirm(each, target))) {
       const runId = this.#runIds.next();
       const attempt = { attemptId: -runId, host: options.name, target, targetIncarnation, device };
@@ -104,18 +148,13 @@ export class FenceExecutor {
   }
 
   accept(leader: string, command: FenceCommand): void {
-    const { outbox, replica, fenceRuns } = this.#context;
+    const { outbox, fenceRuns } = this.#context;
     if (command.asksOnly && command.timeoutMs === 0) {
       this.#cancelCheck(this.#runOf(command));
       return;
     }
     if (this.#isDuplicate(leader, command)) return;
-    const problem =
-      command.term < replica.consensus.term
-        ? 'a newer leader exists'
-        : this.#hasAuthority()
-          ? null
-          : 'this node does not hold a lease';
+    const problem = this.#refusalOf(command);
     if (problem !== null) {
       this.#respond(leader, command, false, problem);
       return;
@@ -135,8 +174,17 @@ export class FenceExecutor {
     if (targetIncarnation !== undefined && action !== 'on') {
       const note = { target, targetIncarnation, method: proves, device, ...(powerOn && { powerOn }) };
       fenceRuns.started(runId, note, this.#context, timeoutMs);
+      if (powerOn) this.#sendNotices();
     }
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
+  }
+
+  #refusalOf({ term, powerOn }: FenceCommand): string | null {
+    const { replica, nowMs } = this.#context;
+    if (term < replica.consensus.term) return 'a newer leader exists';
+    if (!this.#hasAuthority()) return 'this node does not hold a lease';
+    // Otherwise the nodes could switch each other off in a circle, and none would remain to run `on`.
+    return powerOn && nowMs < this.#targetedUntilMs ? 'this node is being switched off itself' : null;
   }
 
   /** Handles a fence agent's result (only exit code 0 is success, rule 8). False if no leader ordered the run. */
@@ -149,6 +197,9 @@ export class FenceExecutor {
     if (!command.asksOnly) logFenceRun(this.#context, { device: command.agent, ...command }, result);
     const ended = ok && command.target !== this.#context.options.name;
     this.#context.fenceRuns.finished(result.runId, ended, result.execTimeMs);
+    const { target, targetIncarnation = 0, device = '', powerOn } = command;
+    if (powerOn)
+      this.#sendNotice({ target, targetIncarnation, device, method: null, done: true, remainingMs: 0 });
     const problem = result.timedOut
       ? 'the fence agent timed out'
       : `the fence agent failed (exit code ${result.rcCode ?? 'unknown'})`;

@@ -21,7 +21,20 @@ interface Run {
 /** A reboot that may have left its target off. */
 export type Reboot = Pick<Run, 'target' | 'targetIncarnation' | 'powerOn'>;
 
+/** The `off` of a reboot, which the device may carry out whether or not the node that ordered it survives. */
+export interface RebootOrder extends Reboot, Pick<Run, 'device'> {
+  /** When the order times out, by this host's clock: the next incarnation reads it before it knows the cluster's. */
+  readonly endsAtMs: number;
+}
+
+interface Time {
+  readonly nowMs: number;
+  readonly clock: Pick<ClusterClock, 'hostTimeAt'>;
+}
+
 const REBOOT_KEY = 'fence-reboot';
+/** Notices of one order differ by their time in transit. A smaller difference than this is not stored. */
+const SAME_ORDER_MS = 1000;
 
 /**
  * Tracks fence agent runs on this host until the log records them. The leader that ordered a run may fail before it
@@ -31,34 +44,46 @@ const REBOOT_KEY = 'fence-reboot';
 export class LocalFenceRuns {
   /** How often this node has transferred leadership because it was to be fenced. */
   leadershipTransfers = 0;
-  /** A reboot that an earlier incarnation had ordered, with the wall clock time at which the order times out. */
-  interrupted: (Reboot & { readonly endsAtMs: number }) | undefined;
+  /** The latest reboot of each target that any node has ordered, until some time after the order has timed out. */
+  orders: readonly RebootOrder[];
   readonly #runs = new Map<number, Run>();
   readonly #switchedOn = new WeakSet<Reboot>();
   readonly #persist: (batch: readonly StoreOperation[]) => void;
-  #stored: Reboot | undefined;
 
   constructor(records: ReadonlyMap<string, unknown>, persist: (batch: readonly StoreOperation[]) => void) {
-    this.interrupted = records.get(REBOOT_KEY) as LocalFenceRuns['interrupted'];
-    this.#stored = this.interrupted;
+    this.orders = [records.get(REBOOT_KEY) ?? []].flat() as RebootOrder[];
     this.#persist = persist;
   }
 
   started(
     runId: number,
     note: Omit<Run, 'untilMs' | 'done' | 'tookMs'>,
-    { nowMs, clock }: { nowMs: number; clock: Pick<ClusterClock, 'hostTimeAt'> },
+    time: Time,
     timeoutMs: number,
   ): void {
-    const run = { ...note, untilMs: nowMs + timeoutMs, done: false, tookMs: 0 };
-    this.#runs.set(runId, run);
-    const { target, targetIncarnation, powerOn } = run;
-    if (!powerOn) return;
-    this.interrupted = undefined;
-    this.#stored = run;
-    // The next incarnation reads this before it knows the cluster's time.
-    const value = { target, targetIncarnation, powerOn, endsAtMs: clock.hostTimeAt(nowMs) + timeoutMs };
-    this.#persist([{ op: 'put', key: REBOOT_KEY, value }]);
+    this.#runs.set(runId, { ...note, untilMs: time.nowMs + timeoutMs, done: false, tookMs: 0 });
+    this.noteOrder({ ...note, remainingMs: timeoutMs }, time);
+  }
+
+  /** Records a run of this node or of another, if its success would leave the target off during a reboot. */
+  noteOrder(note: Omit<FencingNote, 'done'>, { nowMs, clock }: Time): void {
+    const { target, targetIncarnation, device, powerOn, remainingMs } = note;
+    const endsAtMs = clock.hostTimeAt(nowMs) + remainingMs;
+    const known = this.orders.find((each) => each.target === target);
+    if (
+      !powerOn ||
+      (known?.targetIncarnation === targetIncarnation && endsAtMs < known.endsAtMs + SAME_ORDER_MS)
+    )
+      return;
+    const others = this.orders.filter((each) => each !== known);
+    this.#store([...others, { target, targetIncarnation, device, powerOn, endsAtMs }]);
+  }
+
+  #store(orders: readonly RebootOrder[]): void {
+    this.orders = orders;
+    this.#persist([
+      orders.length > 0 ? { op: 'put', key: REBOOT_KEY, value: orders } : { op: 'delete', key: REBOOT_KEY },
+    ]);
   }
 
   finished(runId: number, ok: boolean, tookMs: number): void {
@@ -66,7 +91,7 @@ export class LocalFenceRuns {
     if (!run) return;
     run.tookMs = tookMs;
     if (ok && run.method !== null) run.done = true;
-    else this.#drop(runId, run);
+    else this.#runs.delete(runId);
   }
 
   /** Drops the finished runs that the log records, or that a newer incarnation of the target has voided. */
@@ -75,13 +100,8 @@ export class LocalFenceRuns {
       const { target, targetIncarnation, done } = run;
       const member = state.members.get(target);
       const known = (state.proofs.get(target)?.targetIncarnation ?? -1) >= targetIncarnation;
-      if (done && (known || !member || member.incarnation > targetIncarnation)) this.#drop(runId, run);
+      if (done && (known || !member || member.incarnation > targetIncarnation)) this.#runs.delete(runId);
     }
-  }
-
-  #drop(runId: number, run: Run): void {
-    this.#runs.delete(runId);
-    this.finishReboot(run);
   }
 
   /** Returns a successful run that fenced this incarnation of the target, or a later one. */
@@ -99,10 +119,8 @@ export class LocalFenceRuns {
   /** Records that this node need not switch the target on any more. */
   finishReboot(reboot: Reboot): void {
     this.#switchedOn.add(reboot);
-    if (reboot !== this.#stored) return;
-    this.#stored = undefined;
-    this.interrupted = undefined;
-    this.#persist([{ op: 'delete', key: REBOOT_KEY }]);
+    const others = this.orders.filter(({ target }) => target !== reboot.target);
+    if (others.length < this.orders.length) this.#store(others);
   }
 
   /** Returns true while an agent is running against this target. */

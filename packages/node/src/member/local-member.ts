@@ -1,7 +1,14 @@
 import { ALL_OWNERS_LEVEL, type MemberRecord } from '@holdfast/cluster-state';
 import { type GraphAction, holdingSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
-import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
+import type {
+  Barrier,
+  Command,
+  FenceCommand,
+  FencingNote,
+  LeaseGrant,
+  RecordsOrder,
+} from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
@@ -73,7 +80,7 @@ export class LocalMember implements MemberFacts {
       needsStop: () => takeover.needsStop,
     });
     const leaseHolds = () => this.lease.holds(context.nowMs);
-    this.#fences = new FenceExecutor(context, runIds, leaseHolds);
+    this.#fences = new FenceExecutor(context, runIds, this.operations, leaseHolds);
     this.#watchdog = new WatchdogController(context, {
       record: () => this.record,
       admitted: () => this.admitted,
@@ -209,6 +216,10 @@ export class LocalMember implements MemberFacts {
 
   fence(from: string, command: FenceCommand): void {
     this.#fences.accept(from, command);
+  }
+
+  rebootNotice(run: FencingNote): void {
+    this.#fences.receiveNotice(run);
   }
 
   agentResult(result: AgentResult): void {

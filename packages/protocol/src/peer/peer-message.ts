@@ -226,6 +226,12 @@ export interface FenceAnswer {
   readonly problem: string;
 }
 
+/** Tells the voters, including the target, that the sender is switching a host off to reboot it. From level 8. */
+export interface RebootNotice {
+  readonly kind: 'rebootNotice';
+  readonly run: FencingNote;
+}
+
 /** An API request that a node forwards to the leader. */
 export interface ForwardedRequest {
   readonly kind: 'request';
@@ -297,6 +303,7 @@ export type PeerMessage =
   | ReportReceived
   | FenceCommand
   | FenceAnswer
+  | RebootNotice
   | ForwardedRequest
   | ForwardedResponse
   | LeaveWish

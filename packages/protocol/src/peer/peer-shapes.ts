@@ -145,6 +145,7 @@ const message = byField('kind', {
     asksOnly: optional(flag),
   }),
   fenceAnswer: lenient({ term: count, attempt: count, ok: flag, problem: text }),
+  rebootNotice: lenient({ run: fencingNote }),
   request: lenient({ id: count, request: lenient({ kind: name }) }),
   response: lenient({
     id: count,
