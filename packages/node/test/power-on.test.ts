@@ -140,6 +140,19 @@ describe('with a slow device', () => {
     cluster.run(2000);
   }
 
+  /** Returns a growing list of the devices through which n2 is switched on. */
+  function recordPowerOns(cluster: PowerCluster, beforeOff?: (device: unknown) => void): unknown[] {
+    const devices: unknown[] = [];
+    const { onOutput } = cluster;
+    cluster.onOutput = (host, output) => {
+      const run = output.kind === 'runFence' && output.run.target === 'n2' ? output.run : undefined;
+      if (run?.action === 'on') devices.push(run.device);
+      if (run?.action === 'off') beforeOff?.(run.device);
+      onOutput?.(host, output);
+    };
+    return devices;
+  }
+
   const isWhole = (cluster: PowerCluster) =>
     NODES.every((name) => cluster.host(name).node?.inspect().authority === true);
 
@@ -185,18 +198,59 @@ describe('with a slow device', () => {
 
   test('only the last of two power supplies is switched on without a confirmation', () => {
     const cluster = slowCluster(`${powerDevice('', 'a')}\n${powerDevice('', 'b')}\nfencing_topology n2: a,b`);
-    const switchedOn: unknown[] = [];
-    const { onOutput } = cluster;
-    cluster.onOutput = (host, output) => {
-      if (output.kind === 'runFence' && output.run.action === 'on' && output.run.target === 'n2')
-        switchedOn.push(output.run.device);
-      onOutput?.(host, output);
-    };
+    const switchedOn = recordPowerOns(cluster);
     cluster.hang('n2');
     cluster.run(60_000, () => cluster.orders.length === 2);
     cluster.run(50);
     cluster.losePower('n1');
     cluster.run(120_000, () => !cluster.off.has('n2'));
+    expect(switchedOn).toEqual(['b']);
+  });
+
+  test('an `off` that costs the quorum cancels a reboot that has failed', () => {
+    const cluster = slowCluster();
+    cluster.dead.add('n3');
+    cluster.losePower('n3');
+    cluster.run(200_000);
+    cluster.refused.add('n2');
+    cluster.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'ann' });
+    cluster.run(10_000);
+    cluster.refused.clear();
+    cluster.request('n1', { kind: 'fence', node: 'n2', action: 'off', origin: 'ann' });
+    cluster.run(120_000);
+    expect(cluster.orders.filter((order) => order.endsWith('n2'))).toEqual(['n1 off n2']);
+  });
+
+  test('a host that has left the cluster since its reboot has failed is not switched on', () => {
+    const cluster = slowCluster();
+    cluster.refused.add('n2');
+    cluster.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'ann' });
+    cluster.run(5000);
+    cluster.refused.clear();
+    cluster.stopDaemon('n2');
+    cluster.losePower('n2');
+    cluster.refused.add('n1');
+    cluster.hang('n1');
+    cluster.run(120_000);
+    expect(cluster.host('n3').node?.inspect().authority).toBe(false);
+    expect(cluster.orders.filter((order) => order.endsWith('n2'))).toEqual([]);
+  });
+
+  test('a reboot is completed through the level that has taken the order', () => {
+    const cluster = new PowerCluster(
+      `${powerDevice('', 'a')}\n${powerDevice('', 'b')}\nfencing_topology n2: a b\n${WEB}`,
+    );
+    cluster.offMs = 20_000;
+    const switchedOn = recordPowerOns(cluster, (device) => {
+      if (device === 'b') cluster.refused.clear();
+    });
+    cluster.refused.add('n2');
+    cluster.hang('n2');
+    cluster.run(60_000, () => cluster.orders.length > 0);
+    cluster.run(500);
+    cluster.kill('n1', false);
+    cluster.boot('n1');
+    cluster.run(120_000);
     expect(switchedOn).toEqual(['b']);
   });
 

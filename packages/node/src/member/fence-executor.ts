@@ -37,7 +37,7 @@ export class FenceExecutor {
   #resultsTerm = 0;
   /** Since when a run on this host has left its target off. */
   #leftOffSinceMs = NEVER;
-  /** When the other voters are told again of the reboots that this node is running. */
+  /** When the other voters are told again which hosts this node is switching off. */
   #noticeDueMs = NEVER;
   /** Until when a device may be switching this host off. */
   #targetedUntilMs = 0;
@@ -75,10 +75,10 @@ export class FenceExecutor {
     return Math.max(leaderlessSinceMs, this.#leftOffSinceMs) + LEADERLESS_DETECTIONS * timing.detectionMs;
   }
 
-  /** Tells the other voters of the reboots in progress, because this node may be the next to be switched off. */
+  /** Tells the other voters which hosts this node is switching off, because it may be the next itself. */
   #sendNotices(): void {
     const { fenceRuns, nowMs, timing } = this.#context;
-    const runs = fenceRuns.list(nowMs).filter(({ done, powerOn }) => !done && powerOn);
+    const runs = fenceRuns.list(nowMs).filter(({ done, method }) => !done && method === 'off');
     this.#noticeDueMs = runs.length > 0 ? nowMs + timing.repeatMs : NEVER;
     for (const run of runs) this.#sendNotice(run);
   }
@@ -113,7 +113,8 @@ export class FenceExecutor {
       proof !== undefined &&
       proof.targetIncarnation >= targetIncarnation &&
       (proof.method === 'operator' || (proof.method === 'off' && !proof.powerOn));
-    const isAbsent = target !== options.name && membership.stateOf(target) !== 'alive';
+    const isMember = (replica.state.members.get(target)?.status ?? 'left') !== 'left';
+    const isAbsent = isMember && target !== options.name && membership.stateOf(target) !== 'alive';
     const isNeeded = isAbsent && replica.consensus.leader === undefined;
     fenceRuns.finishReboot(order);
     if (isClosed || !isNeeded || clock.hostTimeAt(nowMs) >= endsAtMs + LATEST_POWER_ON_MS) return;
@@ -174,7 +175,7 @@ export class FenceExecutor {
     if (targetIncarnation !== undefined && action !== 'on') {
       const note = { target, targetIncarnation, method: proves, device, ...(powerOn && { powerOn }) };
       fenceRuns.started(runId, note, this.#context, timeoutMs);
-      if (powerOn) this.#sendNotices();
+      if (proves === 'off') this.#sendNotices();
     }
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }
@@ -197,8 +198,8 @@ export class FenceExecutor {
     if (!command.asksOnly) logFenceRun(this.#context, { device: command.agent, ...command }, result);
     const ended = ok && command.target !== this.#context.options.name;
     this.#context.fenceRuns.finished(result.runId, ended, result.execTimeMs);
-    const { target, targetIncarnation = 0, device = '', powerOn } = command;
-    if (powerOn)
+    const { target, targetIncarnation = 0, device = '', proves } = command;
+    if (proves === 'off')
       this.#sendNotice({ target, targetIncarnation, device, method: null, done: true, remainingMs: 0 });
     const problem = result.timedOut
       ? 'the fence agent timed out'

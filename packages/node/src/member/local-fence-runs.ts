@@ -65,18 +65,17 @@ export class LocalFenceRuns {
     this.noteOrder({ ...note, remainingMs: timeoutMs }, time);
   }
 
-  /** Records a run of this node or of another, if its success would leave the target off during a reboot. */
+  /** Records a run of this node or of another that switches a host off. A plain `off` supersedes a reboot. */
   noteOrder(note: Omit<FencingNote, 'done'>, { nowMs, clock }: Time): void {
-    const { target, targetIncarnation, device, powerOn, remainingMs } = note;
+    const { target, targetIncarnation, method, device, powerOn, remainingMs } = note;
+    if (method !== 'off') return;
     const endsAtMs = clock.hostTimeAt(nowMs) + remainingMs;
     const known = this.orders.find((each) => each.target === target);
-    if (
-      !powerOn ||
-      (known?.targetIncarnation === targetIncarnation && endsAtMs < known.endsAtMs + SAME_ORDER_MS)
-    )
-      return;
+    const isSame = known?.targetIncarnation === targetIncarnation && known.device === device;
     const others = this.orders.filter((each) => each !== known);
-    this.#store([...others, { target, targetIncarnation, device, powerOn, endsAtMs }]);
+    if (!powerOn) this.finishReboot(note);
+    else if (!isSame || endsAtMs >= known.endsAtMs + SAME_ORDER_MS)
+      this.#store([...others, { target, targetIncarnation, device, powerOn, endsAtMs }]);
   }
 
   #store(orders: readonly RebootOrder[]): void {

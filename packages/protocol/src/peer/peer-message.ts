@@ -226,7 +226,7 @@ export interface FenceAnswer {
   readonly problem: string;
 }
 
-/** Tells the voters, including the target, that the sender is switching a host off to reboot it. From level 8. */
+/** Tells the voters, including the target, that the sender is switching a host off. From level 8. */
 export interface RebootNotice {
   readonly kind: 'rebootNotice';
   readonly run: FencingNote;
