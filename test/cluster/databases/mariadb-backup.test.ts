@@ -26,6 +26,11 @@ const RESTORE = 'cp -a /srv/backup/. "$HOLDFAST_DATADIR"';
 const firewall = (rule: string) =>
   `nft 'add table inet backup; add chain inet backup in { type filter hook input priority 0; };
     add rule inet backup in tcp dport 4444 ${rule}'`;
+/**
+ * A replica becomes the only synchronous one after it has caught up. It applies with one thread, so on a busy machine
+ * it does that only if the clients write slowly.
+ */
+const CATCH_UP_PAUSE_MS = 100;
 const NO_FIREWALL = 'nft delete table inet backup';
 /** A firewall rule that stalls a backup after its first 15 MB. */
 const STALL = firewall('quota over 15 mbytes drop');
@@ -77,17 +82,21 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   /** Rebuilds a replica, and kills the primary when only that replica can take over. */
   async function rebuildAndFailOver({ primary, replica, other }: Awaited<ReturnType<typeof nodes>>) {
     let log = '';
-    const { lost } = await databases.underWriteLoad(async () => {
+    const failOver = async () => {
       log = await rebuild(replica);
       await primary.holdfast(`node standby ${other.name}`);
       await until('one synchronous replica', 60_000, async () =>
         new RegExp(`commits wait for (1 of )?${replica.name}(?!,)`).test(await status(primary)),
       );
       await databases.killServer(primary.name);
-    });
-    expect(lost).toEqual([]);
-    expect(await databases.promoted()).toBe(replica.name);
-    await primary.holdfast(`node online ${other.name}`);
+    };
+    try {
+      const { lost } = await databases.underWriteLoad(failOver, undefined, CATCH_UP_PAUSE_MS);
+      expect(lost).toEqual([]);
+      expect(await databases.promoted()).toBe(replica.name);
+    } finally {
+      await primary.holdfast(`node online ${other.name}`);
+    }
     return log;
   }
 
