@@ -156,6 +156,20 @@ tests:
       - { eval_time: 20m, alertname: HoldfastMemberUnclean, exp_alerts: [] }
       - { eval_time: 20m, alertname: HoldfastResourceDown, exp_alerts: [] }
       - { eval_time: 20m, alertname: HoldfastMemberSilent, exp_alerts: [] }
+  # A recipient is unreachable. Its messages are still queued, so none has been dropped.
+  - interval: 1m
+    input_series:
+      - { series: 'ha_cluster_corosync_quorate{job="shop",instance="a"}', values: "1x10" }
+      - {
+          series: 'holdfast_incidents_open{job="shop",instance="a",code="ALERT_UNDELIVERED",severity="warning"}',
+          values: "1x10",
+        }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: HoldfastOtherIncident
+        exp_alerts:
+          - exp_labels: { severity: warning, job: shop, code: ALERT_UNDELIVERED }
+            exp_annotations: { summary: "shop has an open incident: ALERT_UNDELIVERED", help: holdfast status }
   # Two nodes report the same incidents. Quorum is lost at minute 11.
   - interval: 1m
     input_series:

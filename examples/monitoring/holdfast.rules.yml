@@ -95,7 +95,7 @@ groups:
           max by (job, code, severity) (
             holdfast_incidents_open{
               code!~"NO_QUORUM|NO_LEADER|RESOURCE_DOWN|FENCING_FAILED|NODE_DOWN|MAINTENANCE_LEFT_ON",
-              code!~"NO_REDUNDANCY|NO_FENCING|LINK_DOWN|ALERT_UNDELIVERED|DRAIN_FAILED|RESOURCE_DEGRADED"
+              code!~"NO_REDUNDANCY|NO_FENCING|LINK_DOWN|DRAIN_FAILED|RESOURCE_DEGRADED"
             } and on (job, instance) ha_cluster_corosync_quorate == 1
           )
         annotations:
@@ -202,6 +202,5 @@ groups:
         expr: increase(holdfast_alerts_total{result="given_up"}[1h]) > 0
         labels: { severity: warning }
         annotations:
-          incident: ALERT_UNDELIVERED
           summary: "{{ $labels.instance }} dropped undeliverable events of alert {{ $labels.alert }}"
           help: "holdfast alert test {{ $labels.alert }}"
