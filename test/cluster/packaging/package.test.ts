@@ -66,6 +66,11 @@ describe('the archive built by npm run package', () => {
     expect(filesBelow(join(licences, 'classic-level')).join()).toMatch(/leveldb.*snappy|snappy.*leveldb/);
   });
 
+  test('creates at boot the directory to which a node that was migrated from Pacemaker links', () => {
+    execFileSync('systemd-tmpfiles', ['--create', `--root=${directory}`, '--prefix=/run']);
+    expect(readdirSync(join(directory, 'run'))).toContain('resource-agents');
+  });
+
   test('replaces no system directory, and contains the manual and the crm and pcs commands', () => {
     expect(readlinkSync(join(directory, 'usr/sbin'))).toBe('bin');
     const manual = join(directory, 'usr/share/man/man1');
