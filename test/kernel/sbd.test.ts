@@ -87,3 +87,20 @@ scenario(
     expect(senders()).toEqual(['node2', 'node1']);
   },
 );
+
+scenario('a poison pill resets a node whose resources have outlived the removal of the package', async () => {
+  await snapshot('sbd', prepare);
+  await run('node1', 'holdfast maintenance on');
+  const before = await bootId('node2');
+  for (const node of NODES) expect(await run(node, 'dpkg --remove holdfast')).toContain('sbd is still running');
+  const senders = watchBeacon();
+  await waitFor('the beacon is still received from node2', () => senders().includes('node2'));
+  expect(await bootId('node2')).toBe(before);
+
+  await run('node1', `sbd -d ${DISK} message node2 reset`);
+  await waitFor('node2 has been reset', async () => ![undefined, before].includes(await bootId('node2')));
+
+  // The unit's file is gone, but the command that the removal prints must still end sbd and disarm the watchdog.
+  await run('node1', 'systemctl stop holdfast-sbd');
+  expect(await run('node1', 'cat /sys/class/watchdog/watchdog0/state')).toContain('inactive');
+});
