@@ -92,7 +92,8 @@ scenario('a poison pill resets a node whose resources have outlived the removal 
   await snapshot('sbd', prepare);
   await run('node1', 'holdfast maintenance on');
   const before = await bootId('node2');
-  for (const node of NODES) expect(await run(node, 'dpkg --remove holdfast')).toContain('sbd is still running');
+  for (const node of NODES)
+    expect(await run(node, 'dpkg --remove holdfast')).toContain('sbd is still running');
   const senders = watchBeacon();
   await waitFor('the beacon is still received from node2', () => senders().includes('node2'));
   expect(await bootId('node2')).toBe(before);
