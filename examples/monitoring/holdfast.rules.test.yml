@@ -169,7 +169,8 @@ tests:
         alertname: HoldfastOtherIncident
         exp_alerts:
           - exp_labels: { severity: warning, job: shop, code: ALERT_UNDELIVERED }
-            exp_annotations: { summary: "shop has an open incident: ALERT_UNDELIVERED", help: holdfast status }
+            exp_annotations:
+              { summary: "shop has an open incident: ALERT_UNDELIVERED", help: holdfast status }
   # Two nodes report the same incidents. Quorum is lost at minute 11.
   - interval: 1m
     input_series:
