@@ -72,6 +72,8 @@ export interface EventFields {
     readonly done: number;
     readonly failed: number;
     readonly tookMs: number;
+    /** The first instances whose start has run, with or without success; absent before version 0.11.0. */
+    readonly started?: readonly string[];
   };
   /** Local node: a resource operation finished. Recurring ones are logged only when their result changes. */
   'operation-ended': {

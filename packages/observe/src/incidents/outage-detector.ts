@@ -1,6 +1,12 @@
 import { durationText, listed } from '@holdfast/client';
 import { assessResource, isService } from '@holdfast/health';
-import { type Incident, type Outage, reportedId, type StatusReport } from '@holdfast/protocol';
+import {
+  type Incident,
+  type Outage,
+  reportedId,
+  type StatusReport,
+  type TypedEvent,
+} from '@holdfast/protocol';
 
 /** Interval at which a node renews its record. It bounds the error of the start of an outage. */
 export const RECORD_INTERVAL_MS = 60_000;
@@ -40,6 +46,8 @@ export class OutageDetector {
   readonly #sinceMs: number;
   /** The resources that are known to have stopped. They can survive their daemon, but not a reboot. */
   readonly #stopped: Set<string>;
+  /** The starts in each unfinished transition. A probe that finds a resource running cancels its start. */
+  readonly #planned = new Map<string, readonly string[]>();
   /** When each resource was first seen to run again, in epoch milliseconds. */
   readonly #backMs = new Map<string, number>();
   #isFirstStatus = true;
@@ -52,9 +60,16 @@ export class OutageDetector {
     this.#stopped = new Set(bootId === before.bootId ? [] : before.resources);
   }
 
-  /** Takes an instance that the leader is about to start. */
-  onStart(instance: string): void {
-    this.#stopped.add(instance);
+  onEvent({ event, fields }: TypedEvent): void {
+    if (event === 'transition') {
+      const starts = fields.steps
+        .filter(({ operation }) => operation === 'start')
+        .map(({ resource }) => resource);
+      if (starts.length > 0) this.#planned.set(fields.transition, starts);
+    } else if (event === 'transition-ended') {
+      this.#planned.delete(fields.transition);
+      for (const instance of fields.started ?? []) this.#stopped.add(instance);
+    }
   }
 
   /** Takes a status of a leader that has quorum. Returns `unknown` until the cluster has recovered. */
@@ -77,10 +92,13 @@ export class OutageDetector {
     );
     if (isUnaccounted) return 'unknown';
     this.#accountedMs ??= wallMs;
-    const isBack = !isUnchanged && expected.every(({ id }) => this.#backMs.has(id));
+    const isBack =
+      !isUnchanged && this.#planned.size === 0 && expected.every(({ id }) => this.#backMs.has(id));
     if (!isBack && wallMs - this.#accountedMs < START_WAIT_MS) return 'unknown';
     if (isUnchanged || status.leader !== self) return 'none';
-    const stopped = new Set([...this.#stopped].map((each) => reportedId(status.resources, each)));
+    // A transition that outlasts the wait has passed its probes, so its starts count.
+    const instances = [...this.#stopped, ...[...this.#planned.values()].flat()];
+    const stopped = new Set(instances.map((each) => reportedId(status.resources, each)));
     const down = expected.map(({ id }) => id).filter((id) => stopped.has(id) || !this.#backMs.has(id));
     return down.length === 0 ? 'none' : this.#outageOf(down, wallMs);
   }

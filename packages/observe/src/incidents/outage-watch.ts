@@ -52,9 +52,7 @@ export class OutageWatch {
   }
 
   onEvent(event: TypedEvent): void {
-    if (event.event !== 'transition') return;
-    for (const { operation, resource } of event.fields.steps)
-      if (operation === 'start') this.#detector?.onStart(resource);
+    this.#detector?.onEvent(event);
   }
 
   onStatus(status: StatusReport): void {

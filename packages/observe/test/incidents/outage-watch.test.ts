@@ -1,7 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type NodeReport, type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
+import {
+  type NodeReport,
+  type StatusReport,
+  statusWarning,
+  type TypedEvent,
+  warningFields,
+} from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ClusterOutage } from '../../src/incidents/outage-detector.ts';
 import { OutageWatch } from '../../src/incidents/outage-watch.ts';
@@ -77,6 +83,22 @@ test.each([600, 625, 655])('a power loss after %i s is reported once, with its d
     },
   ]);
   expect(Math.abs(reported[0]!.incident.sinceMs - lostMs)).toBeLessThanOrEqual(30_000);
+});
+
+test.each([
+  ['has run', ['web'], 1],
+  ['was cancelled by a probe', [], 0],
+  ['belongs to a transition that does not end', undefined, 1],
+])('after a crash of all daemons, a planned start that %s decides the report', async (_, started, count) => {
+  await boot('a').run(10, { nodes: nodes(1, 1) });
+  const { watch, run } = boot('a');
+  const log = (event: TypedEvent['event'], fields: object) =>
+    watch.onEvent({ event, fields: { transition: '2.1', ...fields } } as TypedEvent);
+  log('transition', { steps: [{ operation: 'start', resource: 'web', node: 'n1' }] });
+  await run(10, { nodes: nodes(2, 2) });
+  if (started) log('transition-ended', { started });
+  await run(100, { nodes: nodes(2, 2) });
+  expect(reported).toHaveLength(count);
 });
 
 const stopping = warningFields([statusWarning('CLUSTER_STOPPING', 'stopping')]);

@@ -21,6 +21,9 @@ const CONCLUSIVE_CODES: ReadonlySet<number> = new Set([0, 7, 8]);
  */
 const REPEATABLE: ReadonlySet<string> = new Set(['cancel', 'notify', 'delete']);
 
+/** Maximum number of started instances that are logged at the end of a transition. */
+const MAX_LOGGED_STARTS = 200;
+
 /** Executes one transition: sends each action to its node as soon as it may run, and records the results. */
 export class TransitionWalk implements ActiveTransition {
   readonly number: number;
@@ -30,6 +33,7 @@ export class TransitionWalk implements ActiveTransition {
   readonly #dispatcher: ActionDispatcher;
   readonly #startedAtMs: number;
   readonly #promotesAgain: boolean;
+  readonly #started = new Set<string>();
   #progress = 0;
   #hasWaited = false;
 
@@ -96,6 +100,8 @@ export class TransitionWalk implements ActiveTransition {
     const isConclusiveProbe =
       isProbe(action) && result.outcome !== 'refused' && CONCLUSIVE_CODES.has(result.rcCode);
     if ((done && !REPEATABLE.has(action.operation)) || isConclusiveProbe) this.#progress++;
+    if (action.operation === 'start' && action.resource && result.outcome !== 'refused')
+      this.#started.add(action.resource.id);
     walker.complete(result.action, done);
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
@@ -126,6 +132,7 @@ export class TransitionWalk implements ActiveTransition {
         done,
         failed,
         tookMs: this.#context.nowMs - this.#startedAtMs,
+        started: [...this.#started].slice(0, MAX_LOGGED_STARTS),
       });
     if (this.#promotesAgain && phase === 'complete')
       this.#parts.schedule.invalidate('an instance was promoted again', 'operation');
