@@ -1,6 +1,7 @@
 // @module-tag scalable
 
 import { describe, expect, it } from 'vitest';
+import { scaled } from '../../../harness/timing.ts';
 import { classifyDifferences } from './classify-differences.ts';
 import { compareBatch, compareCluster } from './compare-clusters.ts';
 import { generateCluster } from './generate-cluster.ts';
@@ -19,7 +20,7 @@ describe('generated clusters', () => {
 
   it.skipIf(missing)(
     `get the same decisions as from Pacemaker's crm_simulate${missing ? ` (skipped: ${missing})` : ''}`,
-    { timeout: 600_000 },
+    { timeout: scaled(600_000) },
     () => {
       const reference = new PacemakerSimulator();
       const unexplained: number[] = [];
