@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ControlClient, downtimeOf, incidentsIn } from '../../../packages/client/src/index.ts';
@@ -36,6 +37,8 @@ describe('an outage of the whole cluster', { tags: 'soak' }, () => {
     expect(await outages()).toEqual([]);
     const lostMs = Date.now();
     await Promise.all(cluster.machines.map((node) => cluster.powerOff(node)));
+    // A real host also loses the agents' runtime files. With them, `data`, which has no process, would still run.
+    for (const { agentsDirectory } of cluster.record.members) rmSync(agentsDirectory, { recursive: true });
     await pause(10_000);
     for (const node of cluster.machines) await cluster.boot(node);
     await settled();
