@@ -6,9 +6,12 @@ import {
   findMember,
   listMarkedProcesses,
   signalProcess,
+  waitForStatus,
 } from '@holdfast/admin';
 import { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+
+const RESTART_TIMEOUT_MS = 30_000;
 
 /** Kills a node's daemon with SIGKILL to simulate a crash. Its resources keep running until it is fenced. */
 export function killMember(record: DevRecord, name: string): void {
@@ -34,6 +37,21 @@ export async function cutMember(record: DevRecord, name: string): Promise<void> 
 /** Heals a partition made by `cutMember`. */
 export async function healMember(record: DevRecord, name: string): Promise<void> {
   await clientOf(findMember(record, name)).development({ dropPeers: [] });
+}
+
+/** Heals a partition once the daemon runs. A partitioned node is soon fenced, and restarts partitioned. */
+export async function healWhenRunning(
+  record: DevRecord,
+  name: string,
+  log: (line: string) => void,
+): Promise<void> {
+  await waitForStatus(clientOf(findMember(record, name)), () => true, {
+    operation: `the restart of ${name}`,
+    timeoutMs: RESTART_TIMEOUT_MS,
+    problem: () => 'its daemon does not respond',
+    onUnreachable: () => log(`waiting for ${name} to restart`),
+  });
+  await healMember(record, name);
 }
 
 /** Kills a resource's processes on all nodes to simulate a crash. Returns the number killed. */

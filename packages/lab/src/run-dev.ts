@@ -13,7 +13,14 @@ import {
 } from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { type DevClusterOptions, MAX_MEMBERS, startDevCluster } from './dev-cluster.ts';
-import { cutMember, failResource, healMember, killMember, pauseMember, resumeMember } from './dev-faults.ts';
+import {
+  cutMember,
+  failResource,
+  healWhenRunning,
+  killMember,
+  pauseMember,
+  resumeMember,
+} from './dev-faults.ts';
 import { killMembers } from './dev-supervisor.ts';
 import { runTour } from './failover-tour.ts';
 import { showLiveStatus } from './live-status.ts';
@@ -188,12 +195,12 @@ async function tour(
   }
 }
 
-const FAULTS: ReadonlyMap<string, (record: DevRecord, subject: string) => unknown> = new Map([
+const FAULTS = new Map<string, (record: DevRecord, subject: string, log: Log) => unknown>([
   ['kill', killMember],
   ['pause', pauseMember],
   ['resume', resumeMember],
   ['cut', cutMember],
-  ['heal', healMember],
+  ['heal', healWhenRunning],
   ['fail', failResource],
 ]);
 
@@ -204,7 +211,7 @@ async function injectFault(command: string, subject: string, directory: string, 
     return EXIT.usage;
   }
   const record = readDevRecord(directory);
-  if (record.machinesPid === undefined) await fault(record, subject);
+  if (record.machinesPid === undefined) await fault(record, subject, log);
   else await injectContainerFault(record, directory, command, subject);
   log(`${command} ${subject}: done`);
   return EXIT.ok;

@@ -9,6 +9,7 @@ import type { StatusReport } from '@holdfast/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf, failResource, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { runDev } from '../../../packages/lab/src/run-dev.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -113,13 +114,8 @@ test('the history shows five faults with cause and effect, even after a node was
   await cluster.cut(cluster.machine(leader));
   // An old leader that is reachable again before the new leader declares it lost would not be fenced.
   await awaitStatus(`the fencing of ${leader}`, isFenced(leader));
-  // Retry, because the daemon may be about to restart, and the partition persists across restarts.
-  await until('the end of the cut', 30_000, () =>
-    cluster.heal(cluster.machine(leader)).then(
-      () => true,
-      () => undefined,
-    ),
-  );
+  // The daemon has not restarted yet, and the command must wait for it.
+  expect(await runDev(['heal', leader, '--dir', cluster.directory], () => undefined)).toBe(0);
   await awaitStatus(`the next life of ${leader}`, isReplaced(leader, before));
   await awaitSettled();
   // 4. An operator makes a harmful change.
