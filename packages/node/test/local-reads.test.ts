@@ -1,3 +1,6 @@
+// @module-tag system
+
+import { refusal } from '@holdfast/cluster-state';
 import { StreamableConfiguration } from '@holdfast/model';
 import { type Envelope, encodeEnvelope, type PeerMessage } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
@@ -86,6 +89,27 @@ describe('a read of the configuration', () => {
     world.kill(world.leader()?.name ?? '', true);
     const read = world.request(asked, { kind: 'configuration' });
     world.run(25_000, () => world.answers.has(read));
+    expect(resourcesRead(world, read), JSON.stringify(world.answers.get(read))).toContain('web-0');
+  });
+
+  test('is repeated with the next leader if a deposed leader refuses it', () => {
+    const world = running(1);
+    const [asked] = followers(world) as [string];
+    const deposed = world.leader()?.name ?? '';
+    let refusals = 0;
+    world.encode = (from, envelope) => ({
+      ...envelope,
+      parts: envelope.parts.map((part) => {
+        if (part.kind !== 'response' || from.name !== deposed) return part;
+        refusals++;
+        return { ...part, response: refusal('NO_LEADER') };
+      }),
+    });
+    const read = world.request(asked, { kind: 'configuration' });
+    world.run(100);
+    world.kill(deposed, true);
+    world.run(25_000, () => world.answers.has(read));
+    expect(refusals).toBe(1);
     expect(resourcesRead(world, read), JSON.stringify(world.answers.get(read))).toContain('web-0');
   });
 

@@ -14,8 +14,12 @@ interface Forwarded {
   readonly leaderDeadlineMs: number;
   /** The leader that the request was sent to; undefined while no leader is known. */
   to: string | undefined;
+  /** The term in which it was sent. */
+  term: number;
   /** Whether the leader changed after a fence request was sent. The outcome is then read from the log. */
   isOrphan: boolean;
+  /** The last term whose leader refused the request because it had been deposed. */
+  readonly refusedInTerm?: number;
 }
 
 const MAX_REQUESTS = 1000;
@@ -50,11 +54,17 @@ export class RequestForwarder {
     this.#enqueue({ requestId, request: bound, sinceMs: nowMs, targetIncarnation, deadlineMs });
   }
 
-  #enqueue(entry: Omit<Forwarded, 'leaderDeadlineMs' | 'to' | 'isOrphan'>): void {
+  #enqueue(entry: Omit<Forwarded, 'leaderDeadlineMs' | 'to' | 'term' | 'isOrphan'>): void {
     const { nowMs, timing } = this.#context;
     const waitMs = Math.max(LEADER_WAIT_MS, 2 * timing.detectionMs);
     const leaderDeadlineMs = Math.min(nowMs + waitMs, entry.deadlineMs);
-    this.#waiting.set(this.#nextId++, { ...entry, leaderDeadlineMs, to: undefined, isOrphan: false });
+    this.#waiting.set(this.#nextId++, {
+      ...entry,
+      leaderDeadlineMs,
+      to: undefined,
+      term: 0,
+      isOrphan: false,
+    });
     this.#unsent++;
   }
 
@@ -80,9 +90,12 @@ export class RequestForwarder {
     const waiting = this.#waiting.get(id);
     if (!waiting) return;
     this.#waiting.delete(id);
-    const { requestId, request, deadlineMs } = waiting;
-    if (request.kind === 'configuration') this.#reads.confirmed(requestId, response, deadlineMs);
-    else this.#context.outbox.emit({ kind: 'answer', requestId, response });
+    const { requestId, request, deadlineMs, to, term } = waiting;
+    if (request.kind !== 'configuration') this.#context.outbox.emit({ kind: 'answer', requestId, response });
+    // A deposed leader's refusal can arrive before the news of its successor.
+    else if (to !== undefined && !response.ok && response.error.code === 'NO_LEADER')
+      this.#enqueue({ ...waiting, refusedInTerm: term });
+    else this.#reads.confirmed(requestId, response, deadlineMs);
   }
 
   /**
@@ -113,11 +126,12 @@ export class RequestForwarder {
     this.#reads.advance();
     if (this.#waiting.size === 0) return;
     const { nowMs, outbox, replica, timing } = this.#context;
-    const { leader } = replica.consensus;
+    const { leader, term } = replica.consensus;
     if (leader !== undefined && this.#unsent > 0) {
       for (const [id, entry] of this.#waiting) {
-        if (entry.to !== undefined) continue;
+        if (entry.to !== undefined || entry.refusedInTerm === term) continue;
         entry.to = leader;
+        entry.term = term;
         this.#unsent--;
         const { request } = entry;
         const outgoing = request.kind === 'configuration' ? READ_INDEX : request;
