@@ -62,7 +62,6 @@ export default defineConfig({
     hookTimeout: scaled(300_000),
     expect: { poll: { timeout: scaled(15_000) } },
     tags: [
-      { name: 'quick', description: 'Runs in `npm test`, as does every file without a tier.' },
       { name: 'system', description: 'Runs in `test:system`.', timeout: scaled(600_000) },
       { name: 'soak', description: 'Runs only in `test:soak`.', timeout: scaled(2_400_000), priority: 1 },
       { name: 'kernel', description: 'Runs in `test:kernel`.' },

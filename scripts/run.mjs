@@ -1,8 +1,7 @@
 // Entry point of the npm scripts. Installs and builds as needed, then runs on the pinned Node.js.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { packageAll } from './package.mjs';
 import {
@@ -15,8 +14,9 @@ import {
   runOrExit,
   say,
 } from './setup.mjs';
+import { runPhases, VITEST } from './test-phases.mjs';
 import { summarize } from './test-results.mjs';
-import { listTestFiles, phasesOf, sizesOf } from './test-tiers.mjs';
+import { listTestFiles, phasesOf } from './test-tiers.mjs';
 
 const DEV_PROGRAM = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
 
@@ -93,8 +93,7 @@ async function pack(argv) {
  */
 async function test(tier, selection) {
   await build();
-  if (tier === 'quick' && selection.length > 0)
-    return runOrExit(PINNED_NODE, [vitest(), 'run', ...selection]);
+  if (tier === 'quick' && selection.length > 0) return runOrExit(PINNED_NODE, [VITEST, 'run', ...selection]);
   if (tier === 'quick') checkTests();
   const seed = Number(process.env.HOLDFAST_SEED ?? randomInt(1_000_000));
   const selected = listTestFiles(ROOT).filter(
@@ -106,34 +105,7 @@ async function test(tier, selection) {
     process.exit(64);
   }
   if (tier === 'soak') say(`the seed is ${seed}; set HOLDFAST_SEED=${seed} to repeat this run`);
-  const results = [];
-  let broken = false;
-  const reports = mkdtempSync(join(tmpdir(), 'holdfast-test-'));
-  for (const [index, phase] of phases.entries()) {
-    say(`tests: ${phase.name}`);
-    const startedMs = performance.now();
-    const report = join(reports, `${index}.json`);
-    const result = spawnSync(
-      PINNED_NODE,
-      [
-        vitest(),
-        'run',
-        // vitest matches a relative path as a substring, which would select other files too.
-        ...phase.paths.map((file) => join(ROOT, file)),
-        `--maxWorkers=${phase.workers}`,
-        ...(phase.sharesProcess ? ['--no-isolate'] : []),
-        ...(tier === 'soak' ? [] : ['--tagsFilter=!soak']),
-        '--reporter=default',
-        '--reporter=json',
-        `--outputFile.json=${report}`,
-      ],
-      { cwd: ROOT, env: { ...sizesOf(tier, seed), ...process.env }, stdio: ['ignore', 'inherit', 'inherit'] },
-    );
-    broken ||= result.status !== 0 || !existsSync(report);
-    if (existsSync(report)) results.push(...JSON.parse(readFileSync(report, 'utf8')).testResults);
-    say(`tests: ${phase.name} took ${Math.round((performance.now() - startedMs) / 1000)} s`);
-  }
-  rmSync(reports, { recursive: true, force: true });
+  const { results, broken } = await runPhases(phases, { tier, seed });
   const { passed, failures, skips } = summarize(results, {
     root: ROOT,
     tier,
@@ -160,7 +132,7 @@ async function vt(rest) {
     process.exit(64);
   }
   await ensureInstalled();
-  runOrExit(PINNED_NODE, [vitest(), 'run', ...rest]);
+  runOrExit(PINNED_NODE, [VITEST, 'run', ...rest]);
 }
 
 /** Checks what the build does not: other types, formatting, lint rules and unused code. Warnings do not fail it. */
@@ -175,8 +147,4 @@ function checkTests() {
     ROOT,
   ]);
   runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/knip/bin/knip.js'), '--no-progress']);
-}
-
-function vitest() {
-  return join(ROOT, 'node_modules/vitest/vitest.mjs');
 }

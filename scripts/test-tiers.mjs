@@ -5,7 +5,8 @@ import { join } from 'node:path';
 /**
  * @typedef {'quick' | 'system' | 'soak' | 'kernel'} Tier
  * @typedef {{ path: string, tags: string[], hasSoakCases: boolean, hasMocks: boolean }} TestFile
- * @typedef {{ name: string, takes: (file: TestFile) => boolean, workers: number, sharesProcess?: boolean }} Phase
+ * @typedef {{ name: string, takes: (file: TestFile) => boolean, workers: number, sharesProcess?: boolean,
+ *   inBackground?: boolean }} Phase
  */
 
 /** @type {readonly Tier[]} */
@@ -37,7 +38,12 @@ const isIn =
   ({ path }) =>
     folders.some((folder) => path.startsWith(folder));
 
-const isPure = isIn(...PURE, 'test/structure/', 'test/conformance/scheduler/');
+const isPure = isIn(...PURE, 'test/structure/', 'test/conformance/scheduler/', 'test/simulation/');
+/**
+ * A mock does not reach the modules that an earlier file of the same process has loaded.
+ * @type {Phase['takes']}
+ */
+const isComputation = (file) => isPure(file) && !file.hasMocks;
 const isCluster = isIn('test/cluster/', 'test/browser/');
 /** @type {Phase['takes']} */
 const isExclusive = ({ tags }) => tags.includes('exclusive') || tags.includes('kernel');
@@ -48,17 +54,18 @@ const isExclusive = ({ tags }) => tags.includes('exclusive') || tags.includes('k
  */
 const PHASES = [
   {
-    // These tests change no global state. Sharing a process saves importing the source again for each file.
-    // A mock does not reach the modules that an earlier file has loaded.
-    name: 'pure packages and structure',
-    takes: (file) => isPure(file) && !file.hasMocks,
-    workers: 2,
-    sharesProcess: true,
+    name: 'other packages, agents and conformance',
+    takes: (file) => !isComputation(file) && !isCluster(file) && !isExclusive(file),
+    workers: 3,
   },
   {
-    name: 'other packages, agents, conformance and simulation',
-    takes: (file) => !isCluster(file) && !isExclusive(file),
-    workers: 3,
+    // These tests change no global state. Sharing a process saves importing the source again for each file.
+    name: 'pure packages, structure and simulation',
+    takes: (file) => isComputation(file) && !isExclusive(file),
+    workers: 2,
+    sharesProcess: true,
+    // They read no clock, so they can run at the lowest priority while the cluster tests wait.
+    inBackground: true,
   },
   // Cluster tests mostly wait, but on two slow cores more than three of them starve their daemons.
   { name: 'clusters in parallel', takes: (file) => !isExclusive(file), workers: 3 },
@@ -72,7 +79,6 @@ const PHASES = [
  * @returns {Record<string, string>}
  */
 export function sizesOf(tier, seed) {
-  if (tier === 'quick') return { HOLDFAST_SEEDS: '2' };
   if (tier !== 'soak') return {};
   return {
     HOLDFAST_SEED: `${seed}`,
@@ -135,6 +141,8 @@ export function phasesOf(tier, files) {
     ...phase,
     // Soak tests run database servers and guests, which need more CPU time.
     workers: tier === 'soak' ? Math.min(phase.workers, 2) : phase.workers,
+    // The soak tier's simulations would starve beside its database servers.
+    inBackground: tier !== 'soak' && phase.inBackground === true,
     paths: own.filter((file) => PHASES.find(({ takes }) => takes(file)) === phase).map(({ path }) => path),
   })).filter(({ paths }) => paths.length > 0);
 }

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterEach, expect, test, vi } from 'vitest';
 import { runTool } from '../pool/balancer.ts';
 

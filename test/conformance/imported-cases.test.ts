@@ -1,3 +1,4 @@
+// @module-tag system
 // @module-tag recorded
 
 import { decodeText, printConfiguration, readConfiguration } from '@holdfast/formats';

@@ -26,7 +26,7 @@ describe('a database in a cluster without quorum', () => {
   it.each([
     ['no daemon runs', 0],
     ['only its own daemon runs', 1],
-  ])('keeps running while %s, and is not disturbed afterwards', { timeout: 120_000 }, (_, left) => {
+  ])('keeps running while %s, and is not disturbed afterwards', (_, left) => {
     for (const seed of SEEDS) {
       const run = cluster(seed);
       const { world } = run;

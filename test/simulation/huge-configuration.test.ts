@@ -20,9 +20,7 @@ function manyServices(): unknown {
   return { operations };
 }
 
-it('a thousand services start, and each runs exactly once after the loss of a node', {
-  timeout: 240_000,
-}, () => {
+it('a thousand services start, and each runs exactly once after the loss of a node', () => {
   const design = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1 } as const;
   const run = new Scenario({ seed: 1, computePolicy, design });
   const { world } = run;
@@ -41,9 +39,7 @@ it('a thousand services start, and each runs exactly once after the loss of a no
   expect(active()).toHaveLength(wanted);
 });
 
-it('losing the leader while half of a thousand services are deleted takes one election, and the rest keep running', {
-  timeout: 240_000,
-}, () => {
+it('losing the leader while half of a thousand services are deleted takes one election, and the rest keep running', () => {
   const design = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1 } as const;
   const run = new Scenario({ seed: 2, computePolicy, design });
   const { world } = run;

@@ -14,13 +14,9 @@ const CASES: readonly (readonly [string, ElectionConditions, number])[] = [
 ];
 
 describe('a majority that loses its leader', () => {
-  it.each(CASES)(
-    '%s keeps running and soon elects a new leader',
-    { timeout: 120_000 },
-    (_, conditions, boundMs) => {
-      const outcomes = SEEDS.map((seed) => loseLeader(seed, conditions));
-      expect(outcomes.flatMap(({ findings }) => findings)).toEqual([]);
-      expect(Math.max(...outcomes.map(({ electedMs }) => electedMs))).toBeLessThan(boundMs);
-    },
-  );
+  it.each(CASES)('%s keeps running and soon elects a new leader', (_, conditions, boundMs) => {
+    const outcomes = SEEDS.map((seed) => loseLeader(seed, conditions));
+    expect(outcomes.flatMap(({ findings }) => findings)).toEqual([]);
+    expect(Math.max(...outcomes.map(({ electedMs }) => electedMs))).toBeLessThan(boundMs);
+  });
 });

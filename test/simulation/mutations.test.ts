@@ -1,3 +1,4 @@
+// @module-tag system
 // @module-tag slow
 
 import { type ClusterInformation, StreamableConfiguration } from '@holdfast/model';
@@ -82,7 +83,6 @@ function expectCaught(mutation: Mutation): void {
 /** Faults that make nodes suspect each other and make fence devices fail. */
 const FENCING: readonly FaultKind[] = ['partition', 'powerLoss', 'fenceFailure', 'fenceHang'];
 const CRASHES: readonly FaultKind[] = ['killDaemon', 'powerLoss'];
-const LONG = { timeout: 180_000 };
 
 const restorers: (() => void)[] = [];
 
@@ -100,19 +100,19 @@ afterEach(() => {
 });
 
 describe('the checkers catch a node that breaks a rule', () => {
-  it('rule 15: resources keep running without quorum', LONG, () => {
+  it('rule 15: resources keep running without quorum', () => {
     replace(QuorumLoss.prototype, 'advance', () => undefined);
     replace(QuorumLoss.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
     const design = { shape: 'plain', noQuorumPolicy: 'stop', fencing: false } as const;
     expectCaught({ by: ['S8-losing-side'], seeds: 4, faults: ['partition', 'isolate'], design });
   });
 
-  it('staged changes of hung clients never expire', LONG, () => {
+  it('staged changes of hung clients never expire', () => {
     replace(StagedChangeExpiry.prototype, 'advance', () => undefined);
     expectCaught({ by: ['L5-clients'], seeds: 3, faults: [], hanging: true });
   });
 
-  it('rule 6 alone: one of two voters counts as caught up after a restart', LONG, () => {
+  it('rule 6 alone: one of two voters counts as caught up after a restart', () => {
     expect(pauseLeaderWithStalePeer(1)).toEqual({ findings: [], hasFenced: false });
     replace(LocalMember.prototype, 'startsRefused', function (this: LocalMember, nowMs) {
       return this.lease.holds(nowMs) ? null : 'the lease of this node has expired';
@@ -123,7 +123,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expect(findings).toContain('S5-log');
   });
 
-  it('rules 6 and 7: an unacknowledged incarnation executes commands meant for an earlier one', LONG, () => {
+  it('rules 6 and 7: an unacknowledged incarnation executes commands meant for an earlier one', () => {
     expect(commandsForEarlierIncarnation(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     replace(LocalMember.prototype, 'startsRefused', () => null);
@@ -133,7 +133,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expect(commandsForEarlierIncarnation(1)).toContain('S9-zero-authority');
   });
 
-  it('rule 7: a node executes commands that newer ones have overtaken', LONG, () => {
+  it('rule 7: a node executes commands that newer ones have overtaken', () => {
     expect(overtakenCommands(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     expect(overtakenCommands(1)).toEqual([]);
@@ -146,7 +146,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expect(caught).toContain('S2-fence-before-recover');
   });
 
-  it('rule 8: any result of a fence agent counts as a fencing confirmation', LONG, () => {
+  it('rule 8: any result of a fence agent counts as a fencing confirmation', () => {
     const { result } = FenceExecutor.prototype;
     replace(FenceExecutor.prototype, 'result', function (this: FenceExecutor, answer) {
       return result.call(this, { ...answer, rcCode: 0, timedOut: false });
@@ -155,7 +155,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expectCaught({ by, firstSeed: 4, seeds: 20, faults: FENCING, design: { shape: 'plain', fencing: true } });
   });
 
-  it('rule 9 (ii): one of two voters continues alone without a fencing confirmation', LONG, () => {
+  it('rule 9 (ii): one of two voters continues alone without a fencing confirmation', () => {
     const { result } = TieBreak.prototype;
     replace(TieBreak.prototype, 'result', function (this: TieBreak, answer) {
       return result.call(this, { ...answer, rcCode: 0, timedOut: false });
@@ -164,13 +164,13 @@ describe('the checkers catch a node that breaks a rule', () => {
     expectCaught({ by, firstSeed: 8, seeds: 20, faults: FENCING, design: { shape: 'pair' } });
   });
 
-  it('rule 11: a watchdog does not reset its host', LONG, () => {
+  it('rule 11: a watchdog does not reset its host', () => {
     replace(SimulatedWatchdog.prototype, 'pet', () => undefined);
     const design = { shape: 'plain', noQuorumPolicy: 'freeze', fencing: false } as const;
     expectCaught({ by: ['S10-proof'], seeds: 4, faults: ['partition', 'isolate'], design, wide: true });
   });
 
-  it('S2: the start gate does not limit promotions', LONG, () => {
+  it('S2: the start gate does not limit promotions', () => {
     replace(ConfigurationFacts.prototype, 'limitOf', (holding: string) =>
       holding.startsWith('db') ? Number.POSITIVE_INFINITY : 1,
     );
@@ -179,7 +179,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expectCaught({ by: ['S2-fence-before-recover'], firstSeed: 2, seeds: 6, faults, design, wide: true });
   });
 
-  it('rules 11 and 15: a live migration starts before its target knows of it', LONG, () => {
+  it('rules 11 and 15: a live migration starts before its target knows of it', () => {
     const seeds = [4, 5, 8];
     // The source, which reaches the target, would otherwise become the leader and tell it.
     replace(LeaderPlacement.prototype, 'advance', () => undefined);
@@ -188,22 +188,18 @@ describe('the checkers catch a node that breaks a rule', () => {
     expect(seeds.flatMap((seed) => migrateToPartitionedNode(seed))).toContain('S10-proof');
   });
 
-  it(
-    "S1: a stale probe of a live migration's target counts as proof that the resource is not there",
-    LONG,
-    () => {
-      // The duration of `migrate_to` is random. In some of these seeds it is too short or too long to show the bug.
-      const seeds = [5, 6, 7, 8];
-      for (const seed of seeds) {
-        const { findings, places } = recoverWithStaleProbe(seed);
-        expect({ findings, copies: places.length }).toEqual({ findings: [], copies: 1 });
-      }
-      replace(MigrationTargets.prototype, 'isFresh', () => true);
-      expect(seeds.flatMap((seed) => recoverWithStaleProbe(seed).findings)).toContain('S1-exclusive');
-    },
-  );
+  it("S1: a stale probe of a live migration's target counts as proof that the resource is not there", () => {
+    // The duration of `migrate_to` is random. In some of these seeds it is too short or too long to show the bug.
+    const seeds = [5, 6, 7, 8];
+    for (const seed of seeds) {
+      const { findings, places } = recoverWithStaleProbe(seed);
+      expect({ findings, copies: places.length }).toEqual({ findings: [], copies: 1 });
+    }
+    replace(MigrationTargets.prototype, 'isFresh', () => true);
+    expect(seeds.flatMap((seed) => recoverWithStaleProbe(seed).findings)).toContain('S1-exclusive');
+  });
 
-  it('rule 16: the rollback of a restored store is not detected', LONG, () => {
+  it('rule 16: the rollback of a restored store is not detected', () => {
     replace(RollbackDetector.prototype, 'screenEnvelope', () => 'all');
     replace(RollbackDetector.prototype, 'receive', (_from, _incarnation, { kind }) => kind === 'remembered');
     replace(RollbackDetector.prototype, 'watchOwnRecord', () => undefined);
@@ -212,7 +208,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expect(['S3-acknowledged-survives', 'S5-log', 'assertion']).toContain(findings[0]);
   });
 
-  it('S5: one node applies different commands', LONG, () => {
+  it('S5: one node applies different commands', () => {
     const { apply } = ReplicatedState.prototype;
     let odd: ReplicatedState | undefined;
     replace(ReplicatedState.prototype, 'apply', function (this: ReplicatedState, index, commands) {
@@ -229,7 +225,7 @@ describe('the checkers catch a slow recovery', () => {
   const findings = () =>
     runPlainFailures({ seed: 2, computePolicy }).findings.map((each) => `${each.checker}: ${each.message}`);
 
-  it('L9: fencing waits for one more detection timeout', LONG, () => {
+  it('L9: fencing waits for one more detection timeout', () => {
     const { request } = FenceScheduler.prototype;
     replace(FenceScheduler.prototype, 'request', function (this: FenceScheduler, order, ...rest) {
       return request.call(this, { ...order, delayMs: 300 }, ...rest);
@@ -237,14 +233,14 @@ describe('the checkers catch a slow recovery', () => {
     expect(findings()[0]).toMatch(/^L9-recovery-time: failure 1, .* fenced after/);
   });
 
-  it('L9: every loss soon after a node has rejoined counts as a reboot loop', LONG, () => {
+  it('L9: every loss soon after a node has rejoined counts as a reboot loop', () => {
     replace(RebootLoops.prototype, 'isLooping', RebootLoops.prototype.isSettling);
     expect(findings()[0]).toMatch(/^L9-recovery-time: failure 2, .* fenced after/);
   });
 });
 
 describe('the checkers catch a faulty DLM', () => {
-  it('rule 26: a member is removed as soon as its node is lost', LONG, () => {
+  it('rule 26: a member is removed as soon as its node is lost', () => {
     expect(isolateDlmMember(0)).toEqual({ findings: [], members: 3 });
     const { apply } = ReplicatedState.prototype;
     replace(ReplicatedState.prototype, 'apply', function (this: ReplicatedState, index, commands, prepared) {
@@ -255,14 +251,14 @@ describe('the checkers catch a faulty DLM', () => {
     expect(isolateDlmMember(0).findings).toEqual(['S26-dlm']);
   });
 
-  it('rules 11 and 26: a member feeds its watchdog without a lease', LONG, () => {
+  it('rules 11 and 26: a member feeds its watchdog without a lease', () => {
     expect(isolateDlmMember(3000)).toEqual({ findings: [], members: 2 });
     const mayHost = vi.spyOn(WatchdogController.prototype, 'mayHost', 'get').mockReturnValue(false);
     restorers.push(() => mayHost.mockRestore());
     expect(isolateDlmMember(3000).findings).toEqual(['S26-dlm']);
   });
 
-  it('S26: a kernel is started before the other members have stopped', LONG, () => {
+  it('S26: a kernel is started before the other members have stopped', () => {
     const { observe } = DlmController.prototype;
     replace(DlmController.prototype, 'observe', function (this: DlmController, state) {
       const lockspaces = state.lockspaces.map((each) => ({ ...each, awaited: [] }));
@@ -271,7 +267,7 @@ describe('the checkers catch a faulty DLM', () => {
     expect(isolateDlmMember(0).findings).toEqual(['S26-dlm']);
   });
 
-  it('S26: every POSIX lock counts as shared', LONG, () => {
+  it('S26: every POSIX lock counts as shared', () => {
     const { apply } = PosixLocks.prototype;
     replace(PosixLocks.prototype, 'apply', function (this: PosixLocks, nodeId, operation, request) {
       apply.call(this, nodeId, operation, { ...request, exclusive: false });
@@ -281,7 +277,7 @@ describe('the checkers catch a faulty DLM', () => {
 });
 
 describe('the checkers catch a wrong response', () => {
-  it('S3 and S4: each node serves the configuration from its local state', LONG, () => {
+  it('S3 and S4: each node serves the configuration from its local state', () => {
     const { step } = ClusterNode.prototype;
     replace(ClusterNode.prototype, 'step', function (this: ClusterNode, input) {
       const own = this.configuration();
@@ -294,7 +290,7 @@ describe('the checkers catch a wrong response', () => {
     expectCaught({ by, seeds: 5, faults: ['isolate', 'partition'] });
   });
 
-  it('S4: a stale status claims to be current', LONG, () => {
+  it('S4: a stale status claims to be current', () => {
     const { latest } = StatusPublisher.prototype;
     replace(
       StatusPublisher.prototype,
@@ -317,7 +313,7 @@ describe('a faulty policy engine', () => {
     return { ...answer, graph: { ...answer.graph, synapses } };
   };
 
-  it('is caught when it omits the ordering of actions', LONG, () => {
+  it('is caught when it omits the ordering of actions', () => {
     expectCaught({
       by: ['S7-order', 'S2-fence-before-recover'],
       seeds: 5,
@@ -326,7 +322,7 @@ describe('a faulty policy engine', () => {
     });
   });
 
-  it('is caught when it omits fencing and the ownership check is disabled', LONG, () => {
+  it('is caught when it omits fencing and the ownership check is disabled', () => {
     replace(OwnershipTracker.prototype, 'rivals', () => []);
     const by = ['S1-exclusive', 'S2-fence-before-recover', 'S7-order'];
     expectCaught({ by, seeds: 5, faults: CRASHES, computePolicy: careless });
@@ -334,7 +330,7 @@ describe('a faulty policy engine', () => {
 });
 
 describe('the checkers catch an environment that breaks an assumption', () => {
-  it('rule 3: a disk that acknowledges a write before it is durable', LONG, () => {
+  it('rule 3: a disk that acknowledges a write before it is durable', () => {
     const late = new WeakMap<WriteQueue, Parameters<WriteQueue['add']>[0][]>();
     const { add, crash } = WriteQueue.prototype;
     replace(WriteQueue.prototype, 'add', function (this: WriteQueue, batch, done) {
@@ -359,7 +355,7 @@ describe('the checkers catch an environment that breaks an assumption', () => {
     expectCaught({ by, seeds: 5, faults: CRASHES });
   });
 
-  it('rule 3: a disk that loses votes', LONG, () => {
+  it('rule 3: a disk that loses votes', () => {
     const { load } = SimulatedDisk.prototype;
     replace(SimulatedDisk.prototype, 'load', function (this: SimulatedDisk) {
       const stored = load.call(this);
@@ -371,19 +367,19 @@ describe('the checkers catch an environment that breaks an assumption', () => {
     expectCaught({ by: ['S5-log', 'S6-one-leader', 'assertion'], seeds: 5, faults: CRASHES });
   });
 
-  it('S10: a fence device that reports success and does nothing', LONG, () => {
+  it('S10: a fence device that reports success and does nothing', () => {
     replace(FenceDevice.prototype, 'cut', () => undefined);
     const by = ['S10-proof', 'S2-fence-before-recover', 'S1-exclusive'];
     expectCaught({ by, seeds: 5, faults: FENCING, design: { shape: 'plain', fencing: true } });
   });
 
-  it('L1: monitors that do not recur', LONG, () => {
+  it('L1: monitors that do not recur', () => {
     replace(MonitorScheduler.prototype, 'takeDue', function* () {});
     replace(MonitorScheduler.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
     expectCaught({ by: ['L1-settles'], seeds: 1, faults: [] });
   });
 
-  it('L1: a partition that never heals', LONG, () => {
+  it('L1: a partition that never heals', () => {
     replace(SimulatedNetwork.prototype, 'heal', () => undefined);
     replace(SimulatedNetwork.prototype, 'setCut', function (this: SimulatedNetwork, from, to, link) {
       this.quality(from, to, link).cut = true;

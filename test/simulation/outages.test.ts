@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { runOutages } from '@holdfast/simulator';
 import { describe, expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';
@@ -6,7 +8,7 @@ describe('L7: the health and the incidents agree with the services', () => {
   // Together these seeds hold a start, a stop, a promotion, a demotion and a migration.
   // In seeds 174 and 287, the leader changes meanwhile.
   // In seed 9920690, a migration to a node that has just rejoined would hold up its probes, and so every start.
-  it.each([3, 6, 7, 8, 174, 287, 9920690])('seed %i', { timeout: 60_000 }, (seed) => {
+  it.each([3, 6, 7, 8, 174, 287, 9920690])('seed %i', (seed) => {
     expect(runOutages({ seed, computePolicy }).findings).toEqual([]);
   });
 });

@@ -17,7 +17,7 @@ function leaderOf({ world }: Scenario): string {
 }
 
 describe('L3: a persistent fault removes no node without cause', () => {
-  it('10 % packet loss on all links for an hour removes no node', { timeout: 120_000 }, () => {
+  it('10 % packet loss on all links for an hour removes no node', () => {
     const run = cluster(1);
     const sinceMs = run.nowMs;
     run.lose(() => 0.1);
@@ -29,7 +29,6 @@ describe('L3: a persistent fault removes no node without cause', () => {
 
   it.each([1, 2, 3])(
     'without a tolerance, 80 % inbound packet loss removes exactly the affected node, once (seed %i)',
-    { timeout: 120_000 },
     (seed) => {
       const run = cluster(seed, { toleranceMs: 0 });
       const leader = leaderOf(run);
@@ -57,9 +56,7 @@ describe('L3: a persistent fault removes no node without cause', () => {
     expect([[], [lossyNode]]).toContainEqual(run.world.checkers.removals.since(sinceMs));
   });
 
-  it('without a tolerance, 80 % inbound packet loss on the leader removes only that node, once', {
-    timeout: 120_000,
-  }, () => {
+  it('without a tolerance, 80 % inbound packet loss on the leader removes only that node, once', () => {
     const run = cluster(4, { toleranceMs: 0 });
     const lossyNode = leaderOf(run);
     const sinceMs = run.nowMs;
@@ -72,26 +69,22 @@ describe('L3: a persistent fault removes no node without cause', () => {
   it.each([
     { runMs: 200, everyMs: 1000 },
     { runMs: 2000, everyMs: 10_000 },
-  ])(
-    'a CPU-starved node ($runMs of $everyMs ms) causes no other node to be removed',
-    { timeout: 120_000 },
-    (times) => {
-      for (const leading of [true, false]) {
-        const run = cluster(5);
-        const leader = leaderOf(run);
-        const starved = leading ? leader : (run.world.design.hostNames.find((name) => name !== leader) ?? '');
-        const sinceMs = run.nowMs;
-        run.starve(starved, { ...times, untilMs: sinceMs + 10 * MINUTE_MS });
-        run.run(10 * MINUTE_MS);
-        expect(run.world.checkers.findings).toEqual([]);
-        expect(run.world.checkers.removals.since(sinceMs).filter((name) => name !== starved)).toEqual([]);
-      }
-    },
-  );
+  ])('a CPU-starved node ($runMs of $everyMs ms) causes no other node to be removed', (times) => {
+    for (const leading of [true, false]) {
+      const run = cluster(5);
+      const leader = leaderOf(run);
+      const starved = leading ? leader : (run.world.design.hostNames.find((name) => name !== leader) ?? '');
+      const sinceMs = run.nowMs;
+      run.starve(starved, { ...times, untilMs: sinceMs + 10 * MINUTE_MS });
+      run.run(10 * MINUTE_MS);
+      expect(run.world.checkers.findings).toEqual([]);
+      expect(run.world.checkers.removals.since(sinceMs).filter((name) => name !== starved)).toEqual([]);
+    }
+  });
 });
 
 describe('L2: a persistent fault changes the member list at most once', () => {
-  it('a one-way link failure between two nodes removes at most one', { timeout: 120_000 }, () => {
+  it('a one-way link failure between two nodes removes at most one', () => {
     const run = cluster(6);
     const leader = leaderOf(run);
     const [a = '', b = ''] = run.world.design.hostNames.filter((name) => name !== leader);

@@ -29,12 +29,12 @@ const RESTARTS: readonly (readonly [string, SwitchRestart])[] = [
 ];
 
 describe('a switch restarts, and its ports come back one at a time', () => {
-  it.each(RESTARTS)('%s: no node is declared lost', { timeout: 60_000 }, (_, restart) => {
+  it.each(RESTARTS)('%s: no node is declared lost', (_, restart) => {
     for (const seed of [1, 2, 3])
       expect(restartSwitch(seed, restart)).toEqual({ findings: [], lost: [], reset: [], resetMs: undefined });
   });
 
-  it('a node that died during the restart is fenced after the grace period', { timeout: 60_000 }, () => {
+  it('a node that died during the restart is fenced after the grace period', () => {
     for (const seed of [1, 2, 3]) {
       const restart = { design: three, darkMs: 10_000, backMs: [0, 400, 3000], dead: 2 };
       const { findings, lost, resetMs = 0 } = restartSwitch(seed, restart);
@@ -44,7 +44,7 @@ describe('a switch restarts, and its ports come back one at a time', () => {
     }
   });
 
-  it('a node that dies while the others can reach each other is fenced at once', { timeout: 60_000 }, () => {
+  it('a node that dies while the others can reach each other is fenced at once', () => {
     for (const seed of [1, 2, 3])
       for (const dead of [0, 1, 2]) {
         const { findings, resetMs } = restartSwitch(seed, {

@@ -5,12 +5,9 @@ import { describe, expect, it } from 'vitest';
 import { computePolicy } from './compute-policy.ts';
 import { electByForgottenVote } from './forgotten-vote.ts';
 
-const LONG = { timeout: 120_000 };
-
 describe('rule 16: a node whose disk was restored from a backup', () => {
   it.each([0, 1, 3])(
     'does not help to elect a candidate that lacks committed entries (%i restarts in between)',
-    LONG,
     (restarts) => {
       const { findings, isOutdated, ledMeanwhile } = electByForgottenVote(restarts);
       expect(findings).toEqual([]);
@@ -19,7 +16,7 @@ describe('rule 16: a node whose disk was restored from a backup', () => {
     },
   );
 
-  it('exits, loses its vote and does not rejoin by itself', LONG, () => {
+  it('exits, loses its vote and does not rejoin by itself', () => {
     const design = { shape: 'plain', hosts: 3, fencing: true, linkCount: 1 } as const;
     const run = new Scenario({ seed: 1, computePolicy, design });
     const { world } = run;

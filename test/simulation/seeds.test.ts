@@ -1,4 +1,3 @@
-// @module-tag quick
 // @module-tag system
 // @module-tag scalable
 // @module-tag slow
@@ -6,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { scaled } from '../harness/timing.ts';
 import type { Campaign } from './campaigns.ts';
 
 const SCRIPT = fileURLToPath(new URL('./run-seeds.ts', import.meta.url));
@@ -23,7 +23,7 @@ const COUNTS: Partial<Record<Campaign, number>> = {
 describe('simulated clusters', () => {
   it.each(Object.entries(COUNTS))(
     'the campaign "%s" has no new finding in %i seeds',
-    { timeout: 1_500_000 },
+    { timeout: scaled(1_500_000) },
     (campaign, count) => {
       const flags = ['--first', FRESH ?? '1', '--seeds', String(Math.ceil(count)), '--trace', '60'];
       const run = spawnSync(process.execPath, ['--conditions=source', SCRIPT, campaign, ...flags], {

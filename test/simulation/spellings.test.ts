@@ -106,7 +106,7 @@ function forAllSpellings(
   }
 }
 
-describe('in every spelling of a configuration', { timeout: 120_000 }, () => {
+describe('in every spelling of a configuration', () => {
   it('the policy engine and the start gate run the intended number of instances', () => {
     forAllSpellings(['3 nodes', ...CLONES, 'promoted-max=2'], (cluster) => cluster.expectIntendedCounts());
   });

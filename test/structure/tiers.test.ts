@@ -14,9 +14,9 @@ test('every test file is in a tier', () => {
   expect([...new Set(TIERS.flatMap(filesIn))].sort()).toEqual([...tests].sort());
 });
 
-test('only the seeds run twice in `npm test` and `test:system`', () => {
+test('no file runs in both `npm test` and `test:system`', () => {
   const both = [...filesIn('quick'), ...filesIn('system')];
-  expect(both.filter((file, at) => both.indexOf(file) !== at)).toEqual(['test/simulation/seeds.test.ts']);
+  expect(both.filter((file, at) => both.indexOf(file) !== at)).toEqual([]);
 });
 
 test('the soak tier runs every file that has a soak case, and no shared suite hides one', () => {
@@ -32,6 +32,7 @@ test('only tests that change no global state share a process', () => {
     ...PURE_PACKAGES.map((name) => `packages/${name}/`),
     'test/structure/',
     'test/conformance/scheduler/',
+    'test/simulation/',
   ];
   expect(shared.filter((path) => !pure.some((folder) => path.startsWith(folder)))).toEqual([]);
 });

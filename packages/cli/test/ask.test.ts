@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { parseCib } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Configure } from '../src/commands/configure/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { ControlClient } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
 import { applyChange, changeFromJson, HoldfastError } from '@holdfast/model';

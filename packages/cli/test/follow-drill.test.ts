@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ControlClient, DrillReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
 import { followDrill } from '../src/drill/follow-drill.ts';

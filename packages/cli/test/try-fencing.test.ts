@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ResourceReport, StatusReport } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { revisionedConfiguration } from '@holdfast/model';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { bootstrapState, Consensus, emptyState, type Message, makeMembers, voter } from '@holdfast/consensus';
 import { decodePeerEnvelope } from '@holdfast/node';

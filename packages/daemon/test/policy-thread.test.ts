@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type ClusterInformation, EMPTY_CONFIGURATION } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
 import { afterEach, expect, test } from 'vitest';

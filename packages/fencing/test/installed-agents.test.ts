@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { parseAgentMetadata } from '@holdfast/formats';

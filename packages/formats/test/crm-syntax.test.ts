@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { HoldfastError, validateConfiguration } from '@holdfast/model';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import { readXml, type XmlElement } from '../src/index.ts';

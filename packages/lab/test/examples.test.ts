@@ -1,3 +1,5 @@
+// @module-tag system
+
 /** Checks the configurations in examples/ against their documentation. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

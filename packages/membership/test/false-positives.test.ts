@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, it } from 'vitest';
 import { World } from './support/world.ts';
 

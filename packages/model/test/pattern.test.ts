@@ -85,7 +85,7 @@ describe('resource patterns (POSIX extended regular expressions)', () => {
   });
 
   it('that cause catastrophic backtracking in other engines match in linear time', () => {
-    const started = performance.now();
+    const started = process.cpuUsage();
     for (const pattern of [
       '^(a+)+$',
       '^(a|a)*$',
@@ -98,6 +98,6 @@ describe('resource patterns (POSIX extended regular expressions)', () => {
       match(pattern, `${'a'.repeat(2000)}!`);
       match(pattern, 'x'.repeat(2000));
     }
-    expect(performance.now() - started).toBeLessThan(20_000);
+    expect(process.cpuUsage(started).user / 1000).toBeLessThan(20_000);
   });
 });

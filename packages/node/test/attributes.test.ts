@@ -1,3 +1,5 @@
+// @module-tag system
+
 import {
   type AttributeBlock,
   type Clone,

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { Clone } from '@holdfast/model';
 import type { ClaimReport, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { setClusterMaintenance } from '@holdfast/formats';
 import { clockSkews } from '@holdfast/model';
 import { warningsOf } from '@holdfast/protocol';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { setTargetRole } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING } from './crm-cluster.ts';

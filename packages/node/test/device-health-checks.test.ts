@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { FenceCommand, LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { DeviceHealth } from '../src/leader/fencing/device-health.ts';

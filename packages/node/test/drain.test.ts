@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { ConfigurationDraft, readStatements, setClusterMaintenance } from '@holdfast/formats';
 import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/protocol';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { warningsOf } from '@holdfast/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
 import * as engineInput from '../../planning/src/engine-input/cluster-view.ts';

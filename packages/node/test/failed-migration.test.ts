@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { forecastLoss } from './forecast-loss.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { changeToJson } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';

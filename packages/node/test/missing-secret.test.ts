@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';

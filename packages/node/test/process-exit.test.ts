@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { Configuration, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './cluster-fixtures.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { AttributeBlock, Clone, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';

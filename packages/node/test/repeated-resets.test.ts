@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { changeToJson, type Primitive } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';

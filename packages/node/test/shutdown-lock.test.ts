@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { computePreview } from '@holdfast/simulate';
 import { describe, expect, test } from 'vitest';
 import {

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, test } from 'vitest';
 import { clusterWith, configure, POWER, resets, service, shutDown } from './crm-fixtures.ts';
 import type { InMemoryWorld } from './in-memory-world.ts';

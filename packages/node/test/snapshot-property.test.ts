@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { Session } from 'node:inspector';
 import { runToCompletion } from '@holdfast/model';
 import { expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './cluster-fixtures.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { ApiRequest, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, test } from 'vitest';
 import { NODES, service } from './crm-cluster.ts';
 import { PowerCluster, powerDevice } from './power-cluster.ts';

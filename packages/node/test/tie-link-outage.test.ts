@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
 import { resets } from './crm-fixtures.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { AttributeBlock, Bundle, Configuration, Primitive } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';

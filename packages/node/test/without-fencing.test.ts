@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type AttributeBlock, type Constraint, changeToJson } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';

@@ -54,10 +54,10 @@ describe('constraint cycles', () => {
   it('terminates on a cycle of orderings', () => {
     const ring = numbers(200);
     const orders = ring.map((i) => `<rsc_order id="o${i}" first="r${i}" then="r${(i + 1) % 200}"/>`);
-    const started = performance.now();
+    const started = process.cpuUsage();
     const result = compute(cib(ring.map((i) => primitive(`r${i}`)).join(''), orders.join('')));
     expect(result.decisions.length).toBe(200);
-    expect(performance.now() - started).toBeLessThan(10_000);
+    expect(process.cpuUsage(started).user / 1000).toBeLessThan(10_000);
   });
 
   it('assigns all resources in a colocation cycle to one node', () => {
@@ -83,7 +83,7 @@ describe('constraint cycles', () => {
 });
 
 describe('constraint chains', () => {
-  it('does not overflow the stack on a chain of 2000 orderings', { timeout: 60_000 }, () => {
+  it('does not overflow the stack on a chain of 2000 orderings', () => {
     const chain = numbers(2000);
     const orders = chain.slice(1).map((i) => `<rsc_order id="o${i}" first="r${i - 1}" then="r${i}"/>`);
     const result = compute(cib(chain.map((i) => primitive(`r${i}`)).join(''), orders.join('')));
@@ -101,9 +101,7 @@ describe('constraint chains', () => {
     expect(graph.synapses.reduce((sum, { inputs }) => sum + inputs.length, 0)).toBe(20_999);
   });
 
-  it('limits the probe orderings of a chain that ends in an active resource', {
-    timeout: 60_000,
-  }, () => {
+  it('limits the probe orderings of a chain that ends in an active resource', () => {
     const chain = numbers(1500);
     const orders = chain.slice(1).map((i) => `<rsc_order id="o${i}" first="r${i - 1}" then="r${i}"/>`);
     const history = `<lrm id="1"><lrm_resources><lrm_resource id="r1499" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op
@@ -137,7 +135,7 @@ describe('constraint chains', () => {
     expect(graph.synapses.filter(({ action }) => action.operation === 'start')).toEqual([]);
   });
 
-  it('does not overflow the stack on a chain or cycle of 3000 colocations', { timeout: 60_000 }, () => {
+  it('does not overflow the stack on a chain or cycle of 3000 colocations', () => {
     const chain = numbers(3000);
     const colocation = (i: number, other: number): string =>
       `<rsc_colocation id="c${i}" rsc="r${i}" with-rsc="r${other}" score="INFINITY"/>`;
@@ -151,7 +149,7 @@ describe('constraint chains', () => {
     }
   });
 
-  it('limits the number of colocated resources whose utilization is summed', { timeout: 60_000 }, () => {
+  it('limits the number of colocated resources whose utilization is summed', () => {
     const chain = numbers(1800);
     const need = '<utilization id="u"><nvpair id="u-1" name="cpu" value="1"/></utilization>';
     const together = chain
@@ -171,7 +169,7 @@ describe('constraint chains', () => {
     expect(decisions.filter(({ toNode }) => toNode === 'n2').length).toBe(1800);
   });
 
-  it('finishes in bounded time on colocations that repeatedly branch and rejoin', { timeout: 60_000 }, () => {
+  it('finishes in bounded time on colocations that repeatedly branch and rejoin', () => {
     const layers = numbers(25);
     const between = layers
       .slice(1)
@@ -182,10 +180,10 @@ describe('constraint chains', () => {
         ),
       );
     const resources = layers.flatMap((layer) => [primitive(`r${layer}-0`), primitive(`r${layer}-1`)]);
-    const started = performance.now();
+    const started = process.cpuUsage();
     const result = compute(cib(resources.join(''), between.join('')));
     expect(result.decisions.length).toBe(50);
-    expect(performance.now() - started).toBeLessThan(20_000);
+    expect(process.cpuUsage(started).user / 1000).toBeLessThan(20_000);
   });
 });
 
@@ -195,7 +193,7 @@ describe('very large numbers', () => {
       .map(([name, value]) => `<nvpair id="m-${name}" name="${name}" value="${value}"/>`)
       .join('')}</meta_attributes>`;
 
-  it('caps the number of clone instances, with a warning', { timeout: 60_000 }, () => {
+  it('caps the number of clone instances, with a warning', () => {
     const clone = `<clone id="c">${meta({ 'clone-max': '1000000000', 'globally-unique': 'false' })}${primitive('a')}</clone>`;
     const { warnings, decisions } = compute(cib(clone + primitive('b'), ''));
     expect(warnings.join('\n')).toMatch(/c: only 1000 of 1000000000 instances are considered/);
@@ -218,7 +216,7 @@ describe('very large numbers', () => {
     expect([doing('_stop_0').length, doing('_start_0').length]).toEqual([2001, 3]);
   });
 
-  it('caps the number of bundle replicas, with a warning', { timeout: 60_000 }, () => {
+  it('caps the number of bundle replicas, with a warning', () => {
     const bundle = (id: string): string =>
       `<bundle id="${id}"><docker image="x" replicas="1000000000"/><network control-port="9999"/>${primitive(`${id}-app`)}</bundle>`;
     const text = cib(bundle('one') + bundle('two'), '');
@@ -245,9 +243,9 @@ describe('rules', () => {
       (i) =>
         `<rsc_location id="l${i}" rsc="a"><rule id="q${i}" score="1"><rule id-ref="q${i + 1}"/><rule id-ref="q${i + 1}"/></rule></rsc_location>`,
     );
-    const started = performance.now();
+    const started = process.cpuUsage();
     compute(cib(primitive('a'), rules.join('')));
-    expect(performance.now() - started).toBeLessThan(10_000);
+    expect(process.cpuUsage(started).user / 1000).toBeLessThan(10_000);
   });
 });
 
@@ -291,7 +289,7 @@ describe('invalid values', () => {
 });
 
 describe('large documents', () => {
-  it('processes 50 MB of orphan resource history within seconds', { timeout: 90_000 }, () => {
+  it('processes 50 MB of orphan resource history within seconds', () => {
     const operation = `<lrm_rsc_op id="r_last_0" operation="monitor" call-id="1" rc-code="7" op-status="0" interval="0" transition-key="1:1:7:11111111-2222-3333-4444-555555555555"/>`;
     const history = (i: number): string =>
       `<lrm_resource id="gone${i}" class="ocf" provider="pacemaker" type="Dummy">${operation.repeat(100)}</lrm_resource>`;
@@ -299,10 +297,10 @@ describe('large documents', () => {
     const status = `<lrm id="1"><lrm_resources>${numbers(count).map(history).join('')}</lrm_resources></lrm>`;
     const text = cib(primitive('a'), '', status);
     expect(text.length).toBeGreaterThan(45e6);
-    const started = performance.now();
+    const started = process.cpuUsage();
     const result = policy.computeTransition(parseCib(text));
     expect(result.state.resources.length).toBeGreaterThan(count);
-    expect(performance.now() - started).toBeLessThan(30_000);
+    expect(process.cpuUsage(started).user / 1000).toBeLessThan(30_000);
   });
 });
 
@@ -311,9 +309,9 @@ describe('rsc-pattern in location constraints', () => {
     const hostile = `<rsc_location id="l1" rsc-pattern="^(a+)+$" node="n1" score="1"/>
       <rsc_location id="l2" rsc-pattern="(a" node="n2" score="INFINITY"/>
       <rsc_location id="l3" rsc-pattern="^w(e|eb)+([0-9])$" node="n2" score="INFINITY"/>`;
-    const started = performance.now();
+    const started = process.cpuUsage();
     const result = compute(cib(primitive(`${'a'.repeat(60)}b`) + primitive('web1'), hostile));
-    expect(performance.now() - started).toBeLessThan(5000);
+    expect(process.cpuUsage(started).user / 1000).toBeLessThan(5000);
     expect(result.warnings.join('\n')).toMatch(/'l2' because '\(a' is not a valid regular expression/);
     expect(result.decisions.find(({ subject }) => subject === 'web1')).toMatchObject({ toNode: 'n2' });
   });

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { parseCib } from '@holdfast/formats';
 import { describe, expect, it } from 'vitest';
 import { computeTransition } from '../src/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { join } from 'node:path';
 import type { StoreOperation } from '@holdfast/ports';
 import { expect, test } from 'vitest';

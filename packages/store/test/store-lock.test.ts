@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openStore } from '../src/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterEach, describe, expect, test } from 'vitest';
 import { generateIdentity } from '../src/index.ts';
 import {

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { CuttableProxy } from './cuttable-proxy.ts';
 import { startRawPeer } from './raw-peer.ts';

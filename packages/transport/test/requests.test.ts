@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterEach, describe, expect, test } from 'vitest';
 import { connectMembers, pause, startMember, stopMembers, until } from './test-members.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { afterEach, expect, test } from 'vitest';
 import { requestOutOfBand } from '../src/out-of-band-request.ts';
 import {

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { transportComplianceChecks } from '@holdfast/ports';
 import { describe, test } from 'vitest';
 import { startMember, stopMembers, until } from './test-members.ts';

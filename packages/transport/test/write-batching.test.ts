@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';

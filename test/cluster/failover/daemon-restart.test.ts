@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';

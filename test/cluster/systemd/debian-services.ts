@@ -34,6 +34,9 @@ export const COMMON_SERVICES: readonly DebianService[] = [
     client: `/usr/lib/postgresql/15/bin/psql "host=$ip user=postgres connect_timeout=2" -c 'select 1'`,
   },
   { unit: 'nginx', type: 'forking', file: '/etc/nginx/nginx.conf', damage: GARBAGE, client: curl('/') },
+];
+
+export const FURTHER_SERVICES: readonly DebianService[] = [
   {
     unit: 'prometheus',
     type: 'simple',
@@ -42,9 +45,6 @@ export const COMMON_SERVICES: readonly DebianService[] = [
     damage: GARBAGE,
     client: curl(':9090/api/v1/query?query=1'),
   },
-];
-
-export const FURTHER_SERVICES: readonly DebianService[] = [
   {
     unit: 'haproxy',
     type: 'notify',

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { beforeEach, describe, expect, test } from 'vitest';
 import { HoldfastError } from '../../../packages/model/src/index.ts';
 import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { beforeEach, describe, expect, test } from 'vitest';
 import { bootCluster } from '../../../packages/node/test/cluster-fixtures.ts';
 import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { beforeEach, describe, expect, test } from 'vitest';
 import { configurationDifference } from '../../../packages/admin/src/history/configuration-difference.ts';
 import {

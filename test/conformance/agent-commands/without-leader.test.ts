@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { expect, test } from 'vitest';
 import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';

@@ -1,3 +1,4 @@
+// @module-tag system
 // @module-tag recorded
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

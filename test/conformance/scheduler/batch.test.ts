@@ -15,7 +15,7 @@ const STEP = Number(process.env['HOLDFAST_BATCH_STEP'] ?? 6);
 for (const directory of CASE_DIRECTORIES) {
   const cases = listCases(directory);
   describe.skipIf(cases === undefined)(`a batch simulation of ${directory}`, () => {
-    it('writes the same bytes as a simulation of each case', { timeout: 300_000 }, () => {
+    it('writes the same bytes as a simulation of each case', () => {
       const out = mkdtempSync(join(tmpdir(), 'holdfast-batch-'));
       const result = runBatch({ folder: join(caseDirectoryPath(directory), 'xml'), out, nowSeconds: 0 });
       expect(result.failed).toEqual([]);

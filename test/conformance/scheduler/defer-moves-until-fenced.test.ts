@@ -31,7 +31,6 @@ function completedActions({ synapses }: ActionGraph, fencingWorks: boolean): rea
 
 it.skipIf(cases.length === 0)(
   'deferring moves never stalls a transition, and holds back only stops if fencing fails',
-  { timeout: 300_000 },
   () => {
     const deferred: string[] = [];
     for (const each of cases) {

@@ -70,7 +70,7 @@ describe('determinism', () => {
     expect(seen[1]).toMatch(/"tr(-TR)?".*Pacific\/Chatham/);
   });
 
-  it('the output is the same in every locale, time zone and process', { timeout: 120_000 }, () => {
+  it('the output is the same in every locale, time zone and process', () => {
     const [usual, far, other] = ENVIRONMENTS;
     const here = digestsInChild(usual);
     expect(here.split('\n').length).toBeGreaterThan(SEEDS);

@@ -45,7 +45,6 @@ for (const directory of CASE_DIRECTORIES) {
   describe.skipIf(cases === undefined)(`explanations of ${directory}`, () => {
     it.for([false, true])(
       'name contributions that add up to the allocation scores (pacemakerCompatible: %s)',
-      { timeout: 200_000 },
       (pacemakerCompatible) => {
         const some = (cases ?? []).filter((_unused, index) => index % STEP === 0);
         expect(some.flatMap((test) => wrongScores(test, pacemakerCompatible))).toEqual([]);

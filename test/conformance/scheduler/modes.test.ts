@@ -28,7 +28,6 @@ for (const directory of CASE_DIRECTORIES) {
   const cases = listCases(directory);
   it.skipIf(cases === undefined)(
     `Holdfast and Pacemaker decide differently in exactly the listed cases of ${directory}`,
-    { timeout: 300_000 },
     () => {
       const differing = (cases ?? []).filter(isDecidedDifferently).map(({ name }) => name);
       expect(differing.sort()).toEqual(Object.keys(DIFFERENCES[directory] ?? {}).sort());

@@ -1,3 +1,4 @@
+// @module-tag system
 // @module-tag recorded
 
 import { describe, expect, it } from 'vitest';
@@ -10,7 +11,7 @@ for (const directory of CASE_DIRECTORIES) {
   describe.skipIf(!there)(
     `${directory}${there ? '' : ` (skipped: ${caseDirectoryPath(directory)} is not there)`}`,
     () => {
-      it('every case still passes the levels that it passes in the baseline', { timeout: 600_000 }, () => {
+      it('every case still passes the levels that it passes in the baseline', () => {
         expect(regressions(readBaseline(), checkDirectory(directory, false) ?? [])).toEqual([]);
       });
     },

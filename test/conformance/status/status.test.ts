@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { existsSync } from 'node:fs';
 import { type ClusterInformation, primitivesOf } from '@holdfast/model';
 import { computeTransition, Role, readCluster } from '@holdfast/policy-engine';

@@ -10,7 +10,7 @@ const SEEDS = [1, 3, 5, 8, 11, 13, 44, 53, 61, 74];
 const FAR = [61, 74];
 
 describe('the forecast for the loss of a node', () => {
-  it.each(SEEDS)('matches the outcome in generated cluster %i', { timeout: 120_000 }, (seed) => {
+  it.each(SEEDS)('matches the outcome in generated cluster %i', (seed) => {
     const { losses, findings } = loseEachMember(seed);
     expect(findings).toEqual([]);
     expect(losses.length).toBeGreaterThan(1);

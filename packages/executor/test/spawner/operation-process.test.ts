@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { setImmediate as afterPoll } from 'node:timers/promises';

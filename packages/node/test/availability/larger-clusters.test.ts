@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { describe, expect, test } from 'vitest';
 import { FENCING, NODES, service } from '../crm-cluster.ts';
 import { AVAILABLE, FLOATING, FloatingCluster, MONITOR, PAIR } from './floating-cluster.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { service } from '../crm-cluster.ts';

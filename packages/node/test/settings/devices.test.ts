@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { compare, ObservedCluster } from './observed-cluster.ts';
 
 const LISTED = 'pcmk_host_list="n1 n2 n3 n4 n5"';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { compare, DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from './observed-cluster.ts';
 
 const PLAIN = (id: string) => `primitive ${id} ocf:test:Dummy`;

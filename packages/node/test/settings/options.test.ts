@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { resets } from '../crm-fixtures.ts';
 import { compare, DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from './observed-cluster.ts';

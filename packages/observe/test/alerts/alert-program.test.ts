@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { spawn } from 'node:child_process';
 import { createServer as createWebServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { expect, test } from 'vitest';
 import { CrmCluster, FENCING, NODES, service } from '../../../node/test/crm-cluster.ts';
 import { evaluateHealthCheck } from '../../src/balancers/health-check.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { banNode, type ConfigurationDraft, preferNode } from '@holdfast/formats';
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { DrillActions } from '../../src/drills/drill-actions.ts';

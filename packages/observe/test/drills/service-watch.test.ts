@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ServiceWatch } from '../../src/drills/service-watch.ts';

@@ -1,3 +1,5 @@
+// @module-tag system
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {

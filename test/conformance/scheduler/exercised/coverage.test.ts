@@ -15,9 +15,7 @@ describe('the list of scheduler input features', () => {
     expect(unlistedNames()).toEqual([]);
   });
 
-  it('is covered by recorded cases or generated clusters, except for documented omissions', {
-    timeout: 300_000,
-  }, (test) => {
+  it('is covered by recorded cases or generated clusters, except for documented omissions', (test) => {
     const coverage = measureCoverage();
     if (coverage === undefined) return test.skip('the recorded cases are not there');
     const never = coverage.filter(({ cases, generated }) => cases + generated === 0);

@@ -1,3 +1,4 @@
+// @module-tag system
 // @module-tag scalable
 
 import { describe, expect, it } from 'vitest';
