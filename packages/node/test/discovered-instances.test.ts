@@ -6,11 +6,13 @@ import {
   type Primitive,
   type Resource,
 } from '@holdfast/model';
+import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { newMember } from '../../cluster-state/src/replicated/member-record.ts';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { guardUnrecordedInstances } from '../../cluster-state/src/replicated/unrecorded-instances.ts';
 import { bootCluster, primitive } from './cluster-fixtures.ts';
+import { CrmCluster, service } from './crm-cluster.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -111,6 +113,15 @@ describe('without fencing, an instance that may be running on a node without a g
     world.cuts.clear();
     expect(world.run(20_000, () => world.where('web').join() === 'n1')).toBe(true);
   });
+});
+
+// At level 1, a node does not report which instances it has started or found.
+test.each([1, FEATURE_LEVEL])('a failed probe does not make its node an owner (level %i)', (level) => {
+  const cluster = new CrmCluster('property fencing-enabled=false', NAMES, level);
+  cluster.byParameter = true;
+  cluster.faults.set('n3 monitor web', 2);
+  cluster.load(`${service('web')}\nlocation home web 100: n1`, 5000);
+  expect([cluster.holdings(), cluster.where('Dummy /srv/web')]).toEqual([['web@n1'], ['n1']]);
 });
 
 describe('the watchdog of a node whose clone instance becomes a primitive', () => {

@@ -1,6 +1,7 @@
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { CrmCluster, service } from './crm-cluster.ts';
 import { forecastLoss } from './forecast-loss.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 import { ObservedCluster, PAIR, web } from './settings/observed-cluster.ts';
@@ -92,4 +93,19 @@ describe.each(['fence_scsi', 'fence_own_switch'])('%s with provides=unfencing', 
     world.kill('n1', true);
     expect(world.run(120_000, () => world.where('web').length > 0)).toBe(forecast.quorum && forecast.proof);
   });
+});
+
+test('a node that was fenced without a reboot stops its instance of a clone that was deleted meanwhile', () => {
+  const world = new CrmCluster(
+    `primitive port stonith:fence_scsi params pcmk_host_list="n1 n2 n3" meta provides=unfencing
+    \n${service('app')}\nclone apps app`,
+  );
+  world.kill('n3', false);
+  world.run(5000);
+  expect(world.fenceRuns.at(-1)).toMatch(/ off n3$/);
+  world.edit((draft) => draft.delete(['apps', 'app']));
+  expect(world.where('app')).toEqual(['n3']);
+  world.boot('n3');
+  world.run(10_000);
+  expect(world.where('app')).toEqual([]);
 });

@@ -1,5 +1,7 @@
 // @module-tag system
 
+import { parseStatements } from '@holdfast/formats';
+import { problemsOf } from '@holdfast/health';
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { forecastLoss } from './forecast-loss.ts';
@@ -33,6 +35,21 @@ class Guests extends CrmCluster {
       this.host('n3').active.delete('vm');
       for (const node of nodes) this.host(node).active.add('vm');
     };
+  }
+
+  /** Leaves only the second step of each migration, as when that step is repeated. Returns the original engine. */
+  skipMigrateTo(): Guests['policy'] {
+    const { policy } = this;
+    this.policy = (input) => {
+      const answer = policy(input);
+      const synapses = answer.graph.synapses.map((each) =>
+        each.action.operation === 'migrate_to'
+          ? { ...each, action: { ...each.action, kind: 'pseudo' as const, operation: 'running' } }
+          : each,
+      );
+      return { ...answer, graph: { ...answer.graph, synapses } };
+    };
+    return policy;
   }
 
   cleanUp(): void {
@@ -121,6 +138,14 @@ describe('a guest that runs only on its source after a failed migration', () => 
       value: { state: 'failed', reason: expect.stringContaining('could not migrate') },
     });
     expect([cluster.where('vm'), cluster.where('app')]).toEqual([['n3'], ['n3']]);
+  });
+
+  test('is not listed with the advice of a cleanup while it is in maintenance', () => {
+    const cluster = refused(MOVE);
+    const advice = () => problemsOf(cluster.status()).map(({ help }) => help);
+    expect(advice().join()).toContain('resource cleanup vm');
+    cluster.maintenance(true);
+    expect(advice().join()).not.toContain('resource cleanup vm');
   });
 
   test('is still monitored and recovered', () => {
@@ -314,4 +339,65 @@ test('the failure stays in the status if the guest is lost with its target', () 
   cluster.run(8000);
   expect(cluster.calls).toEqual(['migrate_to@n3', 'start@n3']);
   expect(cluster.status().failures).toMatchObject([{ node: 'n3', operation: 'migrate_to' }]);
+});
+
+test('the record of a migration does not outlive a later start on its source', () => {
+  const cluster = new Guests();
+  cluster.load(MOVE, 3000);
+  cluster.kill('n2', true);
+  cluster.run(5000);
+  expect(cluster.calls).toEqual([...MIGRATED, 'start@n3']);
+  const { policy } = cluster;
+  let input = '';
+  cluster.policy = (each) => {
+    input = JSON.stringify(each);
+    return policy(each);
+  };
+  cluster.load('location next vm 5: n1');
+  expect(input).toContain('vm_start_0');
+  expect(input).not.toContain('vm_migrate_to_0');
+});
+
+test('S2: migrate_from gets a grant of its own if the target has none from migrate_to', () => {
+  const cluster = new Guests();
+  cluster.skipMigrateTo();
+  cluster.load(MOVE, 0);
+  expect(cluster.run(3000, () => cluster.calls.length > 0)).toBe(true);
+  expect([cluster.calls, cluster.holdings()]).toEqual([['migrate_from@n2'], ['vm@n2', 'vm@n3']]);
+});
+
+test('the leader does not spin on the probe of a migration target that has been fenced meanwhile', () => {
+  const cluster = new Guests();
+  cluster.failWith(['n3']);
+  cluster.decode = ({ name }, envelope) => {
+    const isOrder = ({ kind }: { kind: string }) => kind === 'records' || kind === 'command';
+    return name === 'n2' ? { ...envelope, parts: envelope.parts.filter((part) => !isOrder(part)) } : envelope;
+  };
+  cluster.load(MOVE, 500);
+  expect(cluster.holdings()).toContain('vm@n2');
+  cluster.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'test' });
+  const limit = cluster.steps + 10_000;
+  expect(cluster.run(10_000, () => cluster.steps > limit)).toBe(false);
+  expect(cluster.holdings()).not.toContain('vm@n2');
+});
+
+test('an aborted transition ends although its migration waits for probes that it no longer starts', () => {
+  const cluster = new Guests(`${guest('vm')}\n${service('db')}\nlocation db-home db 100: n2`);
+  const policy = cluster.skipMigrateTo();
+  cluster.slow.set('n2 stop db', 3000);
+  // The restart and the change then go into one transition.
+  cluster.policyMs = 300;
+  cluster.kill('n2', false);
+  cluster.boot('n2');
+  // The probe of a renamed resource waits for its stop under the old name.
+  cluster.edit((draft) => {
+    draft.rename('db', 'pg');
+    draft.update(parseStatements(MOVE));
+  }, 1500);
+  expect(cluster.calls).toEqual(['stop@n2']);
+  const id = cluster.status().transition?.id;
+  cluster.policy = policy;
+  cluster.load('location next vm 5: n1', 10_000);
+  expect(cluster.logged('transition-ended').join()).toContain(`transition ${id}:`);
+  expect([cluster.where('vm'), cluster.where('pg')]).toEqual([['n2'], ['n2']]);
 });

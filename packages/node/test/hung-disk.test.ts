@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeOutput } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -132,4 +133,17 @@ test('the forecast does not count the vote of a node whose disk hangs, and reads
   release();
   world.run(15_000);
   expect(survivable()).toEqual(NAMES);
+});
+
+// The source would never learn of the grant to the target, so each attempt would be refused and cost a probe.
+test('no live migration begins from a node whose disk hangs', () => {
+  const cluster = new CrmCluster(
+    `${FENCING}\n${service('vm', 'meta allow-migrate=true')}\nlocation place vm 100: n3`,
+  );
+  const release = hangDisk(cluster, 'n3');
+  cluster.load('property cluster-recheck-interval=5min', 8000);
+  cluster.load('location place vm 100: n2', 0);
+  expect(cluster.run(15_000, () => cluster.holdings().includes('vm@n2'))).toBe(false);
+  release();
+  expect(cluster.run(60_000, () => cluster.where('vm').join() === 'n2')).toBe(true);
 });

@@ -110,6 +110,23 @@ describe('a virtual machine that migrate_to transfers to the target node', () =>
     expect(world.where('vm')).toHaveLength(1);
   });
 
+  test('makes a target stop feeding its watchdog even if it has lost and regained its lease before', () => {
+    const timed = { 'fencing-watchdog-timeout': '2s' };
+    const world = moving(timed, []);
+    world.slow.set('n3 migrate_to vm', 5000);
+    const seen = watch(world);
+    move(world, timed, []);
+    world.run(300);
+    const hasAuthority = () => world.host('n2').node?.inspect().authority === true;
+    world.isolate('n2');
+    expect(world.run(1000, () => !hasAuthority())).toBe(true);
+    world.cuts.clear();
+    expect(world.run(2000, hasAuthority)).toBe(true);
+    world.isolate('n2');
+    world.run(20_000);
+    expect([seen.most, world.host('n2').boots, world.where('vm').length]).toEqual([1, 2, 1]);
+  });
+
   // Regression test (seed 202042, wide): the guest arrived on a node without a lease while the others took over without
   // fencing.
   test('is stopped and started instead of migrated if unsafe-recovery is enabled', () => {

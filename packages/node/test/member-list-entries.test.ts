@@ -142,4 +142,32 @@ describe('nodes joining and leaving', () => {
     const isBack = () => world.host('n3').node?.inspect().authority === true;
     expect(world.run(10_000, isBack)).toBe(true);
   });
+
+  test('rule 16: a hello from the previous host of a name does not admit its successor', () => {
+    const world = running();
+    const dropFromN3 = (kind: string) => {
+      world.encode = ({ name }, envelope) =>
+        name === 'n3'
+          ? { ...envelope, parts: envelope.parts.filter((part) => part.kind !== kind) }
+          : envelope;
+    };
+    const admissions = () => world.host('n1').logs.filter((line) => line.includes('member-admitted n3'));
+    world.kill('n3', true);
+    world.run(3000);
+    // Without heartbeats, the leader keeps the hello of the new incarnation for later.
+    dropFromN3('membership');
+    world.boot('n3');
+    world.run(2000);
+    world.kill('n3', true);
+    world.run(2000);
+    world.hosts.delete('n3');
+    dropFromN3('hello');
+    joinMember(world, 'n1', 'n3', NAMES, 'peer-n3-new');
+    world.run(10_000, () => world.host('n3').exit !== undefined);
+    world.boot('n3', 'peer-n3-new');
+    world.run(5000);
+    expect(admissions()).toHaveLength(1);
+    world.encode = (_, envelope) => envelope;
+    expect(world.run(10_000, () => admissions().length === 2)).toBe(true);
+  });
 });

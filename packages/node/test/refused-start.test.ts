@@ -1,6 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 function prefers(resource: string, node: string): Constraint {
@@ -37,4 +38,16 @@ describe('a start that an ownership record blocks for a long time', () => {
     expect(run).toBe(true);
     expect(world.where('web')).toEqual(['n3']);
   });
+});
+
+test('S2: a start that follows a stop on the same node does not rely on the grant that is being released', () => {
+  const cluster = new CrmCluster(`${FENCING}\n${service('web')}\nlocation home web 100: n3`);
+  let isStarting = false;
+  cluster.slow.set('n3 start web', 1000);
+  cluster.onRun = (_host, { operation, resource }) => {
+    isStarting ||= `${operation} ${resource}` === 'start web';
+  };
+  cluster.load(service('web', 'port=81'), 0);
+  expect(cluster.run(3000, () => isStarting)).toBe(true);
+  expect(cluster.run(3000, () => !cluster.holdings().includes('web@n3'))).toBe(false);
 });

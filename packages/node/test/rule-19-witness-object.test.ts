@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type StoreReply, type StoreRequest, witnessExchange } from '../src/index.ts';
 import { bootCluster } from './cluster-fixtures.ts';
-import { configure, service } from './crm-fixtures.ts';
+import { configure, service, shutDown } from './crm-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 /** Two nodes with watchdogs and a witness object; `db` runs on n1. */
@@ -144,4 +144,19 @@ test('rule 21: in maintenance the winner of a tie gains quorum, and the loser ke
   configure(pair, 'property maintenance-mode=false');
   pair.run(60_000);
   expect([pair.soleVoters(), pair.where('db'), pair.host('n1').boots]).toEqual([['n2'], ['n1'], 1]);
+});
+
+test('rule 14: a node that is shutting down loses the tie, even if it notices the tie first', () => {
+  const pair = new Pair();
+  pair.kill('n2', false);
+  pair.host('n2').detectionTimeoutMs = 10_000;
+  pair.boot('n2');
+  pair.run(20_000);
+  expect([pair.soleVoters(), pair.where('db')]).toEqual([[], ['n1']]);
+  pair.slow.set('n1 stop db', 40_000);
+  shutDown(pair, 'n1');
+  pair.run(500);
+  pair.cut('n1', 'n2');
+  pair.run(30_000, () => pair.soleVoters().length > 0);
+  expect(pair.soleVoters()).toEqual(['n2']);
 });

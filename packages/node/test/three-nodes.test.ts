@@ -59,6 +59,26 @@ describe('a three-node cluster', () => {
     expect(world.steps - before).toBeLessThan(31 * 60 * 100);
   });
 
+  test('does not spin while a new leader cannot commit an entry of its term', () => {
+    const world = running();
+    world.run(3000);
+    world.encode = (_, envelope) => ({
+      ...envelope,
+      parts: envelope.parts.filter(
+        (part) => part.kind !== 'consensus' || (part.body as { readonly type: string }).type !== 'append',
+      ),
+    });
+    world.kill('n1', true);
+    expect(world.run(5000, () => world.leader() !== undefined)).toBe(true);
+    const limit = world.steps + 10_000;
+    world.run(300, () => world.steps > limit);
+    // The end of the dampening is a deadline that this leader cannot act on.
+    const attribute = { name: 'load', value: '1', lifetime: 'reboot', dampenMs: 500 } as const;
+    for (const node of ['n2', 'n3'])
+      world.request(node, { kind: 'attribute', node, ...attribute, origin: 'agent' });
+    expect(world.run(10_000, () => world.steps > limit)).toBe(false);
+  });
+
   test('admits a returning node with a new incarnation and restores its authority', () => {
     const world = running();
     world.run(1000);

@@ -3,6 +3,7 @@ import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 /** Returns a primitive whose monitor has `on-fail=ignore`. */
@@ -57,5 +58,29 @@ describe('a transition that cannot be completed', () => {
     world.run(6000);
     expect(cancellations).toBeGreaterThan(1);
     expect(transitions).toBeLessThan(30);
+  });
+
+  test('is recomputed with a backoff, even if it shuts down a node each time', () => {
+    const cluster = new CrmCluster(`${FENCING}\n${service('web')}\nlocation home web inf: n2`);
+    // An inconclusive probe does not release the grant, so n2 cannot leave.
+    cluster.faults.set('n2 monitor web', 2);
+    cluster.kill('n2', false);
+    cluster.boot('n2');
+    cluster.run(4000);
+    cluster.load(service('web', 'meta target-role=Stopped'));
+    cluster.fenceWorks = false;
+    cluster.kill('n3', true);
+    cluster.run(3000);
+    const { policy } = cluster;
+    let shutdowns = 0;
+    cluster.policy = (input) => {
+      const answer = policy(input);
+      if (answer.graph.synapses.some(({ action }) => action.operation === 'do_shutdown')) shutdowns++;
+      return answer;
+    };
+    cluster.feed(cluster.host('n2'), { kind: 'shutdown', timeoutMs: 60_000 });
+    cluster.run(10_000, () => shutdowns >= 30);
+    expect(shutdowns).toBeGreaterThan(1);
+    expect(shutdowns).toBeLessThan(30);
   });
 });

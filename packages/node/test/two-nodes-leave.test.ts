@@ -67,6 +67,68 @@ describe('rule 13: one of two voters leaves', () => {
   });
 });
 
+describe('rule 13: a leader that leaves while flap damping counts the other voter as lost', () => {
+  /** Returns the cluster just after the shutdown has begun, and the node that is to stay. */
+  function leavingAfterFlaps(): { world: InMemoryWorld; leaver: string; rest: string } {
+    const world = new InMemoryWorld();
+    bootCluster(world, ['n1', 'n2']);
+    for (let flap = 0; flap < 5; flap++) {
+      world.run(flap === 0 ? 2000 : 6000);
+      world.cut('n1', 'n2');
+      world.run(2500);
+      world.cuts.clear();
+    }
+    expect(world.run(5000, () => world.leader()?.node?.inspect().authority === true)).toBe(true);
+    const leaver = world.leader()?.name ?? '';
+    world.feed(world.host(leaver), { kind: 'shutdown', timeoutMs: 60_000 });
+    return { world, leaver, rest: otherThan(leaver) };
+  }
+
+  test('does not take its vote with it', () => {
+    const { world, leaver, rest } = leavingAfterFlaps();
+    expect(world.run(60_000, () => world.host(leaver).node === null)).toBe(true);
+    expect(votersOf(world, rest)).toEqual([rest]);
+  });
+
+  test('hands over without waiting for the damping to end', () => {
+    const { world, rest } = leavingAfterFlaps();
+    expect(world.run(1000, () => world.leader()?.name === rest)).toBe(true);
+  });
+});
+
+describe('rule 13: a node that is lost before the removal of its vote is committed', () => {
+  function lostWhileLeaving(): InMemoryWorld {
+    const world = new InMemoryWorld();
+    bootCluster(world, ['n1', 'n2']);
+    world.run(2000);
+    world.feed(world.host('n2'), { kind: 'shutdown', timeoutMs: 30_000 });
+    expect(world.run(5000, () => votersOf(world, 'n1')?.length === 1)).toBe(true);
+    world.kill('n2', true);
+    world.run(10_000);
+    expect(world.leader()).toBeUndefined();
+    return world;
+  }
+
+  test('is named as the missing vote', () => {
+    const warnings = lostWhileLeaving().host('n1').node?.status()?.warnings.join();
+    expect(warnings).toContain('1 of 2 votes');
+    expect(warnings).toContain('holdfast node confirm n2');
+  });
+
+  test('can be confirmed off', () => {
+    const world = lostWhileLeaving();
+    const id = world.request('n1', {
+      kind: 'confirmFenced',
+      node: 'n2',
+      operator: 'ann',
+      reason: 'no power',
+    });
+    world.run(5000);
+    expect(world.answers.get(id)).toMatchObject({ ok: true });
+    expect(world.host('n1').node?.inspect().authority).toBe(true);
+  });
+});
+
 test('rule 10: the status does not suggest a forced recovery that a reachable peer would prevent', () => {
   const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);

@@ -119,6 +119,34 @@ test.each([[[30_000, 30_000, 30_000]], [[1000, 1000, 30_000]]])(
   },
 );
 
+test('the recorded watchdog timeouts still outlast the elections of a slow node while it is fenced', () => {
+  const cluster = new CrmCluster(`${FENCING}\nproperty fencing-watchdog-timeout=2s`);
+  restartWith(cluster, 'n3', 5000);
+  const recorded = () =>
+    JSON.stringify(cluster.host('n1').entries)
+      .match(/"timeoutMs":\d+/g)
+      ?.at(-1);
+  expect(recorded()).toBe('"timeoutMs":15000');
+  cluster.kill('n3', true);
+  cluster.run(20_000);
+  expect([stateOf(cluster, 'n3'), recorded()]).toEqual(['fenced', '"timeoutMs":15000']);
+});
+
+// Such a node keeps feeding its watchdog, because no quorum can form without it.
+test('the watchdog timeout of a lost node no longer counts once that node is one of two voters', () => {
+  const cluster = new CrmCluster(`${WATCHDOG} no-quorum-policy=freeze\n${on('db', 'n3')}`);
+  // Only the heartbeats of n3 are lost, so it still stores the log.
+  cluster.encode = ({ name }, envelope) =>
+    name === 'n3'
+      ? { ...envelope, parts: envelope.parts.filter(({ kind }) => kind !== 'membership') }
+      : envelope;
+  expect(cluster.run(5000, () => cluster.logged('member-lost').length > 0)).toBe(true);
+  cluster.stopDaemon('n2');
+  expect(cluster.host('n1').node?.inspect().voters).toEqual(['n1', 'n3']);
+  cluster.run(20_000);
+  expect([cluster.logged('watchdog-expired'), cluster.where('db')]).toEqual([[], ['n3']]);
+});
+
 describe('a reachable node that must be fenced', () => {
   const FATAL = 'op monitor interval=1s on-fail=fence';
 
