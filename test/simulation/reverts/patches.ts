@@ -21,6 +21,11 @@ export function selectRevertedFix(name: string): void {
   selection.revertedFix = name;
 }
 
+/** Returns true once `installPatches` has been called in this process. */
+export function hasPatches(): boolean {
+  return selection.revertedFix !== undefined;
+}
+
 /**
  * Applies patches to the modules that this process imports afterwards. The files stay as they are, and a patch has no
  * effect until its fix is selected. An import fails if the text of one of its patches is not found.
@@ -28,6 +33,7 @@ export function selectRevertedFix(name: string): void {
 export function installPatches(
   fixes: Readonly<Record<string, { readonly patches: readonly Patch[] }>>,
 ): void {
+  selection.revertedFix ??= '';
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
@@ -37,9 +43,7 @@ export function installPatches(
           if (!url.endsWith(`/packages/${file}`)) continue;
           const parts = (source ?? String(loaded.source)).split(original);
           if (parts.length !== 2)
-            throw new Error(
-              `the revert of ${name} expects "${original}" once in ${file}; update reverted-fixes.ts`,
-            );
+            throw new Error(`the revert of ${name} expects "${original}" once in ${file}; update its patch`);
           source = parts.join(replacement.replaceAll('REVERTED', `(globalThis.revertedFix === '${name}')`));
         }
       }

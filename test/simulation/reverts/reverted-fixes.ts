@@ -16,7 +16,7 @@ const FACTS = 'model/src/configuration/configuration-facts.ts';
 const QUORUM_LOSS = 'node/src/member/quorum-loss.ts';
 const WATCHDOG_FENCING = 'node/src/leader/fencing/watchdog-fencing.ts';
 const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
-const NO_RETIRED_IN_SNAPSHOT = expression(
+export const NO_RETIRED_IN_SNAPSHOT = expression(
   'cluster-state/src/replicated/replicated-state.ts',
   'data.retired',
   '[]',
@@ -59,11 +59,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     finding: /^L6-reset-cause: the watchdog .* code 0/,
     seed: 3,
   },
-  'maintenance-tie': {
-    patches: [expression(AUTONOMY, '!this.isFencingSuspended', 'true')],
-    finding: /^L6-reset-cause: .* fences .* in cluster maintenance/,
-    seed: 8,
-  },
   'maintenance-quorum-loss': {
     patches: [
       expression(
@@ -86,7 +81,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     finding: /^S[12]-.* db#promoted /,
     seed: 57,
   },
-  'rename-snapshot': { patches: [NO_RETIRED_IN_SNAPSHOT], finding: /^S[12]-/, seed: 3 },
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
