@@ -19,10 +19,8 @@ export interface Core {
   lastHeartbeatMs: number;
   nextHeartbeatMs: number;
   deadlineMs: number;
-  piggyback: unknown;
   messages: OutboundMessage[];
   events: MembershipEvent[];
-  piggybacks: { from: string; value: unknown }[];
 }
 
 export function send(core: Core, peer: Peer, link: Link, message: Message): void {

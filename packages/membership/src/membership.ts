@@ -65,10 +65,8 @@ export class Membership {
       lastHeartbeatMs: Number.NEGATIVE_INFINITY,
       nextHeartbeatMs: nowMs,
       deadlineMs: nowMs,
-      piggyback: undefined,
       messages: [],
       events: [],
-      piggybacks: [],
     };
     this.setPeers(peers, nowMs);
   }
@@ -215,25 +213,19 @@ export class Membership {
     for (const peer of core.peers.values()) for (const link of peer.links) send(core, peer, link, message);
   }
 
-  /** Sets a small JSON value to piggyback on every heartbeat; undefined clears it. */
-  setPiggyback(value: unknown): void {
-    this.#core.piggyback = value;
-  }
-
   /** Returns the pending effects. Call it after every input. */
   takeOutputs(): Outputs {
     const core = this.#core;
-    const { messages, events, piggybacks } = core;
+    const { messages, events } = core;
     core.messages = [];
     core.events = [];
-    core.piggybacks = [];
-    return { messages, events, piggybacks };
+    return { messages, events };
   }
 
   /** True if `takeOutputs` would return anything. */
   hasOutputs(): boolean {
     const core = this.#core;
-    return core.messages.length > 0 || core.events.length > 0 || core.piggybacks.length > 0;
+    return core.messages.length > 0 || core.events.length > 0;
   }
 
   get ownHealth(): OwnHealth {
@@ -300,7 +292,7 @@ export class Membership {
     for (const peer of core.peers.values()) {
       if (peer.state === 'left') continue;
       for (const link of peer.links) {
-        const { sequence, nowMs: sentAtMs, piggyback } = core;
+        const { sequence, nowMs: sentAtMs } = core;
         const beat = {
           type: 'heartbeat',
           incarnation,
@@ -310,7 +302,7 @@ export class Membership {
           health,
           ...(unreached > 0 && { unreached }),
         } as const;
-        send(core, peer, link, piggyback === undefined ? beat : { ...beat, piggyback });
+        send(core, peer, link, beat);
       }
     }
   }

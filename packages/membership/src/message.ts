@@ -24,8 +24,6 @@ export interface Heartbeat extends FromIncarnation {
   readonly unreached?: number;
   /** Set if the sender does not monitor the recipient, and only answers its heartbeat. A reply gets no reply. */
   readonly isReply?: true;
-  /** The value set with `setPiggyback`, if any. */
-  readonly piggyback?: unknown;
 }
 
 /** A direct probe, sent to a suspected peer on all links. */

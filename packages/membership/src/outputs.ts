@@ -52,8 +52,6 @@ export interface Outputs {
   /** Messages to send. They may be lost, duplicated or reordered. */
   readonly messages: readonly OutboundMessage[];
   readonly events: readonly MembershipEvent[];
-  /** Values that peers piggybacked on their heartbeats. */
-  readonly piggybacks: readonly { readonly from: string; readonly value: unknown }[];
 }
 
 /** A link to a peer, for display. */

@@ -68,7 +68,6 @@ function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): vo
     peer.health = message.health;
     core.events.push({ type: 'peer-health-changed', peer: peer.name, health: message.health });
   }
-  if (message.piggyback !== undefined) core.piggybacks.push({ from: peer.name, value: message.piggyback });
   if (message.sequence > peer.sequence) {
     updateLossRate(peer, message.sequence);
     peer.sequence = message.sequence;

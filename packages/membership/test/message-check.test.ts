@@ -7,7 +7,7 @@ fc.configureGlobal({ seed: 20_261_226 });
 const peers = ['b', 'c'].map((name) => ({ name, links: ['l1'] }));
 
 const real: readonly Message[] = [
-  { type: 'heartbeat', incarnation: 1, sequence: 1, sentAtMs: 0, echoMs: -1, health: 'good', piggyback: 'x' },
+  { type: 'heartbeat', incarnation: 1, sequence: 1, sentAtMs: 0, echoMs: -1, health: 'good' },
   { type: 'probe', incarnation: 1, sentAtMs: 5 },
   { type: 'probe-reply', incarnation: 1, echoMs: 5 },
   { type: 'probe-request', incarnation: 1, target: 'c' },

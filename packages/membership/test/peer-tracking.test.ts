@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { Membership } from '../src/index.ts';
 import { World } from './support/world.ts';
 
 describe('the list of monitored peers', () => {
@@ -27,15 +26,6 @@ describe('the list of monitored peers', () => {
 });
 
 describe('the caller', () => {
-  it('can piggyback a small payload on the heartbeats', () => {
-    const a = new Membership({ self: 'a', incarnation: 1 }, [{ name: 'b', links: ['l1'] }], () => 0, 0);
-    const b = new Membership({ self: 'b', incarnation: 1 }, [{ name: 'a', links: ['l1'] }], () => 0, 0);
-    a.setPiggyback({ term: 3 });
-    a.tick(0);
-    for (const { message } of a.takeOutputs().messages) b.receive('a', 'l1', message, 1);
-    expect(b.takeOutputs().piggybacks).toEqual([{ from: 'a', value: { term: 3 } }]);
-  });
-
   it('sees a peer that never responded reported as lost after the timeout', () => {
     const world = new World(['a', 'b'], ['l1']);
     world.crash(world.machine('b'));

@@ -14,7 +14,6 @@ import {
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
   revisionedConfigurationToJson,
-  revisionOf,
   validateConfiguration,
 } from '../src/index.ts';
 
@@ -81,7 +80,7 @@ describe('applying a change', () => {
 
   test('each change increments the revision and assigns it only to the objects that it wrote', () => {
     const state = applied(two(), resource(primitive('b', { description: 'new' })));
-    expect([revisionOf(state, 'resource', 'a'), revisionOf(state, 'resource', 'b')]).toEqual([1, 2]);
+    expect([state.revisions.get('resource/a'), state.revisions.get('resource/b')]).toEqual([1, 2]);
     expect(state.counter).toBe(2);
   });
 
@@ -253,7 +252,7 @@ describe('JSON encoding of changes and states', () => {
     const json = JSON.stringify(revisionedConfigurationToJson(state));
     const read = revisionedConfigurationFromJson(JSON.parse(json));
     expect(JSON.stringify(revisionedConfigurationToJson(read))).toBe(json);
-    expect(revisionOf(read, 'constraint', 'l')).toBe(2);
+    expect(read.revisions.get('constraint/l')).toBe(2);
     expect(refused(read, { kind: 'delete', entityKind: 'resource', id: 'a' }).code).toBe('CONFIG_INVALID');
   });
 });

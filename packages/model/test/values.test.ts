@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  durationMsOr,
   formatDuration,
   formatScore,
   isTrue,
@@ -80,7 +79,7 @@ describe('durations', () => {
     expect(valueProblem('1.5s', 'duration')).toBe('is not a duration (such as 1500ms)');
     expect(valueProblem('1d', 'duration')).toBeUndefined();
     expect(parseDurationMs('1d')).toBe(86_400_000);
-    expect(durationMsOr('soon', 5)).toBe(5);
+    expect(parseDurationMs('soon')).toBeUndefined();
   });
 });
 

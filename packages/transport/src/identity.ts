@@ -64,16 +64,6 @@ export async function loadIdentity(path: string): Promise<Identity> {
   return identity;
 }
 
-/** Reads the identity, or creates it on the first start. */
-export async function loadOrCreateIdentity(path: string): Promise<Identity> {
-  try {
-    return await loadIdentity(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    return await createIdentity(path);
-  }
-}
-
 /** Returns the canonical form of a PeerId, for comparison. @throws Error if it is not a PeerId */
 export function normalPeerId(text: string): string {
   return peerIdFromString(text).toString();

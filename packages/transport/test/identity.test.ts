@@ -2,13 +2,7 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import {
-  createIdentity,
-  identityFromText,
-  identityToText,
-  loadIdentity,
-  loadOrCreateIdentity,
-} from '../src/index.ts';
+import { createIdentity, identityFromText, identityToText, loadIdentity } from '../src/index.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-identity-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -16,10 +10,10 @@ afterAll(() => rmSync(directory, { recursive: true }));
 describe('an identity', () => {
   test('is stored with owner-only permissions and is read back unchanged', async () => {
     const path = join(directory, 'identity');
-    const made = await loadOrCreateIdentity(path);
+    const made = await createIdentity(path);
     expect(made.peerId).toMatch(/^12D3KooW/);
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect((await loadOrCreateIdentity(path)).peerId).toBe(made.peerId);
+    expect((await loadIdentity(path)).peerId).toBe(made.peerId);
     chmodSync(path, 0o644);
     expect((await loadIdentity(path)).peerId).toBe(made.peerId);
     expect(statSync(path).mode & 0o777).toBe(0o600);
@@ -32,7 +26,7 @@ describe('an identity', () => {
     await createIdentity(path);
     await expect(createIdentity(path)).rejects.toMatchObject({ code: 'EEXIST' });
     writeFileSync(path, 'not a key');
-    await expect(loadOrCreateIdentity(path)).rejects.toThrow();
+    await expect(loadIdentity(path)).rejects.toThrow();
   });
 
   test('fails to load or yields another peer id if one bit of its file is flipped', async () => {

@@ -129,8 +129,3 @@ export function revisionedConfigurationFromJson(json: unknown): RevisionedConfig
     keys.map((key, index) => [key, revisions[index] ?? 0] as const),
   );
 }
-
-/** Returns the revision of an entity, or 0 if it does not exist. */
-export function revisionOf(state: RevisionedConfiguration, kind: EntityKind, id: string): number {
-  return state.revisions.get(`${kind}/${id}`) ?? 0;
-}

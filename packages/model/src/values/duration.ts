@@ -71,11 +71,6 @@ function sum(parts: string, unitMs: (unit: string) => number): number {
   return totalMs;
 }
 
-/** Parses a duration, returning the default if the value is absent or invalid. */
-export function durationMsOr(text: string | undefined, otherwiseMs: number): number {
-  return text === undefined ? otherwiseMs : (parseDurationMs(text) ?? otherwiseMs);
-}
-
 /** Formats a duration in the largest unit that is exact: `90s`, `2min`, `1500ms`. */
 export function formatDuration(ms: number): string {
   if (ms % 1000 !== 0) return `${ms}ms`;
