@@ -5,7 +5,7 @@ import { hasCommittedOwnTerm, quorumContactMs } from './leadership.ts';
 import { isReachable } from './membership-change.ts';
 import type { Role } from './outputs.ts';
 import { findRollback, type Pledge, pledgeOf, type StartPosition } from './pledge.ts';
-import { totalWeight, weightOf } from './quorum/quorum.ts';
+import { countVoters } from './quorum/quorum.ts';
 import type { Members } from './quorum/voters.ts';
 import { type SoleVoterNeeds, soleVoterNeeds } from './sole-voter.ts';
 
@@ -91,7 +91,7 @@ export class ConsensusView {
     const isNeeded = ({ voters, object }: Members) =>
       object === undefined &&
       voters.length > 0 &&
-      weightOf(voters, (name) => name === options.self) * 2 >= totalWeight(voters);
+      countVoters(voters, (name) => name === options.self) * 2 >= voters.length;
     return log.listsFrom(commitIndex).every(({ members }) => isNeeded(members));
   }
 

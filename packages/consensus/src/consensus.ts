@@ -40,7 +40,7 @@ export interface Proposal {
 }
 
 /**
- * One member's Raft state machine, with weighted votes. It does no I/O and reads no clock: the caller supplies time and
+ * One member's Raft state machine. It does no I/O and reads no clock: the caller supplies time and
  * messages, and executes the effects that `takeOutputs` returns. The README lists the caller's obligations.
  *
  * `nowMs` is always the member's own monotonic clock. Clocks need not be synchronized, and a faulty clock affects only

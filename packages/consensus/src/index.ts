@@ -1,6 +1,6 @@
 /**
- * @holdfast/consensus: an implementation of Raft with pre-vote, CheckQuorum, ReadIndex, leader leases, learners and
- * weighted votes. "Raft thesis" in comments refers to Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
+ * @holdfast/consensus: an implementation of Raft with pre-vote, CheckQuorum, ReadIndex, leader leases and
+ * learners. "Raft thesis" in comments refers to Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  * See README.md.
  */
 export { Consensus } from './consensus.ts';

@@ -10,7 +10,7 @@ export type MembershipChange =
   /** Adds a member that receives the log but does not vote (Raft thesis §4.2.1). */
   | { readonly type: 'add-learner'; readonly member: string; readonly details?: unknown }
   | { readonly type: 'remove-learner'; readonly member: string; readonly details?: unknown }
-  /** Makes a learner that has caught up a voter of weight 1. */
+  /** Makes a learner that has caught up a voter. */
   | {
       readonly type: 'promote';
       readonly member: string;
@@ -18,7 +18,7 @@ export type MembershipChange =
       readonly details?: unknown;
     }
   /**
-   * Makes a voter of weight 1 a learner, after it was fenced or left cleanly, or at an operator's request (rule 13). A
+   * Makes a voter a learner, after it was fenced or left cleanly, or at an operator's request (rule 13). A
    * majority of the old list must also commit this. To remove the member permanently, follow with `remove-learner`.
    */
   | { readonly type: 'demote'; readonly member: string; readonly details?: unknown }
@@ -64,7 +64,7 @@ function applyChange(core: Core, change: MembershipChange): Members | Refused {
   const { members } = core.log.members;
   const { voters, learners, object } = members;
   if (change.type === 'object') {
-    const isTwo = voters.length === 2 && voters.every(({ weight, witness }) => weight === 1 && !witness);
+    const isTwo = voters.length === 2 && voters.every(({ witness }) => !witness);
     return isTwo
       ? makeMembers(voters, learners, change.object ?? undefined)
       : { ok: false, reason: 'not-half' };
@@ -82,12 +82,11 @@ function applyChange(core: Core, change: MembershipChange): Members | Refused {
     case 'promote': {
       if (current !== undefined) return { ok: false, reason: 'already-member' };
       if (!isLearner) return { ok: false, reason: 'unknown-member' };
-      const next = makeMembers([...voters, voter(change.member, 1, change.witness ?? false)], withoutLearner);
+      const next = makeMembers([...voters, voter(change.member, change.witness ?? false)], withoutLearner);
       return checkPromotion(core, change.member, next) ?? next;
     }
     case 'demote': {
       if (current === undefined) return { ok: false, reason: 'unknown-member' };
-      if (current.weight !== 1) return { ok: false, reason: 'weight-not-one' };
       if (change.member === core.options.self) return { ok: false, reason: 'is-leader' };
       const others = voters.filter(({ name }) => name !== change.member);
       const next = makeMembers(others, [...learners, change.member]);

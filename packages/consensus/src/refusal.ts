@@ -20,7 +20,6 @@ export type RefusalReason =
   | 'change-in-progress'
   | 'unknown-member'
   | 'already-member'
-  | 'weight-not-one'
   | 'not-caught-up'
   | 'no-majority-after'
   | 'is-leader'

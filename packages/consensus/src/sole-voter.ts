@@ -87,7 +87,7 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
 }
 
 /**
- * Makes this member the sole voter in place of two voters of equal weight, after the other has been fenced (rule 9) or
+ * Makes this member the sole voter in place of two voters, after the other has been fenced (rule 9) or
  * this member has created every relevant witness object (rule 19). The other voter becomes a learner. No data is lost,
  * because with two voters every committed entry is on both. This member becomes a candidate in a new term; it wins and
  * commits once term, vote and list are on disk.
@@ -109,7 +109,7 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
   const own = findVoter(core.log.membersAt(core.commitIndex).members, core.options.self);
   assert(own !== undefined, 'this node must be a voter');
   const learners = latest.learners.filter((name) => name !== other);
-  const next = makeMembers([{ ...own, weight: 1 }], [...learners, other]);
+  const next = makeMembers([own], [...learners, other]);
   const index = core.log.lastIndex + 1;
   appendEntry(core, {
     index,

@@ -1,23 +1,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
+  countVoters,
   isExactlyHalf,
   isMajority,
+  majoritySize,
   majorityValue,
-  majorityWeight,
   makeMembers,
   tally,
-  totalWeight,
   type Voter,
   voter,
-  weightOf,
 } from '../src/index.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 
 const voters = fc
-  .array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 9 })
-  .map((weights): Voter[] => weights.map((weight, at) => voter(`n${at}`, weight)));
+  .integer({ min: 1, max: 9 })
+  .map((length): Voter[] => Array.from({ length }, (_, at) => voter(`n${at}`)));
 const votersAndTwoSets = voters.chain((list) => {
   const set = fc.subarray(list.map(({ name }) => name)).map((names) => new Set(names));
   return fc.tuple(fc.constant(list), set, set);
@@ -55,15 +54,14 @@ describe('quorum', () => {
     );
   });
 
-  it('tallies an election as won, lost or pending according to the vote weights', () => {
+  it('tallies an election as won, lost or pending', () => {
     fc.assert(
       fc.property(votersAndTwoSets, ([list, yes, answered]) => {
         const vote = (name: string) => (yes.has(name) ? true : answered.has(name) ? false : undefined);
-        const needed = majorityWeight(list);
-        const granted = weightOf(list, (name) => vote(name) === true);
-        const refused = weightOf(list, (name) => vote(name) === false);
-        const expected =
-          granted >= needed ? 'won' : totalWeight(list) - refused < needed ? 'lost' : 'pending';
+        const needed = majoritySize(list);
+        const granted = countVoters(list, (name) => vote(name) === true);
+        const refused = countVoters(list, (name) => vote(name) === false);
+        const expected = granted >= needed ? 'won' : list.length - refused < needed ? 'lost' : 'pending';
         expect(tally(list, vote)).toBe(expected);
       }),
     );
@@ -90,10 +88,11 @@ describe('quorum', () => {
     expect(majorityValue([], () => 1)).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  it('rejects a member list with a duplicate name or a weight of zero', () => {
+  it('rejects a member list with a duplicate name or a weight other than 1', () => {
     expect(() => makeMembers([voter('a'), voter('a')])).toThrow('listed only once');
     expect(() => makeMembers([voter('a')], ['a'])).toThrow('listed only once');
-    expect(() => makeMembers([voter('a', 0)])).toThrow('must be a positive integer');
+    for (const weight of [0, 2])
+      expect(() => makeMembers([{ ...voter('a'), weight }])).toThrow('exactly one vote');
     expect(makeMembers([voter('b'), voter('a')], ['d', 'c'])).toEqual(
       makeMembers([voter('a'), voter('b')], ['c', 'd']),
     );

@@ -28,10 +28,7 @@ function drawPlan(seed: number): FaultPlan {
 function runSeed(seed: number): FaultyWorld {
   const world = new FaultyWorld(seed, drawPlan(seed));
   const names = ['a', 'b', 'c', 'd', 'e'].slice(0, 3 + (seed % 3));
-  const weights = seed % 4 === 0 ? [2, 1, 1, 1, 1] : [1, 1, 1, 1, 1];
-  const start = bootstrapState(
-    makeMembers(names.map((name, at) => voter(name, weights[at], at === 2 && seed % 5 === 0))),
-  );
+  const start = bootstrapState(makeMembers(names.map((name, at) => voter(name, at === 2 && seed % 5 === 0))));
   for (const name of names) world.add(name, start);
   world.add('x', emptyState());
   world.run(20_000);

@@ -7,7 +7,7 @@ import {
   stalledAtMs,
   unwrittenSinceMs,
 } from '@holdfast/cluster-state';
-import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
+import { countVoters, isMajority, majoritySize } from '@holdfast/consensus';
 import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
 import { neverJoined } from '@holdfast/planning';
 import type { NodeModes } from '@holdfast/policy-engine';
@@ -95,9 +95,9 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
     term: consensus.term,
     quorate: consensus.leader !== undefined && isMajority(voters, isHere),
     votes: {
-      total: totalWeight(voters),
-      present: weightOf(voters, isHere),
-      needed: majorityWeight(voters),
+      total: voters.length,
+      present: countVoters(voters, isHere),
+      needed: majoritySize(voters),
       ...(object === undefined ? {} : { object: object.store }),
     },
     appliedIndex: replica.appliedIndex,

@@ -1,5 +1,5 @@
 import { isVotePresent } from '@holdfast/cluster-state';
-import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
+import { countVoters, majoritySize } from '@holdfast/consensus';
 import { FAILOVER_ALTERNATIVES, namedExclusive } from '@holdfast/model';
 import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { availabilityShare, guaranteesOf } from './guarantees.ts';
@@ -34,12 +34,12 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   // Until a change of the voters is committed, an election also needs a majority of the previous ones (rule 13).
   const previous = consensus.leader === undefined ? consensus.previousVoters : undefined;
   const voters =
-    previous && weightOf(previous, isHere) < majorityWeight(previous)
+    previous && countVoters(previous, isHere) < majoritySize(previous)
       ? previous
       : consensus.members.members.voters;
   const missing = voters.filter(({ name }) => !isHere(name)).map(({ name }) => name);
-  const [present, needed] = [weightOf(voters, isHere), majorityWeight(voters)];
-  const votes = `${present} of ${totalWeight(voters)} votes`;
+  const [present, needed] = [countVoters(voters, isHere), majoritySize(voters)];
+  const votes = `${present} of ${voters.length} votes`;
   if (isStoppingAll(context)) return [];
   if (missing.length === 0) return leaderlessWarnings(context, votes);
   const names = missing.join(' and ');

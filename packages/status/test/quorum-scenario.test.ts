@@ -12,7 +12,7 @@ import {
 function scenario(names: string, { without = '', object = false } = {}): QuorumScenario {
   const all = [...names];
   return {
-    voters: all.map((name) => voter(name, 1, name !== name.toLowerCase())),
+    voters: all.map((name) => voter(name, name !== name.toLowerCase())),
     present: new Set(all.filter((name) => !without.includes(name))),
     claimants: object && all.length === 2 ? new Set(all) : undefined,
     nextClaimants: object ? new Set(all) : undefined,

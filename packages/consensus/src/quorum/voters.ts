@@ -3,7 +3,7 @@ import { assert } from '@holdfast/ports';
 /** A voting member (rules 1 and 12). */
 export interface Voter {
   readonly name: string;
-  /** An integer, at least 1. */
+  /** Always 1. The field is part of the stored member lists and of messages. */
   readonly weight: number;
   /** Whether the voter is a witness: it has the whole log but never runs resources or stays leader (rule 12). */
   readonly witness: boolean;
@@ -32,15 +32,15 @@ export interface Members {
   readonly object?: WitnessObject;
 }
 
-/** Creates a voter, by default with weight 1 and not a witness. */
-export function voter(name: string, weight = 1, witness = false): Voter {
-  return { name, weight, witness };
+/** Creates a voter, which by default is not a witness. */
+export function voter(name: string, witness = false): Voter {
+  return { name, weight: 1, witness };
 }
 
 /**
  * Builds a member list in canonical order, so that equal lists serialize identically.
  *
- * @throws AssertionFailure if a weight is not a positive integer or a name is repeated
+ * @throws AssertionFailure if a weight is not 1 or a name is repeated
  */
 export function makeMembers(
   voters: readonly Voter[],
@@ -49,10 +49,7 @@ export function makeMembers(
 ): Members {
   const names = new Set<string>();
   for (const { name, weight } of voters) {
-    assert(Number.isSafeInteger(weight) && weight >= 1, 'a voter weight must be a positive integer', {
-      name,
-      weight,
-    });
+    assert(weight === 1, 'a voter must have exactly one vote', { name, weight });
     assert(!names.has(name), 'a node must be listed only once', { name });
     names.add(name);
   }

@@ -95,9 +95,7 @@ function describeEntry(entry: Entry): string {
 }
 
 export function describeMembers({ voters, learners, object }: Members): string {
-  const names = voters.map(
-    ({ name, weight, witness }) => `${name}${weight === 1 ? '' : `*${weight}`}${witness ? ' (witness)' : ''}`,
-  );
+  const names = voters.map(({ name, witness }) => `${name}${witness ? ' (witness)' : ''}`);
   const more = learners.length > 0 ? ` | ${learners.join(' ')}` : '';
   return `{${names.join(' ')}${more}}${object === undefined ? '' : ` with ${object.name}`}`;
 }

@@ -336,7 +336,7 @@ export class Admissions {
         nowMs,
       );
       this.#recheckIn(timing.heartbeatMs);
-      if (refused && refused.reason !== 'no-majority-after' && refused.reason !== 'weight-not-one') return;
+      if (refused && refused.reason !== 'no-majority-after') return;
       if (!refused) return;
     }
     if (isSelf && this.#anyoneElsePresent(name)) {

@@ -33,8 +33,6 @@ export function demotionProblem(context: NodeContext, { name, status }: MemberRe
   if (witnessHasVeto(rest)) return `witnesses would hold half of the votes or more; ${another}`;
   if (status === 'lost')
     return `it is lost and has not been fenced; fence it first: holdfast node fence ${name}`;
-  if (findVoter(context.replica.consensus.members.members, name)?.weight !== 1)
-    return 'it has more than one vote, which cannot be changed after bootstrap';
   if (isMajority(rest, (each) => isStaying(context, each))) return undefined;
   const missing = rest.flatMap((each) => (isStaying(context, each.name) ? [] : each.name));
   return `the remaining voters would have no quorum without ${missing.join(' and ')}; ${another}`;
