@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { changeImage, removeContainerCgroup } from '../../../packages/lab/src/machines/systemd-container.ts';
 import { SystemdCluster, type SystemdContainer } from '../../harness/containers/systemd-cluster.ts';
 import { freeze } from '../../harness/rack/freeze.ts';
+import { buildSteppedClock } from '../../harness/rack/stepped-clock.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
 import { run } from '../../harness/run-command.ts';
 import { pause } from '../../harness/timing.ts';
@@ -60,8 +61,7 @@ export class Hosts extends SystemdCluster {
     const names = machines.map(({ name }, at) => `${addressOf('link0', at + 1)} ${name}\n`);
     writeFileSync(join(shared, 'hosts'), `127.0.0.1 localhost\n${names.join('')}`);
     writeFileSync(join(shared, 'boot.service'), BOOT_UNIT);
-    const clock = ['-o', join(shared, 'stepped_clock.so'), join(import.meta.dirname, 'stepped_clock.c')];
-    await run('gcc', ['-D_GNU_SOURCE', '-O2', '-shared', '-fPIC', ...clock], 60_000);
+    await buildSteppedClock(join(shared, 'stepped_clock.so'), '/clock-offset');
     if (debianPackage) copyFileSync(debianPackage, join(shared, 'holdfast.deb'));
     await changeImage(disks, `${debianPackage ? 'dpkg -i /mnt/shared/holdfast.deb' : ''}${IMAGE}`);
     for (const { name } of machines) {

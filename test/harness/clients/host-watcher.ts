@@ -1,4 +1,4 @@
-import { existsSync, watch } from 'node:fs';
+import { watch } from 'node:fs';
 import type { Machine } from '../namespaces/machine.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
 import { follow } from '../run-command.ts';
@@ -16,11 +16,17 @@ export class HostWatcher {
   readonly events: HostEvent[] = [];
   /** The hosts that have the virtual IP. */
   readonly holders = new Set<Machine>();
-  readonly #watched = new Map<Machine, { readonly stateFiles: Set<string>; stop(): void }>();
+  /** Called after each start and stop. `dummy` is the ID of a Dummy resource, or undefined for the virtual IP. */
+  onChange: (kind: 'started' | 'stopped', node: Machine, dummy?: string) => void = () => undefined;
+  readonly #watched = new Map<Machine, { readonly dummies: Set<string>; stop(): void }>();
 
   /** The number of Dummy resources that run on all hosts together. */
   get dummies(): number {
-    return [...this.#watched.values()].reduce((sum, { stateFiles }) => sum + stateFiles.size, 0);
+    return [...this.#watched.values()].reduce((sum, { dummies }) => sum + dummies.size, 0);
+  }
+
+  hasDummy(node: Machine, id: string): boolean {
+    return this.#watched.get(node)?.dummies.has(id) ?? false;
   }
 
   watch(node: Machine): void {
@@ -33,23 +39,26 @@ export class HostWatcher {
         const isRemoved = line.startsWith('Deleted');
         this.holders[isRemoved ? 'delete' : 'add'](node);
         record(isRemoved ? 'address-removed' : 'address-added');
+        this.onChange(isRemoved ? 'stopped' : 'started', node);
       },
     );
-    const directory = `/proc/${node.pid}/root/run`;
-    const stateFiles = new Set<string>();
-    const files = watch(directory, (_, name) => {
-      if (!name || !/^Dummy-.*\.state$/.test(name)) return;
-      if (!existsSync(`${directory}/${name}`)) stateFiles.delete(name);
-      else if (!stateFiles.has(name)) {
-        stateFiles.add(name);
+    const dummies = new Set<string>();
+    // Each creation and deletion is a `rename`. A look at the file would miss a stop that a start has already followed.
+    const files = watch(`/proc/${node.pid}/root/run`, (type, name) => {
+      const id = /^Dummy-(.*)\.state$/.exec(name ?? '')?.[1];
+      if (type !== 'rename' || id === undefined) return;
+      const isStopped = dummies.delete(id);
+      if (!isStopped) {
+        dummies.add(id);
         record('dummy-started');
       }
+      this.onChange(isStopped ? 'stopped' : 'started', node, id);
     });
     const stop = () => {
       monitor.kill('SIGKILL');
       files.close();
     };
-    this.#watched.set(node, { stateFiles, stop });
+    this.#watched.set(node, { dummies, stop });
   }
 
   forget(node: Machine): void {

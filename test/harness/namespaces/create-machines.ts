@@ -10,13 +10,14 @@ export function createMachines(
   count: number,
   options: Partial<MachineOptions>,
   links: readonly Network[] = ['link0', 'link1'],
+  prefix = 'm',
 ): Machine[] {
   const indexes = Array.from({ length: count }, (_, at) => at + 1);
   const hosts = join(directory, 'hosts');
-  const names = indexes.map((index) => `${addressOf('link0', index)} m${index}\n`);
+  const names = indexes.map((index) => `${addressOf('link0', index)} ${prefix}${index}\n`);
   writeFileSync(hosts, `127.0.0.1 localhost\n${names.join('')}`);
   return indexes.map((index) => {
-    const name = `m${index}`;
+    const name = `${prefix}${index}`;
     const addresses = links.map((link) => addressOf(link, index));
     const own = { name, directory: join(directory, name), addresses, hosts };
     mkdirSync(own.directory, { recursive: true });

@@ -150,8 +150,15 @@ export class Machine {
     return `HOLDFAST_SOCKET=${this.socket} ${program} ${command}`;
   }
 
-  /** Starts the daemon that was built in `root`, which may be another version. `wrapper` is a command prefix. */
-  startDaemon(root = this.installed, wrapper: readonly string[] = []): void {
+  /**
+   * Starts the daemon that was built in `root`, which may be another version. `wrapper` and `supervisor` are command
+   * prefixes. The supervisor is detached, and is the daemon's parent.
+   */
+  startDaemon(
+    root = this.installed,
+    wrapper: readonly string[] = [],
+    supervisor: readonly string[] = [],
+  ): void {
     const { directory } = this.options;
     const config = join(directory, 'holdfast.json');
     writeFileSync(config, JSON.stringify(this.#configuration(), null, 2));
@@ -164,6 +171,7 @@ export class Machine {
         // Make the daemon a child of PID 1. nsenter would stop along with a stopped child and then not reap it.
         'setsid',
         '--fork',
+        ...supervisor,
         // The launcher passes the same Node options as in production.
         join(root, 'packages/daemon/dist/bundle/holdfastd'),
         '--config',

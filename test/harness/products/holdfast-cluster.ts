@@ -49,6 +49,7 @@ export class HoldfastCluster extends ResourceCluster {
         ...(detectionMs && { detectionTimeoutMs: detectionMs, heartbeatIntervalMs: detectionMs / 5 }),
         ...(setup.holdfast?.keepsTolerance && { silenceToleranceMs: SHIPPED_TIMING.silenceToleranceMs }),
         ...(setup.holdfast?.watchdogs && { watchdog: WatchdogDevice.path }),
+        ...setup.holdfast?.settings,
       },
     });
   }
@@ -138,6 +139,10 @@ export class HoldfastCluster extends ResourceCluster {
     await this.settled();
     if (!this.setup.detectionMs) await writeInitialDefaults(client);
     await this.#load(this.#configuration());
+    await this.awaitWatchdogs();
+  }
+
+  protected async awaitWatchdogs(): Promise<void> {
     await until('armed watchdogs', 60_000, () =>
       [...this.#watchdogs.values()].every(({ isArmed }) => isArmed),
     );

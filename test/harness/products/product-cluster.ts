@@ -3,11 +3,13 @@ import { createMachines } from '../namespaces/create-machines.ts';
 import type { Machine, MachineOptions } from '../namespaces/machine.ts';
 import { Rack } from '../rack/rack.ts';
 import type { Network } from '../rack/switch.ts';
-import { until } from '../timing.ts';
+import { type Settings, until } from '../timing.ts';
 
 /** What a cluster runs. Each product translates it, and ignores what it does not have. */
 export interface Setup {
   readonly nodes: number;
+  /** What precedes the number in the name of a host. @default m */
+  readonly namePrefix?: string;
   /** Without it, a product has its shipped timing, and Holdfast the resource defaults of `cluster init`. */
   readonly detectionMs?: number;
   /** @default link0 */
@@ -33,6 +35,8 @@ export interface Setup {
     readonly keepsTolerance?: boolean;
     /** @default all nodes */
     readonly voters?: number;
+    /** Further settings of every daemon. */
+    readonly settings?: Settings;
   };
   readonly pacemaker?: {
     readonly properties?: Readonly<Record<string, string>>;
@@ -61,7 +65,8 @@ export abstract class ProductCluster extends Rack<Machine> {
   constructor(setup: Setup, options: Partial<MachineOptions> = {}) {
     super();
     this.setup = setup;
-    this.machines.push(...createMachines(this.directory, setup.nodes, options, setup.links ?? ['link0']));
+    const { nodes, links = ['link0'], namePrefix } = setup;
+    this.machines.push(...createMachines(this.directory, nodes, options, links, namePrefix));
     // A scenario decides when a fenced host returns.
     for (const { name } of this.machines) this.power.keepsOff.add(name);
   }

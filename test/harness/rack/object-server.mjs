@@ -1,12 +1,23 @@
-/** A minimal object store on the given address and port. `If-None-Match: *` rejects an existing object. */
+/**
+ * A minimal object store on the given address and port. `If-None-Match: *` rejects an existing object. A line on
+ * standard input sets the milliseconds that each further request takes.
+ */
 import { createServer } from 'node:http';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const [address, port] = process.argv.slice(2);
 const objects = new Map();
+let latencyMs = 0;
+
+createInterface({ input: process.stdin }).on('line', (line) => {
+  latencyMs = Number(line);
+});
 
 createServer(async (request, response) => {
   const chunks = [];
   for await (const chunk of request) chunks.push(chunk);
+  if (latencyMs > 0) await sleep(latencyMs);
   const known = objects.get(request.url);
   if (request.method === 'PUT') {
     const isRefused = known !== undefined && request.headers['if-none-match'] === '*';

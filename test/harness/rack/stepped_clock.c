@@ -1,6 +1,6 @@
 /*
  * Gives the programs of one container a wall clock of their own, which Linux cannot. Preloaded, it adds the seconds in
- * /clock-offset (64 bits, native byte order) to the time, and subtracts them from the deadlines that go to the kernel.
+ * OFFSET_FILE (64 bits, native byte order) to the time, and subtracts them from the deadlines that go to the kernel.
  */
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -21,7 +21,7 @@ static const int64_t none;
 static const volatile int64_t *offset = &none;
 
 __attribute__((constructor)) static void map_offset(void) {
-  int file = open("/clock-offset", O_RDONLY | O_CLOEXEC);
+  int file = open(OFFSET_FILE, O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
   void *mapped = mmap(NULL, sizeof none, PROT_READ, MAP_SHARED, file, 0);
   if (mapped != MAP_FAILED) offset = mapped;
