@@ -37,6 +37,9 @@ export interface Verdict {
   readonly longestRecoveryMs: number;
 }
 
+/** The leader or a service is not where the cell needs it, so the cell has not begun. */
+export class LayoutError extends Error {}
+
 /** Runs one cell: the condition begins, the event happens, and services are killed while the condition lasts. */
 export function runCell(cell: Cell, cluster: TableCluster): Promise<Verdict> {
   return new CellRun(cell, cluster).run();
@@ -79,7 +82,8 @@ class CellRun {
     const isPlaced = () => services.every(({ id, node }) => this.#cluster.holders(id).join() === node);
     await this.#until(isPlaced, RECOVERY_MS);
     const status = await this.#cluster.status(nodes[0] as string);
-    if (!isPlaced() || status?.leader !== nodes[0]) throw new Error('the cluster did not reach its layout');
+    if (!isPlaced() || status?.leader !== nodes[0])
+      throw new LayoutError('the cluster did not reach its layout');
     for (const { id, node } of services) this.#situation.lastHost.set(id, node);
   }
 

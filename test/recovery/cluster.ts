@@ -22,7 +22,7 @@ export type Command =
       readonly node: string;
     }
   | { readonly kind: 'clear-drain' | 'cleanup' }
-  /** Only asks whether the daemon would allow `cluster recover`. */
+  /** `cluster recover`. It ends a cell, so a driver may merely ask whether the daemon would allow it. */
   | { readonly kind: 'recover' };
 
 /** A running cluster with a cell's setup and nodes, the default timing, high stickiness and no services yet. */

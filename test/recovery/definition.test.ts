@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { CAUSES, matches, surprisesOf } from './expected-failures.ts';
+import { randomNumbers } from '../cluster/random/random-numbers.ts';
+import { causesFor, matches, surprisesOf } from './expected-failures.ts';
 import { Situation } from './situation.ts';
-import { CELLS, type Cell, coveringSample, nameOf } from './table.ts';
+import { CELLS, type Cell, coveringSample, nameOf, smallSample } from './table.ts';
 
 const DB = { id: 'db', guarantee: 'exclusivity' } as const;
 const ADDRESS = { id: 'address', guarantee: 'availability' } as const;
@@ -51,11 +52,17 @@ describe('what healthy nodes can safely run', () => {
 });
 
 describe('the expected failures', () => {
-  it('name only cells that exist', () => {
-    const patterns = Object.values(CAUSES).flatMap(({ cells }) =>
+  it.each(['simulated', 'real'] as const)('of the %s driver name only cells that exist', (driver) => {
+    const patterns = Object.values(causesFor(driver)).flatMap(({ cells }) =>
       cells.map((line) => line.split(' ')[0] ?? ''),
     );
     expect(patterns.filter((pattern) => !CELLS.some((cell) => matches(pattern, cell)))).toEqual([]);
+  });
+
+  it('of one driver do not hold for the other', () => {
+    const causes = { example: { description: '', cells: [], only: { real: ['five/*/*/* down'] } } };
+    expect(causesFor('real', causes).example?.cells).toEqual(['five/*/*/* down']);
+    expect(causesFor('simulated', causes)).toEqual({});
   });
 
   it('excuse neither another symptom nor a cell that passes', () => {
@@ -73,4 +80,12 @@ it('the covering sample has every event under every condition', () => {
   const pairsIn = (cells: readonly Cell[]) =>
     new Set(cells.map(({ condition, event }) => `${condition} ${event}`));
   expect(pairsIn(coveringSample())).toEqual(pairsIn(CELLS));
+});
+
+it('each seed has a small sample of its own, with every setup, condition, place and event', () => {
+  const valuesIn = (cells: readonly Cell[]) => new Set(cells.flatMap((cell) => nameOf(cell).split('/')));
+  const samples = Array.from({ length: 20 }, (_, seed) => smallSample(randomNumbers(seed)));
+  for (const sample of samples) expect(valuesIn(sample)).toEqual(valuesIn(CELLS));
+  expect(new Set(samples.map((sample) => sample.map(nameOf).join())).size).toBe(samples.length);
+  expect(smallSample(randomNumbers(0))).toEqual(samples[0]);
 });

@@ -1,6 +1,8 @@
 import type { Symptom } from './cell-run.ts';
 import { type Cell, nameOf } from './table.ts';
 
+export type Driver = 'simulated' | 'real';
+
 /** A defect of the product, and the cells that fail because of it. */
 export interface Cause {
   readonly description: string;
@@ -9,6 +11,8 @@ export interface Cause {
    * cell must show every such symptom, unless the symptom ends in `?` because it depends on a race.
    */
   readonly cells: readonly string[];
+  /** Further lines that hold for one driver only. */
+  readonly only?: Readonly<Partial<Record<Driver, readonly string[]>>>;
 }
 
 const DISKS = 'read-only-disk,hanging-disk';
@@ -77,15 +81,24 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       // What follows a pause depends on the winner of the election.
       `two-witness,${THREE},five/small-mtu/*/pause,new-guarantee address-down?`,
       `two-witness,${THREE},five/small-mtu/idle/pause,new-guarantee down?`,
-      `two-witness,${THREE},five/small-mtu/active/standby address-down`,
-      `${THREE},five/small-mtu/active/restart,reboot address-down`,
       'two-witness/small-mtu/idle/restart,reboot,change down',
-      'two-witness/small-mtu/idle/restart address-down',
-      `${THREE},five/small-mtu/idle/change down`,
       'five/small-mtu/leader,active/peer-loss down',
       'three-watchdogs/small-mtu/leader/restart reset',
-      'three-devices/small-mtu/idle/peer-loss bad-advice',
     ],
+    only: {
+      simulated: [
+        'two-witness/small-mtu/idle/restart address-down',
+        `${THREE},five/small-mtu/idle/change down`,
+        // The simulated status suggests a cleanup, and the real one no command.
+        'three-devices/small-mtu/idle/peer-loss bad-advice',
+      ],
+      real: [
+        // The peer takes the address over if the restart outlasts the detection timeout. A simulated one never does.
+        'two-witness/small-mtu/idle/restart address-down?',
+        // Small packets pass, so the probe of the new service can get through in the end.
+        `${THREE},five/small-mtu/idle/change down?`,
+      ],
+    },
   },
   'failed-fencing-blocks-all': {
     description: 'While a lost node cannot be fenced, services that it never held are not restarted either.',
@@ -112,6 +125,18 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'A node that does not hear the holder of a failed address takes it over although there is a leader, which then stops it again.',
     cells: [`two-witness,${THREE},five/one-way-path/*/restart,reboot,new-guarantee address-stopped?`],
   },
+  'takeover-undone': {
+    description:
+      'A node takes over the address of a crashed follower before the leader counts that one as silent. The leader sees two instances, and stops the new one.',
+    cells: [],
+    only: {
+      real: [
+        `${THREE},five/*/leader,idle/peer-loss address-stopped?`,
+        `${THREE},five/*/active/own-loss address-stopped?`,
+        `${THREE},five/removed/active/* address-stopped?`,
+      ],
+    },
+  },
 };
 
 export interface ExpectedSymptom {
@@ -120,12 +145,21 @@ export interface ExpectedSymptom {
   readonly isRace: boolean;
 }
 
+/** Returns the causes that a driver shows, each with all the lines that hold for it. */
+export function causesFor(driver: Driver, causes = CAUSES): Record<string, Cause> {
+  const entries = Object.entries(causes).flatMap(([name, { description, cells, only }]) => {
+    const lines = [...cells, ...(only?.[driver] ?? [])];
+    return lines.length > 0 ? [[name, { description, cells: lines }] as const] : [];
+  });
+  return Object.fromEntries(entries);
+}
+
 export function matches(pattern: string, cell: Cell): boolean {
   const values = nameOf(cell).split('/');
   return pattern.split('/').every((part, at) => part === '*' || part.split(',').includes(values[at] ?? ''));
 }
 
-export function expectedSymptomsOf(cell: Cell, causes = CAUSES): ExpectedSymptom[] {
+export function expectedSymptomsOf(cell: Cell, causes: typeof CAUSES): ExpectedSymptom[] {
   return Object.entries(causes).flatMap(([cause, { cells }]) =>
     cells.flatMap((line) => {
       const [pattern = '', ...words] = line.split(' ');
@@ -140,7 +174,11 @@ export function expectedSymptomsOf(cell: Cell, causes = CAUSES): ExpectedSymptom
 }
 
 /** Returns the differences between the symptoms of a cell and the expected ones, in either direction. */
-export function surprisesOf(cell: Cell, symptoms: ReadonlyMap<Symptom, string>, causes = CAUSES): string[] {
+export function surprisesOf(
+  cell: Cell,
+  symptoms: ReadonlyMap<Symptom, string>,
+  causes: typeof CAUSES,
+): string[] {
   const expected = expectedSymptomsOf(cell, causes);
   const added = [...symptoms].filter(([symptom]) => !expected.some((each) => each.symptom === symptom));
   const gone = expected.filter(({ symptom, isRace }) => !isRace && !symptoms.has(symptom));

@@ -140,3 +140,15 @@ export function coveringSample(): Cell[] {
   }
   return sample;
 }
+
+/** Draws one cell for each condition, such that every setup, place and event occurs too. `random` is in [0, 1). */
+export function smallSample(random: () => number): Cell[] {
+  const countValues = (cells: readonly Cell[]) => new Set(cells.flatMap((cell) => Object.values(cell))).size;
+  const valueCount = countValues(CELLS);
+  const groups = CONDITIONS.map((condition) => CELLS.filter((cell) => cell.condition === condition));
+  // About one draw in fifty has every value.
+  for (;;) {
+    const sample = groups.map((cells) => cells[Math.floor(random() * cells.length)] as Cell);
+    if (countValues(sample) === valueCount) return sample;
+  }
+}

@@ -8,7 +8,7 @@
  */
 import { parseArgs } from 'node:util';
 import { runCell } from '../recovery/cell-run.ts';
-import { CAUSES, expectedSymptomsOf, matches, surprisesOf } from '../recovery/expected-failures.ts';
+import { causesFor, expectedSymptomsOf, matches, surprisesOf } from '../recovery/expected-failures.ts';
 import { CELLS, coveringSample, nameOf } from '../recovery/table.ts';
 import { SimulatedTableCluster } from './table-cluster.ts';
 
@@ -26,8 +26,9 @@ const [pattern = '*'] = positionals;
 const cells = (values.sample ? coveringSample() : CELLS).filter((cell) => matches(pattern, cell));
 if (cells.length === 0) throw new Error(`no cell matches ${pattern}`);
 
+const causes = causesFor('simulated');
 const counts = { recovered: 0, explained: 0, expected: 0, surprising: 0 };
-const cellsByCause = new Map(Object.keys(CAUSES).map((cause) => [cause, 0]));
+const cellsByCause = new Map(Object.keys(causes).map((cause) => [cause, 0]));
 let longestMs = 0;
 
 for (const cell of cells) {
@@ -36,15 +37,15 @@ for (const cell of cells) {
     traceLines: Number(values.trace),
   });
   const { symptoms, neededOperator, longestRecoveryMs } = await runCell(cell, cluster);
-  const surprises = surprisesOf(cell, symptoms);
+  const surprises = surprisesOf(cell, symptoms, causes);
   const passed = neededOperator ? 'explained' : 'recovered';
   const outcome = surprises.length > 0 ? 'surprising' : symptoms.size > 0 ? 'expected' : passed;
   counts[outcome]++;
   if (symptoms.size === 0) longestMs = Math.max(longestMs, longestRecoveryMs);
-  const causes = expectedSymptomsOf(cell).flatMap(({ cause, symptom }) =>
+  const shown = expectedSymptomsOf(cell, causes).flatMap(({ cause, symptom }) =>
     symptoms.has(symptom) ? cause : [],
   );
-  for (const cause of new Set(causes)) cellsByCause.set(cause, (cellsByCause.get(cause) ?? 0) + 1);
+  for (const cause of new Set(shown)) cellsByCause.set(cause, (cellsByCause.get(cause) ?? 0) + 1);
   if (values.trace !== '0') console.log(cluster.world.trace.lines().join('\n'));
   if (values.list || surprises.length > 0)
     console.log(`${nameOf(cell)} ${outcome} ${[...symptoms.keys()].sort().join()}`);
@@ -62,7 +63,7 @@ row(counts.expected, 'failed as expected');
 row(counts.surprising, 'differ from what is expected');
 console.log(`\nThe longest recovery in a cell that passed took ${Math.ceil(longestMs / 1000)} s.\n`);
 for (const [cause, count] of cellsByCause)
-  if (count > 0) row(count, `${cause}: ${CAUSES[cause]?.description}`);
+  if (count > 0) row(count, `${cause}: ${causes[cause]?.description}`);
 
 // A cause whose symptoms are all races would otherwise outlast its defect.
 const unseen = cells.length < CELLS.length ? [] : [...cellsByCause].filter(([, count]) => count === 0);

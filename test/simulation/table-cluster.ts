@@ -10,6 +10,7 @@ import type {
 import { type ClusterDesign, configuredWith, Scenario } from '@holdfast/simulator';
 import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
 import type { Command, Fault, Happening, TableCluster } from '../recovery/cluster.ts';
+import { primitiveOf, statementsOf } from '../recovery/statements.ts';
 import { type Cell, type Layout, layoutOf, SETUPS, type Service, type Setup } from '../recovery/table.ts';
 import { computePolicy } from './compute-policy.ts';
 
@@ -22,20 +23,11 @@ const STOP_TIMEOUT_MS = 60_000;
 /** The shortest interval at which a daemon without a leader asks whether it has been removed. */
 const IDENTITY_CHECK_MS = 5000;
 const DRAIN_POLL_MS = 5000;
+const ADDRESS = '192.0.2.10';
 const HOUR_MS = 3_600_000;
 const [OCF_SUCCESS, OCF_NOT_RUNNING] = [0, 7];
 
 const deviceAddressOf = (node: string) => `192.0.2.10${node.slice(1)}`;
-
-function primitiveOf({ id, guarantee }: Pick<Service, 'id' | 'guarantee'>): string {
-  const agent = id === 'address' ? 'ocf:holdfast:vip params ip=192.0.2.10' : 'ocf:pacemaker:Dummy';
-  const meta = guarantee === 'availability' ? 'meta guarantee=availability' : '';
-  return `primitive ${id} ${agent} op monitor interval=10s ${meta}`;
-}
-
-function statementsOf(service: Service): string {
-  return `${primitiveOf(service)}\nlocation ${service.id}-at ${service.id} 100: ${service.node}`;
-}
 
 function designOf(drawn: ClusterDesign, setup: Setup, { nodes, witness, services }: Layout): ClusterDesign {
   const device = (node: string) =>
@@ -257,9 +249,9 @@ export class SimulatedTableCluster implements TableCluster {
     const load = (text: string) => this.#edit(via, (draft) => draft.update(parseStatements(text)));
     switch (command.kind) {
       case 'add':
-        return load(command.services.map(statementsOf).join('\n'));
+        return load(statementsOf(command.services, ADDRESS));
       case 'make-exclusive':
-        return load(primitiveOf({ id: command.service, guarantee: 'exclusivity' }));
+        return load(primitiveOf({ id: command.service, guarantee: 'exclusivity' }, ADDRESS));
       case 'delete':
         return this.#edit(via, (draft) => draft.delete([`${command.service}-at`, command.service]));
       case 'standby':
