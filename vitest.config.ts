@@ -27,14 +27,14 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const INCLUDED = ['packages/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'];
+const INCLUDED = ['packages/*/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'];
 const MOCKING = listTestFiles(ROOT).flatMap(({ path, hasMocks }) => (hasMocks ? [path] : []));
 
 /**
  * Node loads these sources itself. They run a quarter faster than after vitest's transformation, which turns each use of
  * an import into a call. Only mocks and the dashboard's JSX need that transformation.
  */
-const NATIVE_SOURCES = /\/packages\/(?!dashboard\/)[^/]+\/src\//;
+const NATIVE_SOURCES = /\/packages\/[^/]+\/(?!dashboard\/)[^/]+\/src\//;
 
 // Tests import the packages' sources, so that no build is needed before a test run.
 // biome-ignore lint/style/noDefaultExport: vitest reads its configuration from the default export.

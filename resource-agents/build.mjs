@@ -14,6 +14,8 @@ import { build } from 'esbuild';
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const ROOT = dirname(HERE);
+const OCF = join(HERE, 'ocf');
+const FENCE = join(HERE, 'fence');
 const NODE_FLAGS = '--no-warnings';
 /** Only a long-lived process gets a small heap, because any V8 flag makes Node compile its own modules again. */
 const HOST_FLAGS = `--max-semi-space-size=1 ${NODE_FLAGS}`;
@@ -25,19 +27,19 @@ export async function buildAgents(dist = join(HERE, 'dist')) {
   for (const directory of ['ocf', 'fence', 'lib'])
     rmSync(join(dist, directory), { recursive: true, force: true });
   const agents = [
-    ...namesIn(HERE, 'main.ts').map((name) => ({ name, folder: join(HERE, name), kind: 'ocf' })),
-    ...namesIn(join(HERE, 'fencing'), 'main.ts').map((name) => ({
+    ...readdirSync(OCF).map((name) => ({ name, folder: join(OCF, name), kind: 'ocf' })),
+    ...readdirSync(FENCE).map((name) => ({
       // By convention, fence agents are named fence_NAME.
       name: name.replace('-', '_'),
-      folder: join(HERE, 'fencing', name),
+      folder: join(FENCE, name),
       kind: 'fence',
     })),
   ];
   const programs = agents.map(({ name, folder }) => ({ in: join(folder, 'main.ts'), out: name }));
-  programs.push({ in: join(HERE, 'endpoint/forwarder.ts'), out: 'endpoint-forwarder' });
-  programs.push({ in: join(HERE, 'pool/keeper.ts'), out: 'pool-keeper' });
+  programs.push({ in: join(OCF, 'endpoint/forwarder.ts'), out: 'endpoint-forwarder' });
+  programs.push({ in: join(OCF, 'pool/keeper.ts'), out: 'pool-keeper' });
   for (const name of ['dlm', 'tracker', 'track-script'])
-    programs.push({ in: join(HERE, name, `${name}-keeper.ts`), out: `${name}-keeper` });
+    programs.push({ in: join(OCF, name, `${name}-keeper.ts`), out: `${name}-keeper` });
   await build({
     absWorkingDir: ROOT,
     entryPoints: programs,
@@ -56,13 +58,6 @@ export async function buildAgents(dist = join(HERE, 'dist')) {
     logLevel: 'warning',
   });
   for (const agent of agents) writeAgent(dist, agent);
-}
-
-function namesIn(directory, file) {
-  return readdirSync(directory, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && readdirSync(join(directory, entry.name)).includes(file))
-    .map((entry) => entry.name)
-    .sort();
 }
 
 function writeAgent(dist, { name, kind, folder: source }) {

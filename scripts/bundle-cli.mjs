@@ -1,15 +1,17 @@
 // Bundles the CLI as one small file per command plus shared chunks, so that a command loads only the code it needs.
 // Also writes the manifest with which oclif finds a command without loading any.
-import { chmodSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { lazyBuiltins } from './lazy-builtins.mjs';
 import { FIND_NODE } from './node-launcher.mjs';
 import { ROOT } from './setup.mjs';
 
-const PACKAGE = join(ROOT, 'packages/cli');
+const PACKAGE = join(ROOT, 'packages/programs/cli');
 const SOURCES = join(PACKAGE, 'src');
-const BUNDLE = join(PACKAGE, 'dist/bundle');
+/** The package as it is installed. oclif reads its settings from the package.json above the bundle. */
+const INSTALLED = join(ROOT, 'packages/cli');
+const BUNDLE = join(INSTALLED, 'dist/bundle');
 /** The CLI's launcher scripts, each with the command that is prepended to its arguments. */
 const LAUNCHERS = { holdfast: '', crm: 'crm', pcs: 'pcs', crm_simulate: 'crm-simulate' };
 
@@ -43,6 +45,7 @@ const externalQuickEntries = {
 export async function bundleCli() {
   rmSync(BUNDLE, { recursive: true, force: true });
   mkdirSync(BUNDLE, { recursive: true });
+  copyFileSync(join(PACKAGE, 'package.json'), join(INSTALLED, 'package.json'));
   const commands = readdirSync(join(SOURCES, 'commands'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts'))
     .map((path) => join(SOURCES, 'commands', path));
@@ -77,7 +80,7 @@ export async function bundleCli() {
     ...common,
     entryPoints: [
       { in: join(SOURCES, 'main.ts'), out: 'holdfast' },
-      { in: join(ROOT, 'packages/lab/src/dev-main.ts'), out: 'holdfast-dev' },
+      { in: join(ROOT, 'packages/programs/lab/src/dev-main.ts'), out: 'holdfast-dev' },
       { in: join(SOURCES, 'hooks/unknown-command.ts'), out: 'hooks/unknown-command' },
       ...commands.map((path) => ({ in: path, out: relative(SOURCES, path).replace(/\.ts$/, '') })),
     ],
@@ -133,8 +136,8 @@ exec "\${self%/*}/holdfast" tool "$name" "$@"
 async function writeManifest(expected) {
   const { Config, settings } = await import('@oclif/core');
   settings.enableAutoTranspile = false;
-  rmSync(join(PACKAGE, 'oclif.manifest.json'), { force: true });
-  const config = new Config({ root: PACKAGE, ignoreManifest: true });
+  rmSync(join(INSTALLED, 'oclif.manifest.json'), { force: true });
+  const config = new Config({ root: INSTALLED, ignoreManifest: true });
   await config.load();
   // The class of a plugin declares its manifest, but the interface that `plugins` returns does not.
   const plugin = /** @type {import('@oclif/core').Plugin | undefined} */ (
@@ -143,5 +146,5 @@ async function writeManifest(expected) {
   const manifest = plugin?.manifest;
   const found = Object.keys(manifest?.commands ?? {}).length;
   if (found !== expected) throw new Error(`the manifest contains only ${found} of ${expected} commands`);
-  writeFileSync(join(PACKAGE, 'oclif.manifest.json'), `${JSON.stringify(manifest)}\n`);
+  writeFileSync(join(INSTALLED, 'oclif.manifest.json'), `${JSON.stringify(manifest)}\n`);
 }

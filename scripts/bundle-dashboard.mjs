@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 import { lazyBuiltins } from './lazy-builtins.mjs';
 import { ROOT } from './setup.mjs';
 
-const SOURCES = join(ROOT, 'packages/dashboard/src');
+const SOURCES = join(ROOT, 'packages/programs/dashboard/src');
 const BUNDLE = join(ROOT, 'packages/dashboard/dist/bundle');
 
 /** Writes packages/dashboard/dist/bundle. */

@@ -1,18 +1,19 @@
 // Builds the libraries for `npm pack`: one code file each, with self-contained type declarations.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { pathOfPackage } from './packages.mjs';
 import { ROOT } from './setup.mjs';
 
 const LIBRARIES = ['agent-sdk', 'client'];
 const IMPORT = /(\bfrom\s+|\bimport\()'([^']+)'/g;
 
 for (const name of LIBRARIES) {
-  const directory = join(ROOT, 'packages', name, 'dist/npm');
+  const directory = join(ROOT, pathOfPackage(name), 'dist/npm');
   rmSync(directory, { recursive: true, force: true });
   await build({
     absWorkingDir: ROOT,
-    entryPoints: [`packages/${name}/src/index.ts`],
+    entryPoints: [`${pathOfPackage(name)}/src/index.ts`],
     outfile: join(directory, 'index.js'),
     bundle: true,
     platform: 'node',
@@ -25,6 +26,12 @@ for (const name of LIBRARIES) {
     logLevel: 'warning',
   });
   copyTypes(name, join(directory, 'types'));
+  // Users' projects name the installed path, `packages/NAME`, in their dependencies.
+  for (const part of ['package.json', 'dist/npm']) {
+    const installed = join(ROOT, 'packages', name, part);
+    rmSync(installed, { recursive: true, force: true });
+    cpSync(join(ROOT, pathOfPackage(name), part), installed, { recursive: true });
+  }
 }
 
 /**
@@ -37,7 +44,7 @@ function copyTypes(name, directory) {
   const seen = new Set(waiting);
   for (const path of waiting) {
     const [owner = '', ...rest] = path.split('/');
-    const text = readFileSync(join(ROOT, 'packages', owner, 'dist', ...rest), 'utf8');
+    const text = readFileSync(join(ROOT, pathOfPackage(owner), 'dist', ...rest), 'utf8');
     const rewritten = text.replace(IMPORT, (whole, before, target) => {
       const found = declarationOf(path, target);
       if (found === undefined) return whole;

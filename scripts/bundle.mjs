@@ -2,7 +2,7 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { V8_FLAGS } from '../packages/daemon/src/lifecycle/v8-flags.ts';
+import { V8_FLAGS } from '../packages/programs/daemon/src/lifecycle/v8-flags.ts';
 import { buildAgents } from '../resource-agents/build.mjs';
 import { bundleCli } from './bundle-cli.mjs';
 import { bundleDashboard } from './bundle-dashboard.mjs';
@@ -15,21 +15,21 @@ import { ROOT } from './setup.mjs';
 const PROGRAMS = [
   {
     file: 'packages/daemon/dist/bundle/holdfastd.mjs',
-    entry: 'packages/daemon/src/main.ts',
+    entry: 'packages/programs/daemon/src/main.ts',
     command: true,
     cacheFlags: [],
   },
   {
     file: 'packages/daemon/dist/bundle/policy-worker.mjs',
-    entry: 'packages/daemon/src/policy/policy-worker.ts',
+    entry: 'packages/programs/daemon/src/policy/policy-worker.ts',
     cacheFlags: V8_FLAGS,
   },
   {
     file: 'packages/daemon/dist/bundle/access-worker.mjs',
-    entry: 'packages/daemon/src/access/access-worker.ts',
+    entry: 'packages/programs/daemon/src/access/access-worker.ts',
   },
-  { file: 'packages/daemon/dist/bundle/alert.mjs', entry: 'packages/observe/src/alerts/program/main.ts' },
-  { file: 'packages/daemon/dist/bundle/spawner.mjs', entry: 'packages/executor/src/spawner/spawner-main.ts' },
+  { file: 'packages/daemon/dist/bundle/alert.mjs', entry: 'packages/monitoring/alerts/src/program/main.ts' },
+  { file: 'packages/daemon/dist/bundle/spawner.mjs', entry: 'packages/adapters/executor/src/spawner/spawner-main.ts' },
 ];
 
 const built = PROGRAMS.filter(({ entry }) => existsSync(join(ROOT, entry)));
@@ -66,7 +66,7 @@ await Promise.all(
 );
 for (const name of ['client.sh', 'dlm_tool.sh'])
   cpSync(
-    join(ROOT, 'packages/daemon/src/agent-commands', name),
+    join(ROOT, 'packages/programs/daemon/src/agent-commands', name),
     join(ROOT, 'packages/daemon/dist/bundle', name),
   );
 await bundleCli();

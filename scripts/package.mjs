@@ -1,13 +1,12 @@
 // Implements `npm run package`. Builds a self-contained archive, including the pinned Node.js, that is installed by
-// unpacking it at /. Also builds Debian and RPM packages if their tools are available. The installation mirrors the
-// repository layout, so that programs find each other by the same relative paths.
+// unpacking it at /. Also builds Debian and RPM packages if their tools are available. The installation mirrors a
+// built checkout, so that programs find each other by the same relative paths.
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
   cpSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -24,6 +23,7 @@ import { writeDocuments } from './documents.mjs';
 import { foreignParts } from './foreign-parts.mjs';
 import { writeLicences } from './licences.mjs';
 import { writeManual } from './manual.mjs';
+import { PACKAGES } from './packages.mjs';
 import { hasRpmTools, packRpm } from './rpm.mjs';
 import { PINNED_NODE, ROOT, runOrExit, say } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
@@ -157,7 +157,7 @@ function layOut(tree, { packages, bill, version, platform }) {
   chmodSync(node, 0o755);
   const own = moveToOwnDirectory(join(tree, HOME), version);
   for (const unit of ['holdfastd.service', 'holdfast-sbd.service'])
-    place(`packages/daemon/systemd/${unit}`, `usr/lib/systemd/system/${unit}`);
+    place(`packages/programs/daemon/systemd/${unit}`, `usr/lib/systemd/system/${unit}`);
   writeDocuments(join(tree, 'usr/share/doc/holdfast'));
   mkdirSync(join(tree, 'usr/lib/sysusers.d'), { recursive: true });
   writeFileSync(join(tree, 'usr/lib/sysusers.d/holdfast.conf'), GROUP);
@@ -180,9 +180,7 @@ const AGENT_LIBRARIES = ['mongodb'];
 
 /** Returns all third-party packages that are shipped, whether bundled or not. */
 function packagesInside() {
-  const manifests = readdirSync(join(ROOT, 'packages')).map((name) =>
-    join(ROOT, 'packages', name, 'package.json'),
-  );
+  const manifests = PACKAGES.map(({ path }) => join(ROOT, path, 'package.json'));
   const named = manifests.flatMap((path) =>
     Object.keys(JSON.parse(readFileSync(path, 'utf8')).dependencies ?? {}),
   );

@@ -128,7 +128,7 @@ async function test(tier, selection) {
  */
 async function vt(rest) {
   if (rest.length === 0) {
-    say('name the tests to run, as in: npm run vt -- packages/protocol');
+    say('name the tests to run, as in: npm run vt -- packages/shared/protocol');
     process.exit(64);
   }
   await ensureInstalled();

@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { PACKAGES } from './packages.mjs';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The Node.js binary, pinned in package.json, on which everything but these scripts runs. */
@@ -22,7 +23,7 @@ export const PINNED_NODE = join(ROOT, 'node_modules/node/bin/node');
 const INSTALL_STAMP = join(ROOT, 'node_modules/.holdfast-install');
 const BUILD_STAMP = join(ROOT, 'packages/daemon/dist/bundle/.stamp');
 const LIBRARIES_STAMP = join(ROOT, 'packages/agent-sdk/dist/.libraries-stamp');
-const BUILD_INPUTS = ['packages', 'resource-agents', 'scripts', 'package-lock.json'];
+const BUILD_INPUTS = [...PACKAGES.map(({ path }) => path), 'resource-agents', 'scripts', 'package-lock.json'];
 /** Commands to link into node_modules/.bin, so that `npx NAME` finds them. */
 const COMMANDS = [
   'packages/cli/dist/bundle/holdfast',
@@ -30,7 +31,7 @@ const COMMANDS = [
   'packages/daemon/dist/bundle/holdfastd',
 ];
 /** Names excluded from the build hash because they are generated or are not inputs of the build. */
-const SKIPPED = new Set(['node_modules', 'dist', 'test', 'testdata', 'oclif.manifest.json']);
+const SKIPPED = new Set(['node_modules', 'dist', 'test', 'testdata']);
 
 /** Environment variable that disables the `prepare` script during an installation started from here. */
 const IN_SETUP = 'HOLDFAST_SETUP';
@@ -69,7 +70,7 @@ export function buildLibraries() {
   const wanted = hashOf(BUILD_INPUTS.map((path) => join(ROOT, path)));
   if (stampOf(LIBRARIES_STAMP) === wanted) return;
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc');
-  runOrExit(PINNED_NODE, [compiler, '-b', 'packages/agent-sdk', 'packages/client']);
+  runOrExit(PINNED_NODE, [compiler, '-b', 'packages/libraries/agent-sdk', 'packages/libraries/client']);
   runOrExit(PINNED_NODE, [join(ROOT, 'scripts/bundle-libraries.mjs')]);
   writeFileSync(LIBRARIES_STAMP, wanted);
 }

@@ -4,17 +4,17 @@ import { relative } from 'node:path';
 /** The tests that may be skipped in continuous integration: a file, part of the test's name, and the reason. */
 export const ALLOWED_SKIPS = [
   {
-    file: 'resource-agents/test/pool-ipvs.test.ts',
+    file: 'resource-agents/test/pool/pool-ipvs.test.ts',
     name: '',
     reason: 'some cases need a kernel with IPVS, and one needs a kernel without it',
   },
   {
-    file: 'packages/executor/test/spawner/cpu-priority.test.ts',
+    file: 'packages/adapters/executor/test/spawner/cpu-priority.test.ts',
     name: '',
     reason: 'the kernel has no autogroups, or does not permit real-time scheduling',
   },
   {
-    file: 'packages/daemon/test/dashboard/dashboard-listener.test.ts',
+    file: 'packages/programs/daemon/test/dashboard/dashboard-listener.test.ts',
     name: 'OOM killer',
     reason: 'lowering the OOM score needs CAP_SYS_RESOURCE',
   },

@@ -1,6 +1,7 @@
 // Turns the tags of the test files into the phases of `npm test`, `test:system`, `test:soak` and `test:kernel`.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PACKAGES, PURE_PACKAGES } from './packages.mjs';
 
 /**
  * @typedef {'quick' | 'system' | 'soak' | 'kernel'} Tier
@@ -12,33 +13,13 @@ import { join } from 'node:path';
 /** @type {readonly Tier[]} */
 export const TIERS = ['quick', 'system', 'soak', 'kernel'];
 
-/** Packages that use no clock, environment or socket. */
-const PURE = [
-  'cluster-state',
-  'consensus',
-  'dlm',
-  'fencing',
-  'formats',
-  'health',
-  'importers',
-  'membership',
-  'model',
-  'node',
-  'planning',
-  'policy-engine',
-  'protocol',
-  'simulate',
-  'status',
-  'transition',
-].map((name) => `packages/${name}/`);
-
 /** @type {(...folders: string[]) => Phase['takes']} */
 const isIn =
   (...folders) =>
   ({ path }) =>
     folders.some((folder) => path.startsWith(folder));
 
-const isPure = isIn(...PURE, 'test/structure/', 'test/conformance/scheduler/', 'test/simulation/');
+const isPure = isIn(...PURE_PACKAGES.map(({ path }) => `${path}/`), 'test/structure/', 'test/conformance/scheduler/', 'test/simulation/');
 /**
  * A mock does not reach the modules that an earlier file of the same process has loaded.
  * @type {Phase['takes']}
@@ -110,7 +91,7 @@ export function moduleTagsOf(text) {
  * @returns {TestFile[]}
  */
 export function listTestFiles(root) {
-  const packages = readdirSync(join(root, 'packages')).map((name) => `packages/${name}/test`);
+  const packages = PACKAGES.map(({ path }) => `${path}/test`);
   return [...packages, 'resource-agents/test', 'test']
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) =>

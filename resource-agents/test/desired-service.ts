@@ -1,5 +1,5 @@
 import { type PoolServer, readServer } from '@holdfast/model';
-import type { DesiredService } from '../pool/balancer.ts';
+import type { DesiredService } from '../ocf/pool/balancer.ts';
 
 const server = (text: string) => readServer(text) as PoolServer;
 

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { expect, test } from 'vitest';
-import { socketAddress } from '../dlm/kernel-lockspaces.ts';
-import { decodeRequest, encodeReply } from '../dlm/plock-record.ts';
+import { socketAddress } from '../ocf/dlm/kernel-lockspaces.ts';
+import { decodeRequest, encodeReply } from '../ocf/dlm/plock-record.ts';
 
 /** A struct dlm_plock_info: F_GETLK for a write lock from byte 10 to the end of inode 0x1234 in lockspace 5. */
 const TEST_REQUEST = Buffer.from(

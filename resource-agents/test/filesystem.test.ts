@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { listMounts } from '../filesystem/mounts.ts';
+import { listMounts } from '../ocf/filesystem/mounts.ts';
 import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
 
 test('parses mountinfo lines with escaped characters', () => {

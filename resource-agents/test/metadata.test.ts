@@ -42,7 +42,7 @@ test('every agent has a launcher, parsable metadata and a README', async () => {
     expect(actions).toEqual(
       expect.arrayContaining(['start', 'stop', 'monitor', 'validate-all', 'meta-data']),
     );
-    const readme = readFileSync(new URL(`../${name}/README.md`, import.meta.url), 'utf8');
+    const readme = readFileSync(new URL(`../ocf/${name}/README.md`, import.meta.url), 'utf8');
     for (const parameter of parsed.metadata.parameters)
       expect(readme, name).toContain(`\`${parameter.name}\``);
   }

@@ -8,7 +8,7 @@ import { replicaReportFromText } from '@holdfast/model';
 import { MongoClient } from 'mongodb';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { OWN_PORT } from '../../test/harness/loopback/loopback-addresses.ts';
-import { mongodb } from '../mongodb/mongodb.ts';
+import { mongodb } from '../ocf/mongodb/mongodb.ts';
 import { isMissing } from './built-agents.ts';
 import { MONGODB_DIRECTORY } from './installed-mongodb.ts';
 

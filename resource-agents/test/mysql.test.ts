@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { executeAction, replication } from '@holdfast/agent-sdk';
 import { dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { countMissing, positionOf } from '../mysql/gtid-set.ts';
+import { countMissing, positionOf } from '../ocf/mysql/gtid-set.ts';
 import {
   countErrant,
   lostCommits,
   mayBeErrant,
   mayReuseGtids,
   positionAtPromotion,
-} from '../mysql/lineage.ts';
-import { mysql } from '../mysql/mysql.ts';
-import { persistedValue, removePersistedOverrides } from '../mysql/persisted-settings.ts';
-import type { MysqlState } from '../mysql/read-state.ts';
-import type { Context } from '../mysql-family/flavor.ts';
+} from '../ocf/mysql/lineage.ts';
+import { mysql } from '../ocf/mysql/mysql.ts';
+import { persistedValue, removePersistedOverrides } from '../ocf/mysql/persisted-settings.ts';
+import type { MysqlState } from '../ocf/mysql/read-state.ts';
+import type { Context } from '../shared/mysql-family/flavor.ts';
 
 const at = (gtid: string) => positionOf(gtid, 'own');
 const server = (uuid: string, gtid: string, more = {}) =>

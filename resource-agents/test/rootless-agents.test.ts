@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { executeAction } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { dataDirectory } from '../data-directory/data-directory.ts';
+import { dataDirectory } from '../ocf/data-directory/data-directory.ts';
 import { BuiltAgents } from './built-agents.ts';
 
 const agents = new BuiltAgents({ HOLDFAST_NODE: 'n1' });

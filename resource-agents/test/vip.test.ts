@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findInConfiguration } from '../vip/host-address.ts';
-import { canonicalAddress, isInNetwork } from '../vip/network.ts';
+import { findInConfiguration } from '../ocf/vip/host-address.ts';
+import { canonicalAddress, isInNetwork } from '../shared/network/network.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
 describe('IP addresses', () => {

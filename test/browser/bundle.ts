@@ -7,7 +7,7 @@ const ROOT = join(import.meta.dirname, '../..');
 const ENTRY = `
 import { formatCib, parseCib } from '@holdfast/formats';
 import * as policy from '@holdfast/policy-engine';
-import { simulateDocument } from '@holdfast/simulate';
+import { simulateDocument } from '@holdfast/what-if';
 globalThis.holdfast = { formatCib, parseCib, policy };
 globalThis.simulateText = (text) => JSON.stringify(simulateDocument(text));
 `;
@@ -15,7 +15,7 @@ globalThis.simulateText = (text) => JSON.stringify(simulateDocument(text));
 /** Bundles the policy engine into one script without imports. Fails if it needs a Node API. */
 export async function bundleForBrowser(): Promise<string> {
   const result = await build({
-    stdin: { contents: ENTRY, resolveDir: join(ROOT, 'packages/cli'), loader: 'ts' },
+    stdin: { contents: ENTRY, resolveDir: join(ROOT, 'packages/programs/cli'), loader: 'ts' },
     absWorkingDir: ROOT,
     bundle: true,
     write: false,

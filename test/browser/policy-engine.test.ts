@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { formatCib } from '@holdfast/formats';
-import { simulateDocument } from '@holdfast/simulate';
+import { simulateDocument } from '@holdfast/what-if';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { generateCluster } from '../conformance/scheduler/fuzz/generate-cluster.ts';
 import { bundleForBrowser } from './bundle.ts';

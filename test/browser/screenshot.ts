@@ -2,8 +2,8 @@
 // Run it after `npm run build`.
 import { execFileSync, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { ControlClient } from '../../packages/client/src/index.ts';
-import { killMember } from '../../packages/lab/src/dev-faults.ts';
+import { ControlClient } from '../../packages/libraries/client/src/index.ts';
+import { killMember } from '../../packages/programs/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../harness/paths.ts';
 import { pause, until } from '../harness/timing.ts';

@@ -1,7 +1,7 @@
 import { ClusterNode, type NodeInput } from '@holdfast/node';
 import type { ApiRequest, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { Scenario } from '@holdfast/simulator';
-import { forecastLoss } from '../../packages/node/test/forecast-loss.ts';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { nodesWith } from './large-cluster.ts';
 
 /** The cost of some work, summed over all nodes. */

@@ -5,7 +5,7 @@ import { type ElectionConditions, loseLeader } from './lost-leader.ts';
 
 const SEEDS = Array.from({ length: 15 }, (_, at) => at + 1);
 
-/** Detection takes 1000 ms; see packages/node/README.md for the formula. */
+/** Detection takes 1000 ms; see packages/core/node/README.md for the formula. */
 const CASES: readonly (readonly [string, ElectionConditions, number])[] = [
   ['without other faults', {}, 1100],
   ['with a quarter of the messages lost', { loss: 0.25 }, 2000],

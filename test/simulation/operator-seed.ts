@@ -1,6 +1,6 @@
 import { isTicketReleased } from '@holdfast/admin';
 import { type OperatorSeedOptions, runOperatorSeed, type SeedResult } from '@holdfast/simulator';
-import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
+import { refuseNeedlessRecovery } from '../../packages/programs/daemon/src/lifecycle/recovery.ts';
 import { computePolicy } from './compute-policy.ts';
 
 /** Runs one seed of the operator mode with the daemon's policy engine and its guard against forced recovery. */

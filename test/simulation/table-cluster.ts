@@ -8,7 +8,7 @@ import type {
   StatusReport,
 } from '@holdfast/protocol';
 import { type ClusterDesign, configuredWith, Scenario } from '@holdfast/simulator';
-import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
+import { refuseNeedlessRecovery } from '../../packages/programs/daemon/src/lifecycle/recovery.ts';
 import type { Command, Fault, Happening, TableCluster } from '../recovery/cluster.ts';
 import { primitiveOf, statementsOf } from '../recovery/statements.ts';
 import { type Cell, type Layout, layoutOf, SETUPS, type Service, type Setup } from '../recovery/table.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { V8_FLAGS } from '../../packages/daemon/src/lifecycle/v8-flags.ts';
+import { V8_FLAGS } from '../../packages/programs/daemon/src/lifecycle/v8-flags.ts';
 
 const BUNDLE = join(import.meta.dirname, '../../packages/daemon/dist/bundle');
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unknownCommandProblem } from '../../packages/cli/src/hooks/unknown-command.ts';
+import { unknownCommandProblem } from '../../packages/programs/cli/src/hooks/unknown-command.ts';
 import { loadCommands } from './generated-docs.ts';
 
 interface Flag {

@@ -23,7 +23,7 @@ With \`--json\`, a command prints
 \`{ "error": { "code": ..., "message": ..., "why": ..., "action": ..., "details": ... } }\`, and the control API returns
 the same object. \`why\` holds the detail and \`action\` holds the hint; each is an empty string if the error has none.
 
-This page is generated from the catalogue in \`packages/model/src/errors\`.
+This page is generated from the catalogue in \`packages/shared/model/src/errors\`.
 
 ${blocks.join('\n')}`;
 }
@@ -51,7 +51,7 @@ interface Flag {
   readonly helpValue?: string;
 }
 
-const COMMANDS = 'packages/cli/src/commands';
+const COMMANDS = 'packages/programs/cli/src/commands';
 
 /** Loads every command class, keyed by its name, which is derived from the path of its file. */
 export async function loadCommands(): Promise<Map<string, CommandClass>> {

@@ -1,52 +1,61 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { MAY_IMPORT } from './layers.ts';
-import { importsOf, packageNames, ROOT, sourceFiles } from './source-files.ts';
+import { LAYERS, PACKAGES } from '../../scripts/packages.mjs';
+import { importsOf, ROOT, sourceFiles } from './source-files.ts';
 
-describe('imports', () => {
-  it('every package is in the layer table', () => {
-    expect(packageNames()).toEqual(Object.keys(MAY_IMPORT).sort());
+/** Imports that the folders would allow. The compiler refuses a cycle between packages. */
+const FORBIDDEN: Readonly<Record<string, readonly string[]>> = {
+  // The command line starts quickly, and reaches a daemon only through its API.
+  cli: ['daemon', 'node'],
+  dashboard: ['daemon', 'node'],
+};
+
+function importsIn(directory: string): { path: string; target: string }[] {
+  return sourceFiles(directory).flatMap(({ path, text }) => importsOf(text).map((target) => ({ path, target })));
+}
+
+function leaving(directory: string, allowed: readonly string[]) {
+  return importsIn(directory).filter(
+    ({ path, target }) =>
+      target.startsWith('.') && !allowed.some((each) => join(path, '..', target).startsWith(`${each}/`)),
+  );
+}
+
+describe.each(PACKAGES)('$layer/$name', ({ name, layer, path }) => {
+  const imports = importsIn(`${path}/src`);
+
+  it('imports nothing from a higher layer', () => {
+    const allowed = PACKAGES.filter(
+      (other) => LAYERS.indexOf(other.layer) <= LAYERS.indexOf(layer) && !FORBIDDEN[name]?.includes(other.name),
+    );
+    const wrong = imports.filter(
+      ({ target }) =>
+        target.startsWith('@holdfast/') && !allowed.some((other) => other.name === target.split('/')[1]),
+    );
+    expect(wrong).toEqual([]);
   });
 
-  for (const name of packageNames()) {
-    it(`${name} imports only the packages below it`, () => {
-      const allowed = new Set(MAY_IMPORT[name]);
-      const wrong = sourceFiles(`packages/${name}/src`).flatMap((file) =>
-        importsOf(file.text)
-          .filter((target) => target.startsWith('@holdfast/'))
-          .filter((target) => !allowed.has(target.split('/')[1] ?? ''))
-          .map((target) => `${file.path} imports ${target}`),
-      );
-      expect(wrong).toEqual([]);
-    });
+  it('has no relative import that leaves its own directory', () => {
+    expect(leaving(`${path}/src`, [`${path}/src`])).toEqual([]);
+  });
 
-    it(`${name} has no relative import that leaves its own directory`, () => {
-      const wrong = sourceFiles(`packages/${name}/src`).flatMap((file) =>
-        importsOf(file.text)
-          .filter((target) => target.startsWith('.'))
-          .filter((target) => !join(file.path, '..', target).startsWith(join('packages', name, 'src')))
-          .map((target) => `${file.path} imports ${target}`),
-      );
-      expect(wrong).toEqual([]);
-    });
+  it('declares every dependency that it imports', () => {
+    const manifest = JSON.parse(readFileSync(join(ROOT, path, 'package.json'), 'utf8'));
+    const declared = new Set(Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }));
+    const missing = imports
+      .map(({ target }) => target)
+      .filter((target) => !target.startsWith('.') && !target.startsWith('node:'))
+      .map((target) => target.split('/', target.startsWith('@') ? 2 : 1).join('/'))
+      .filter((target) => !declared.has(target));
+    expect([...new Set(missing)]).toEqual([]);
+  });
+});
 
-    it(`${name} declares every dependency that it imports`, () => {
-      const manifest = JSON.parse(readFileSync(join(ROOT, 'packages', name, 'package.json'), 'utf8'));
-      const declared = new Set(Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }));
-      const missing = new Set(
-        sourceFiles(`packages/${name}/src`)
-          .flatMap((file) => importsOf(file.text))
-          .filter((target) => !target.startsWith('.') && !target.startsWith('node:'))
-          .map((target) =>
-            target
-              .split('/')
-              .slice(0, target.startsWith('@') ? 2 : 1)
-              .join('/'),
-          )
-          .filter((target) => !declared.has(target)),
-      );
-      expect([...missing]).toEqual([]);
-    });
-  }
+it('an agent imports only its own files and the shared ones', () => {
+  const shared = 'resource-agents/shared';
+  const files = sourceFiles('resource-agents/ocf', 'resource-agents/fence');
+  const agents = new Set(files.map(({ path }) => path.split('/', 3).join('/')));
+  expect(agents.size).toBeGreaterThan(10);
+  expect([...agents, shared].flatMap((directory) => leaving(directory, [directory, shared]))).toEqual([]);
 });

@@ -16,7 +16,7 @@ it('every relative link in the installed documents resolves', () => {
       name.endsWith('.md'),
     );
     expect(pages).toEqual(
-      expect.arrayContaining(['operations.md', 'SECURITY.md', 'resource-agents/pool/README.md']),
+      expect.arrayContaining(['operations.md', 'SECURITY.md', 'resource-agents/ocf/pool/README.md']),
     );
     expect(readFileSync(join(directory, 'api.md'), 'utf8')).toContain('](openapi.json)');
     const links = pages.flatMap((page) =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { COMPARED } from '../../packages/importers/src/keepalived/compared-keywords.ts';
-import { convertKeepalived } from '../../packages/importers/src/keepalived/import-keepalived.ts';
-import { LineOutcomes } from '../../packages/importers/src/keepalived/line-outcomes.ts';
+import { COMPARED } from '../../packages/compat/importers/src/keepalived/compared-keywords.ts';
+import { convertKeepalived } from '../../packages/compat/importers/src/keepalived/import-keepalived.ts';
+import { LineOutcomes } from '../../packages/compat/importers/src/keepalived/line-outcomes.ts';
 import { CONFIGURATIONS, fileOf, GLOBALS } from '../cluster/migration/keepalived-configurations.ts';
 
 test('every keyword that the import can call "kept" is in a configuration that is compared with keepalived', () => {

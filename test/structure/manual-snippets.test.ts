@@ -10,7 +10,7 @@ import {
 } from '@holdfast/formats';
 import { type Configuration, type NodeState, primitivesOf, validateConfiguration } from '@holdfast/model';
 import { computeTransition, type Decision } from '@holdfast/policy-engine';
-import { settle } from '@holdfast/simulate';
+import { settle } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
 import { manualPages, ROOT } from './source-files.ts';
 
@@ -33,7 +33,7 @@ function load(snippets: readonly string[]): Configuration {
 
 /** Describes the agent `ocf:holdfast:NAME` from its definition. Rejects if there is no such agent. */
 async function describeAgent(name: string): Promise<DescribedAgent> {
-  const path = join(ROOT, 'resource-agents', name, `${name}.ts`);
+  const path = join(ROOT, 'resource-agents/ocf', name, `${name}.ts`);
   const exported = Object.values((await import(path)) as Record<string, Agent | undefined>);
   const definition = exported.find((each) => each?.name === name && each.parameters !== undefined);
   if (!definition) throw new Error(`${path} does not define the agent ${name}`);

@@ -1,5 +1,6 @@
+import { PACKAGES } from '../../scripts/packages.mjs';
 import { expect, it } from 'vitest';
-import { packageNames, sourceFiles } from './source-files.ts';
+import { sourceFiles } from './source-files.ts';
 
 interface SharedJob {
   /** The function to call instead. */
@@ -14,33 +15,33 @@ const JOBS: readonly SharedJob[] = [
     use: 'resourceIdOf, instanceSuffixOf or withoutPort',
     pattern: /\/(?:\^\(\.[+*]\))?:\(?(?:\\d|\[0-9\])\+\)?\$\//,
     // Both match the port of an address.
-    allowed: ['packages/model/src/values/ip-address.ts', 'resource-agents/postgres/cluster-view.ts'],
+    allowed: ['packages/shared/model/src/values/ip-address.ts', 'resource-agents/ocf/postgres/cluster-view.ts'],
   },
   {
     use: 'isFenceAgent',
     pattern: /startsWith\('stonith:'\)/,
-    allowed: ['packages/model/src/values/agent-name.ts'],
+    allowed: ['packages/shared/model/src/values/agent-name.ts'],
   },
   {
     use: 'replaceFile',
     pattern: /\brenameSync\b|import \{[^}]*\brename\b[^}]*\} from 'node:fs/,
     allowed: [
       // This one replaces symlinks.
-      'packages/daemon/src/agent-commands/command-directory.ts',
-      'packages/files/src/replace-file.ts',
+      'packages/programs/daemon/src/agent-commands/command-directory.ts',
+      'packages/adapters/store/src/files/replace-file.ts',
       // These move data directories, or files that another program wrote.
-      'resource-agents/database/new-database.ts',
-      'resource-agents/database/set-aside.ts',
-      'resource-agents/mariadb/staged-backup.ts',
-      'resource-agents/mysql/data-directory.ts',
+      'resource-agents/shared/database/new-database.ts',
+      'resource-agents/shared/database/set-aside.ts',
+      'resource-agents/ocf/mariadb/staged-backup.ts',
+      'resource-agents/ocf/mysql/data-directory.ts',
     ],
   },
 ];
 
-const FILES = sourceFiles(...packageNames().map((name) => `packages/${name}/src`), 'resource-agents').filter(
+const FILES = sourceFiles(...PACKAGES.map(({ path }) => `${path}/src`), 'resource-agents').filter(
   ({ path }) => !path.startsWith('resource-agents/test/'),
 );
 
 it.each(JOBS)('no file repeats the work of $use', ({ pattern, allowed }) => {
-  expect(FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path)).toEqual(allowed);
+  expect(FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path).sort()).toEqual(allowed.toSorted());
 });

@@ -84,8 +84,8 @@ export function openApiText(): string {
 function schemasOfTypes(): Record<string, Schema> {
   const config = {
     ...DEFAULT_CONFIG,
-    path: join(ROOT, 'packages/protocol/src/{control-api,control}.ts'),
-    tsconfig: join(ROOT, 'packages/protocol/tsconfig.json'),
+    path: join(ROOT, 'packages/shared/protocol/src/{control-api,control}.ts'),
+    tsconfig: join(ROOT, 'packages/shared/protocol/tsconfig.json'),
     skipTypeCheck: true,
   };
   const program = createProgram(config);

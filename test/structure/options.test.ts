@@ -58,7 +58,7 @@ describe('documented options', () => {
 
   it('docs/reference/daemon.md lists every setting of the local configuration', () => {
     const source = readFileSync(
-      join(ROOT, 'packages/daemon/src/configuration/local-configuration.ts'),
+      join(ROOT, 'packages/programs/daemon/src/configuration/local-configuration.ts'),
       'utf8',
     );
     const names = /const SETTINGS[^=]*= \[([^\]]*)\]/.exec(source)?.[1] ?? '';
@@ -92,7 +92,7 @@ let titles: RegExpExecArray[] | undefined;
 
 /** Finds the test titles of the form `KIND NAME takes effect`. */
 function effectTests(): RegExpExecArray[] {
-  titles ??= globSync(['packages/*/test/**/*.test.ts', 'test/cluster/**/*.test.ts'], { cwd: ROOT }).flatMap(
+  titles ??= globSync(['packages/*/*/test/**/*.test.ts', 'test/cluster/**/*.test.ts'], { cwd: ROOT }).flatMap(
     (path) => [
       ...readFileSync(join(ROOT, path), 'utf8').matchAll(
         /['"](option|meta|op|device) ([\w-]+) takes effect/g,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { importsOf, sourceFiles } from './source-files.ts';
 
-const ENGINE = join('packages', 'policy-engine', 'src');
+const ENGINE = 'packages/core/policy-engine/src';
 
 /** The policy engine's directories from the bottom up. Its README shows the stages from `unpack` on. */
 const ORDER = [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { PURE_PACKAGES } from './layers.ts';
+import { PURE_PACKAGES } from '../../scripts/packages.mjs';
 import { sourceFiles } from './source-files.ts';
 
 /** Patterns that a pure package must not contain, each with the reason. */
@@ -17,9 +17,9 @@ const BANNED: readonly (readonly [RegExp, string])[] = [
 ];
 
 describe('pure packages', () => {
-  for (const name of PURE_PACKAGES) {
+  for (const { name, path } of PURE_PACKAGES) {
     it(`${name} is deterministic and does no I/O`, () => {
-      const wrong = sourceFiles(`packages/${name}/src`).flatMap((file) =>
+      const wrong = sourceFiles(`${path}/src`).flatMap((file) =>
         file.lines.flatMap((line, index) => {
           const code = line.replace(/^\s*(\*|\/\/|\/\*).*$/, '').replace(/\/\/ .*$/, '');
           return BANNED.filter(([pattern]) => pattern.test(code)).map(

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationDraft, readStatements } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { showStatus } from '../../packages/admin/src/status/show-status.ts';
-import { bootCluster } from '../../packages/node/test/cluster-fixtures.ts';
-import { InMemoryWorld } from '../../packages/node/test/in-memory-world.ts';
+import { showStatus } from '../../packages/libraries/admin/src/status/show-status.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { ROOT } from './source-files.ts';
 
 test('the configuration in the README produces the status that the README shows', () => {

@@ -1,12 +1,13 @@
+import { PACKAGES } from '../../scripts/packages.mjs';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { manualPages, packageNames, ROOT, sourceFiles } from './source-files.ts';
+import { manualPages, ROOT, sourceFiles } from './source-files.ts';
 
 const PAGE = 'docs/safety.md';
 /** Matches `rule 7`, `rules 11, 17` and `rules 4 and 13`. */
 const RULES = /\b[Rr]ules? (\d+(?:(?:, | and |, and | or | to )\d+)*)\b/g;
-/** Matches invariants such as S1 and L4. Layers are also written with an L, so L0 is excluded. */
+/** Matches invariants such as S1 and L4. */
 const CHECKS = /\b([SL][1-9]\d?)\b/g;
 
 /** Returns the rules and invariants that a text cites, spelled as in docs/safety.md: `7`, `S4`. */
@@ -27,7 +28,7 @@ test('every rule and invariant that is cited is defined in docs/safety.md', () =
     'README.md',
     'ARCHITECTURE.md',
     ...manualPages().map((name) => `docs/${name}`),
-    ...packageNames().map((name) => `packages/${name}/README.md`),
+    ...PACKAGES.map(({ path }) => `${path}/README.md`),
   ];
   const texts = [
     ...sourceFiles('packages', 'resource-agents', 'test').map(({ path, text }) => ({ path, text })),

@@ -32,14 +32,6 @@ export function manualPages(): string[] {
   return walk(join(ROOT, 'docs'), /\.md$/).map((path) => relative(join(ROOT, 'docs'), path));
 }
 
-/** Returns the sorted names of the packages. */
-export function packageNames(): string[] {
-  return readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map((entry) => entry.name)
-    .sort();
-}
-
 function walk(directory: string, pattern: RegExp): string[] {
   let entries: ReturnType<typeof readEntries>;
   try {

@@ -1,9 +1,10 @@
+import { pathOfPackage } from '../../scripts/packages.mjs';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { FENCE_CHART } from '../../packages/fencing/src/fence-machine.ts';
-import { LIFECYCLE_CHART } from '../../packages/node/src/lifecycle/lifecycle-machine.ts';
-import { DRILL_CHART } from '../../packages/observe/src/drills/drill-machine.ts';
+import { FENCE_CHART } from '../../packages/core/fencing/src/fence-machine.ts';
+import { LIFECYCLE_CHART } from '../../packages/core/node/src/lifecycle/lifecycle-machine.ts';
+import { DRILL_CHART } from '../../packages/monitoring/drills/src/drill-machine.ts';
 import { ROOT } from './source-files.ts';
 
 interface Chart {
@@ -29,9 +30,9 @@ function diagramOf({ initial, states }: Chart): string {
 it.each<[string, Chart]>([
   ['fencing', FENCE_CHART],
   ['node', LIFECYCLE_CHART],
-  ['observe', DRILL_CHART],
+  ['drills', DRILL_CHART],
 ])('the README of %s shows its statechart', (name, chart) => {
-  const file = join(ROOT, 'packages', name, 'README.md');
+  const file = join(ROOT, pathOfPackage(name), 'README.md');
   const wanted = diagramOf(chart);
   if (process.env.HOLDFAST_REWRITE === '1')
     writeFileSync(file, readFileSync(file, 'utf8').replace(DIAGRAM, wanted));

@@ -4,7 +4,7 @@ import * as agentSdk from '@holdfast/agent-sdk';
 import * as client from '@holdfast/client';
 import { CATALOGUE, CLUSTER_OPTIONS, EXIT } from '@holdfast/model';
 import * as protocol from '@holdfast/protocol';
-import { SETTINGS } from '../../packages/daemon/src/configuration/local-configuration.ts';
+import { SETTINGS } from '../../packages/programs/daemon/src/configuration/local-configuration.ts';
 import { loadCommands } from './generated-docs.ts';
 import { ROOT } from './source-files.ts';
 
@@ -58,10 +58,8 @@ function libraryLines(name: string, library: Readonly<Record<string, unknown>>):
 }
 
 async function agentLines(): Promise<string[]> {
-  const directories = [AGENTS, join(AGENTS, 'fencing')].flatMap((above) =>
-    readdirSync(above, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && readdirSync(join(above, entry.name)).includes('main.ts'))
-      .map((entry) => join(above, entry.name, `${entry.name}.ts`)),
+  const directories = ['ocf', 'fence'].flatMap((kind) =>
+    readdirSync(join(AGENTS, kind)).map((name) => join(AGENTS, kind, name, `${name}.ts`)),
   );
   const modules = (await Promise.all(directories.map((path) => import(path)))) as Record<string, unknown>[];
   return modules.flatMap((module) => Object.values(module)).flatMap(parametersOf);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ALLOWED_SKIPS, summarize } from '../../scripts/test-results.mjs';
 import { listTestFiles, phasesOf, TIERS, type Tier } from '../../scripts/test-tiers.mjs';
-import { PURE_PACKAGES } from './layers.ts';
+import { PURE_PACKAGES } from '../../scripts/packages.mjs';
 import { ROOT, sourceFiles } from './source-files.ts';
 
 const files = listTestFiles(ROOT);
@@ -29,7 +29,7 @@ test('only tests that change no global state share a process', () => {
   const shared = phasesOf('quick', files).flatMap(({ sharesProcess, paths }) => (sharesProcess ? paths : []));
   expect(shared).not.toEqual([]);
   const pure = [
-    ...PURE_PACKAGES.map((name) => `packages/${name}/`),
+    ...PURE_PACKAGES.map(({ path }) => `${path}/`),
     'test/structure/',
     'test/conformance/scheduler/',
     'test/simulation/',

@@ -11,7 +11,7 @@ import {
   parameter,
   unlessAbsent,
 } from '@holdfast/agent-sdk';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 
 const PARAMETERS = {
   directory: parameter.string({

@@ -8,11 +8,11 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { directoryState, makeDatabase } from './new-database.ts';
-import { configurationFile, makeSocketDirectory, socketDirectory } from './server-paths.ts';
-import { failWhileRunning, postmasterPid, removeStaleLocks, serverProcesses } from './server-processes.ts';
-import { allGroups, identityOf, lastLine, programDirectory, runAsServerUser } from './server-programs.ts';
-import { stopPostgres } from './stop-postgres.ts';
+import { directoryState, makeDatabase } from '../../shared/database/new-database.ts';
+import { configurationFile, makeSocketDirectory, socketDirectory } from '../../shared/database/server-paths.ts';
+import { failWhileRunning, postmasterPid, removeStaleLocks, serverProcesses } from '../../shared/processes/server-processes.ts';
+import { allGroups, identityOf, lastLine, programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 
 const PARAMETERS = {
   pgdata: parameter.string({

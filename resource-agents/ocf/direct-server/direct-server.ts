@@ -6,7 +6,7 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { canonicalAddress, type NetworkInterface } from '../vip/network.ts';
+import { canonicalAddress, type NetworkInterface } from '../../shared/network/network.ts';
 import { isArpSuppressed, restoreSettings, suppressArp, wrongSettings } from './arp-settings.ts';
 
 const PARAMETERS = {

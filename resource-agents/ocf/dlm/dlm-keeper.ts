@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DlmController, type KernelAction } from '@holdfast/dlm';
 import { hostOfAddress } from '@holdfast/model';
 import type { ApiResponse, DlmBatchAnswer, DlmView } from '@holdfast/protocol';
-import { writeRunFile } from '../tracker/run-files.ts';
+import { writeRunFile } from '../../shared/processes/run-files.ts';
 import type { DlmSettings } from './dlm.ts';
 import { KernelEvents, tryToLock } from './kernel-events.ts';
 import { changeKernel, configureCluster, listLockspaces } from './kernel-lockspaces.ts';

@@ -10,7 +10,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { checkTcp, type Endpoint, parseEndpoint } from '../service/readiness.ts';
+import { checkTcp, type Endpoint, parseEndpoint } from '../../shared/network/readiness.ts';
 
 const PARAMETERS = {
   listen: parameter.string({

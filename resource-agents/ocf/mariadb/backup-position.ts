@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
-import { quoted, type Sql } from '../mysql-family/sql.ts';
+import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
 import { binlogStateAt, includes, positionOf } from './gtid.ts';
 import { readState } from './read-state.ts';
 

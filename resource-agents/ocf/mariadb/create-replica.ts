@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { AgentError } from '@holdfast/agent-sdk';
-import { LAST_LINE_SCRIPT } from '../database/restore-command.ts';
-import { lastLine } from '../database/server-programs.ts';
-import { siblingPath } from '../database/set-aside.ts';
-import { identityOf } from '../mysql-family/data-directory.ts';
-import { TRANSFER_MS } from '../mysql-family/seed-replica.ts';
+import { LAST_LINE_SCRIPT } from '../../shared/database/restore-command.ts';
+import { lastLine } from '../../shared/database/server-programs.ts';
+import { siblingPath } from '../../shared/database/set-aside.ts';
+import { identityOf } from '../../shared/mysql-family/data-directory.ts';
+import { TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { includes } from './gtid.ts';
 import type { Context } from './parameters.ts';
 

@@ -1,6 +1,6 @@
 import { replication } from '@holdfast/agent-sdk';
-import { FIRST_REPLICA_ID, replicaServerId } from '../mysql-family/server.ts';
-import { quoted, type Sql } from '../mysql-family/sql.ts';
+import { FIRST_REPLICA_ID, replicaServerId } from '../../shared/mysql-family/server.ts';
+import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
 import { binlogStateAt, includes, primaryIdsIn } from './gtid.ts';
 import type { MariadbState } from './read-state.ts';
 

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
-import { findProgram } from '../mysql-family/data-directory.ts';
-import { quoted, Sql } from '../mysql-family/sql.ts';
+import { findProgram } from '../../shared/mysql-family/data-directory.ts';
+import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { exitOf } from './child-exit.ts';
 import { binlogStateAt } from './gtid.ts';
 import type { Context } from './parameters.ts';

@@ -1,4 +1,4 @@
-import { runProgram } from '../mysql-family/actions.ts';
+import { runProgram } from '../../shared/mysql-family/actions.ts';
 import { SEND_BACKUP, sendBackup } from './backup-sender.ts';
 import { MARIADB } from './flavor.ts';
 import { mariadb } from './mariadb.ts';

@@ -1,6 +1,6 @@
 import { defineAgent } from '@holdfast/agent-sdk';
-import { commonDefinition } from '../mysql-family/actions.ts';
-import { findProgram } from '../mysql-family/data-directory.ts';
+import { commonDefinition } from '../../shared/mysql-family/actions.ts';
+import { findProgram } from '../../shared/mysql-family/data-directory.ts';
 import { MARIADB } from './flavor.ts';
 import { PARAMETERS } from './parameters.ts';
 

@@ -1,6 +1,6 @@
 import { parameter } from '@holdfast/agent-sdk';
-import type { Context as FamilyContext } from '../mysql-family/flavor.ts';
-import { PARAMETERS as COMMON } from '../mysql-family/parameters.ts';
+import type { Context as FamilyContext } from '../../shared/mysql-family/flavor.ts';
+import { PARAMETERS as COMMON } from '../../shared/mysql-family/parameters.ts';
 
 /** Parameters of the agent. */
 export const PARAMETERS = {

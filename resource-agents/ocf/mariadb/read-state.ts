@@ -3,8 +3,8 @@ import {
   type ReplicationState,
   SEMI_SYNC_TIMEOUT_MS,
   upstreamOf,
-} from '../mysql-family/replication-state.ts';
-import type { Sql } from '../mysql-family/sql.ts';
+} from '../../shared/mysql-family/replication-state.ts';
+import type { Sql } from '../../shared/mysql-family/sql.ts';
 import { includes, isOriginal, newestOf, positionOf } from './gtid.ts';
 
 /** The state of a MariaDB server. Its `gtid` is the last GTID of each replication domain. */

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { replaceFile, syncDirectorySync } from '@holdfast/files';
-import { emptyMark, identityOf, makeDirectory } from '../mysql-family/data-directory.ts';
-import { TRANSFER_MS } from '../mysql-family/seed-replica.ts';
-import { serverProcess, startServer } from '../mysql-family/server.ts';
-import { quoted, Sql } from '../mysql-family/sql.ts';
+import { replaceFile, syncDirectorySync } from '@holdfast/store/files';
+import { emptyMark, identityOf, makeDirectory } from '../../shared/mysql-family/data-directory.ts';
+import { TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
+import { serverProcess, startServer } from '../../shared/mysql-family/server.ts';
+import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { INFO_PREFIXES } from './backup-position.ts';
 import type { Context } from './parameters.ts';
 

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { AgentError } from '@holdfast/agent-sdk';
-import { type Context, runFile, type Seeding } from '../mysql-family/flavor.ts';
-import { finishSeeding, isSeeding, TRANSFER_MS } from '../mysql-family/seed-replica.ts';
-import { startServer, stopServer } from '../mysql-family/server.ts';
-import { quoted, Sql } from '../mysql-family/sql.ts';
+import { type Context, runFile, type Seeding } from '../../shared/mysql-family/flavor.ts';
+import { finishSeeding, isSeeding, TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
+import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
+import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { readState } from './read-state.ts';
 import { unblockClone } from './unblock-clone.ts';
 

@@ -2,11 +2,11 @@ import { existsSync, renameSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join, parse, resolve } from 'node:path';
 import { ArgumentError } from '@holdfast/agent-sdk';
-import { replaceFileSync } from '@holdfast/files';
-import { identityOf, isEmpty } from '../mysql-family/data-directory.ts';
-import type { Context, Flavor } from '../mysql-family/flavor.ts';
-import { optionValue, readVerbatimOptions } from '../mysql-family/server.ts';
-import { quoted } from '../mysql-family/sql.ts';
+import { replaceFileSync } from '@holdfast/store/files';
+import { identityOf, isEmpty } from '../../shared/mysql-family/data-directory.ts';
+import type { Context, Flavor } from '../../shared/mysql-family/flavor.ts';
+import { optionValue, readVerbatimOptions } from '../../shared/mysql-family/server.ts';
+import { quoted } from '../../shared/mysql-family/sql.ts';
 
 /** Options that cannot be changed after the initialization. */
 const FIXED_OPTIONS = ['lower_case_table_names', 'innodb_page_size', 'innodb_data_file_path'];

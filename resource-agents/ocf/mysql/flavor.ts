@@ -1,6 +1,6 @@
-import type { Context, Flavor, Source } from '../mysql-family/flavor.ts';
-import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../mysql-family/replication-state.ts';
-import { quoted, type Sql } from '../mysql-family/sql.ts';
+import type { Context, Flavor, Source } from '../../shared/mysql-family/flavor.ts';
+import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
+import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
 import { findUnclonableTables, seeding } from './clone.ts';
 import { prepareInstallation, rejectForeignData } from './data-directory.ts';
 import { countMissing } from './gtid-set.ts';

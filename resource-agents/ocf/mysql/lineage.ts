@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import type { Context } from '../mysql-family/flavor.ts';
-import { startServer, stopServer } from '../mysql-family/server.ts';
+import type { Context } from '../../shared/mysql-family/flavor.ts';
+import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
 import { countMissing, writerOf } from './gtid-set.ts';
 import type { MysqlState } from './read-state.ts';
 

@@ -1,4 +1,4 @@
-import { runProgram } from '../mysql-family/actions.ts';
+import { runProgram } from '../../shared/mysql-family/actions.ts';
 import { MYSQL } from './flavor.ts';
 import { mysql } from './mysql.ts';
 

@@ -1,9 +1,9 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { defineAgent, NotConfiguredError, NotInstalledError } from '@holdfast/agent-sdk';
-import { commonDefinition } from '../mysql-family/actions.ts';
-import { findProgram } from '../mysql-family/data-directory.ts';
-import { PARAMETERS } from '../mysql-family/parameters.ts';
+import { commonDefinition } from '../../shared/mysql-family/actions.ts';
+import { findProgram } from '../../shared/mysql-family/data-directory.ts';
+import { PARAMETERS } from '../../shared/mysql-family/parameters.ts';
 import { MYSQL } from './flavor.ts';
 
 /** The server's limit on the name of a user, and on the password with which a replica connects. */

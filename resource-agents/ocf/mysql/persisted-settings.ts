@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { replaceFileSync } from '@holdfast/files';
-import type { Context } from '../mysql-family/flavor.ts';
+import { replaceFileSync } from '@holdfast/store/files';
+import type { Context } from '../../shared/mysql-family/flavor.ts';
 
 /* SET PERSIST writes settings to a file that overrides even the command line, so it could make a replica writable. */
 

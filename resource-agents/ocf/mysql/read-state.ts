@@ -6,8 +6,8 @@ import {
   SEMI_SYNC_TIMEOUT_MS,
   type Upstream,
   upstreamOf,
-} from '../mysql-family/replication-state.ts';
-import type { Sql } from '../mysql-family/sql.ts';
+} from '../../shared/mysql-family/replication-state.ts';
+import type { Sql } from '../../shared/mysql-family/sql.ts';
 import { countMissing, positionOf } from './gtid-set.ts';
 
 /** The state of a MySQL server. Its `gtid` is `gtid_executed`. */

@@ -1,6 +1,6 @@
 import { AgentError } from '@holdfast/agent-sdk';
-import type { Context } from '../mysql-family/flavor.ts';
-import { Sql } from '../mysql-family/sql.ts';
+import type { Context } from '../../shared/mysql-family/flavor.ts';
+import { Sql } from '../../shared/mysql-family/sql.ts';
 
 /*
  * A clone waits for the commits in progress on its donor. With `synchronous=strict` and no other replica, these wait

@@ -4,8 +4,8 @@ import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
 import { isGoodStatus } from '@holdfast/model';
-import { checkTcp } from '../service/readiness.ts';
-import { startCheck } from '../track-script/start-check.ts';
+import { checkTcp } from '../../shared/network/readiness.ts';
+import { startCheck } from '../../shared/scripts/start-check.ts';
 
 /** Maximum number of characters kept of a check command's stderr. */
 const MAX_STDERR_CHARS = 1000;

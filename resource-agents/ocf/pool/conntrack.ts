@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { isIP } from 'node:net';
 import { createInterface } from 'node:readline';
 import { type PoolServer, serverKey } from '@holdfast/model';
-import { canonicalAddress } from '../vip/network.ts';
+import { canonicalAddress } from '../../shared/network/network.ts';
 import { deleteUdpEntries, type UdpFlow } from './conntrack-netlink.ts';
 
 /** The kernel's connection tracking table. Some kernels are built without this file. */

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { withFileLock } from '../postgres/file-lock.ts';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
 
 /**
  * Runs a task that changes kernel settings which all pools of a node share. The cluster starts and stops pools

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { runTool } from './balancer.ts';
+import { runTool } from '../../shared/processes/run-tool.ts';
 import { withHostLock } from './host-lock.ts';
 import type { IpvsSettings } from './pool-settings.ts';
 

@@ -1,5 +1,5 @@
 import { formatEndpoint, type PoolServer } from '@holdfast/model';
-import { canonicalAddress } from '../vip/network.ts';
+import { canonicalAddress } from '../../shared/network/network.ts';
 import type { DesiredService } from './balancer.ts';
 
 /** A real server in the IPVS table. */

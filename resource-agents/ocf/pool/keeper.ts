@@ -2,10 +2,10 @@
 // active, the pid is written to READY_FILE, followed by the current error if there is one. SIGHUP reloads the settings
 // and rewrites the file.
 import { readFileSync } from 'node:fs';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 import { makeBalancer } from './make-balancer.ts';
 import { PoolController } from './pool-controller.ts';
-import { PoolRegistry } from './pool-registry.ts';
+import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import type { PoolSettings } from './pool-settings.ts';
 
 const [settingsFile, readyFile] = process.argv.slice(2);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathExists } from '@holdfast/agent-sdk';
-import { postmasterPid, signalAll } from '../database/server-processes.ts';
+import { postmasterPid, signalAll } from '../../shared/processes/server-processes.ts';
 import type { Context } from './parameters.ts';
 import { replaceServerFile } from './server-file.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
-import { directoryState, isBeingCreated } from '../database/new-database.ts';
-import { postmasterPid } from '../database/server-processes.ts';
-import { setAside } from '../database/set-aside.ts';
-import { stopPostgres } from '../database/stop-postgres.ts';
+import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
+import { postmasterPid } from '../../shared/processes/server-processes.ts';
+import { setAside } from '../../shared/database/set-aside.ts';
+import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import {
   type ClusterView,

@@ -1,6 +1,6 @@
 import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
-import { versionOf } from '../database/server-programs.ts';
+import { versionOf } from '../../shared/database/server-programs.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';

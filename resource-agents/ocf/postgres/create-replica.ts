@@ -1,15 +1,15 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { makeDatabase } from '../database/new-database.ts';
-import { LAST_LINE_SCRIPT } from '../database/restore-command.ts';
+import { makeDatabase } from '../../shared/database/new-database.ts';
+import { LAST_LINE_SCRIPT } from '../../shared/database/restore-command.ts';
 import {
   allGroups,
   identityOf,
   lastLine,
   programDirectory,
   runAsServerUser,
-} from '../database/server-programs.ts';
+} from '../../shared/database/server-programs.ts';
 import { replaceStagingPath } from './auto-conf.ts';
 import { COPY_MS, readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';

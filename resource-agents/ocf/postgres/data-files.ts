@@ -1,8 +1,8 @@
 import { constants, copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
-import { lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { diskFullReason, hasAmpleSpace } from '../../shared/database/disk-space.ts';
+import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { Context } from './parameters.ts';
 import { endOfWal, parseLsn } from './wal-position.ts';
 

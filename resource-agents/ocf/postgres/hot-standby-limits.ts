@@ -1,4 +1,4 @@
-import { runAsServerUser } from '../database/server-programs.ts';
+import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { Context } from './parameters.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { AgentError, type replication } from '@holdfast/agent-sdk';
-import { unitHazards } from '../database/enabled-units.ts';
-import { directoryState } from '../database/new-database.ts';
-import { configurationFile } from '../database/server-paths.ts';
-import { postmasterPid } from '../database/server-processes.ts';
-import { runAsServerUser } from '../database/server-programs.ts';
+import { unitHazards } from '../../shared/database/enabled-units.ts';
+import { directoryState } from '../../shared/database/new-database.ts';
+import { configurationFile } from '../../shared/database/server-paths.ts';
+import { postmasterPid } from '../../shared/processes/server-processes.ts';
+import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import { readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { configErrorIn } from './server-log.ts';

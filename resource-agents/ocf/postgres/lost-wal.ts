@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
-import { freeBytes } from '../database/disk-space.ts';
-import { siblingNames, siblingPath } from '../database/set-aside.ts';
+import { freeBytes } from '../../shared/database/disk-space.ts';
+import { siblingNames, siblingPath } from '../../shared/database/set-aside.ts';
 import { type ClusterView, noteInHistory } from './cluster-view.ts';
 import { type ControlData, copyOver, readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';

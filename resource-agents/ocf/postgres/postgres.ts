@@ -7,10 +7,10 @@ import {
   NotConfiguredError,
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
-import { directoryState } from '../database/new-database.ts';
-import { failWhileRunning, postmasterPid, serverProcesses } from '../database/server-processes.ts';
-import { identityOf, programDirectory } from '../database/server-programs.ts';
-import { stopPostgres } from '../database/stop-postgres.ts';
+import { directoryState } from '../../shared/database/new-database.ts';
+import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
+import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
+import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, readClusterView, standbyName } from './cluster-view.ts';

@@ -1,5 +1,5 @@
 import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import { serverProcesses } from '../database/server-processes.ts';
+import { serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
 import { addressOf, type ClusterView, connectionTo, readClusterView, slotsOf } from './cluster-view.ts';

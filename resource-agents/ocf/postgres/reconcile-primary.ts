@@ -10,7 +10,7 @@ import {
   standbyName,
 } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
-import { withFileLock } from './file-lock.ts';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { recordLagLimit } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import type { Context } from './parameters.ts';

@@ -1,6 +1,6 @@
 import { ReplicationBoard } from '@holdfast/agent-sdk';
-import { directoryState, isBeingCreated } from '../database/new-database.ts';
-import { stopPostgres } from '../database/stop-postgres.ts';
+import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
+import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { stopBringUp } from './bring-up.ts';
 import { noteInHistory } from './cluster-view.ts';
 import type { Context } from './parameters.ts';

@@ -1,5 +1,5 @@
 import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
-import { lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { Context } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
 import { parseLsn, segmentName } from './wal-position.ts';

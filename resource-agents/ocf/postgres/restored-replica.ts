@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { pathExists } from '@holdfast/agent-sdk';
-import { siblingPath } from '../database/set-aside.ts';
+import { siblingPath } from '../../shared/database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
 /*

@@ -1,11 +1,11 @@
 import { lchownSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type CommandResult, pathExists } from '@holdfast/agent-sdk';
-import { directoryState } from '../database/new-database.ts';
-import { configurationFile } from '../database/server-paths.ts';
-import { removeStaleLocks } from '../database/server-processes.ts';
-import { lastLine, runAsServerUser } from '../database/server-programs.ts';
-import { setAside, siblingPath } from '../database/set-aside.ts';
+import { directoryState } from '../../shared/database/new-database.ts';
+import { configurationFile } from '../../shared/database/server-paths.ts';
+import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
+import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { setAside, siblingPath } from '../../shared/database/set-aside.ts';
 import { COPY_MS, copyOver, readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { environmentErrorIn } from './server-log.ts';

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 
 /** Replaces a file that the server reads. The directory is not synced, because a promotion waits for this write. */
 export function replaceServerFile(

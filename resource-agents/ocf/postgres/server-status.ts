@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
-import { lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';

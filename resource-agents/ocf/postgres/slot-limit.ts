@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { freeBytes } from '../database/disk-space.ts';
+import { freeBytes } from '../../shared/database/disk-space.ts';
 import type { Context } from './parameters.ts';
 import { isInOptions } from './pending-restart.ts';
 import type { ServerStatus } from './server-status.ts';

@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { configurationFile } from '../database/server-paths.ts';
-import { removeStaleLocks } from '../database/server-processes.ts';
-import { allGroups, lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { configurationFile } from '../../shared/database/server-paths.ts';
+import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
+import { allGroups, lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { configErrorIn } from './server-log.ts';

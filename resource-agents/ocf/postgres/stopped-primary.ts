@@ -1,7 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
-import { postmasterPid } from '../database/server-processes.ts';
+import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
 import { type ControlData, readControl, scanWal, shutdownId } from './data-files.ts';

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { setAside } from '../database/set-aside.ts';
+import { setAside } from '../../shared/database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
 /* Tablespaces are outside the data directory, and a new replica needs their directories to be empty. */

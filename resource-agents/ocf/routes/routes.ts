@@ -9,7 +9,7 @@ import {
   parameter,
   pathExists,
 } from '@holdfast/agent-sdk';
-import { recordHeld, writeRunFile } from '../tracker/run-files.ts';
+import { recordHeld, writeRunFile } from '../../shared/processes/run-files.ts';
 
 const PARAMETERS = {
   name: parameter.string({

@@ -14,7 +14,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { checkHttp, checkTcp, parseEndpoint } from './readiness.ts';
+import { checkHttp, checkTcp, parseEndpoint } from '../../shared/network/readiness.ts';
 import { watchForErrorLine } from './startup-output.ts';
 
 /** Set during a start, which ends with a monitor. A process of the agent runs one operation. */

@@ -1,8 +1,8 @@
 // The background process of ocf:holdfast:track-script. It runs the script and writes each change of its result.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ScriptResult, writeRunFile } from '../tracker/run-files.ts';
-import { RESIGN_SIGNAL, spawnScript } from './script.ts';
-import { startCheck } from './start-check.ts';
+import { type ScriptResult, writeRunFile } from '../../shared/processes/run-files.ts';
+import { RESIGN_SIGNAL, spawnScript } from '../../shared/scripts/script.ts';
+import { startCheck } from '../../shared/scripts/start-check.ts';
 import type { TrackScriptSettings } from './track-script.ts';
 
 /** Time between SIGTERM and SIGKILL for a run that has timed out. */

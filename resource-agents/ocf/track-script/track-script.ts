@@ -6,9 +6,9 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { keeperState, startKeeper } from '../tracker/keeper-process.ts';
-import { resultFile, type ScriptResult, writeRunFile } from '../tracker/run-files.ts';
-import { resolveScript, type Script } from './script.ts';
+import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
+import { resultFile, type ScriptResult, writeRunFile } from '../../shared/processes/run-files.ts';
+import { resolveScript, type Script } from '../../shared/scripts/script.ts';
 
 const PARAMETERS = {
   name: parameter.string({

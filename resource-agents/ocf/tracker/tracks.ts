@@ -1,4 +1,4 @@
-import { readIfPresent, resultFile } from './run-files.ts';
+import { readIfPresent, resultFile } from '../../shared/processes/run-files.ts';
 
 /** A script, interface or file that a tracker follows. */
 export interface Track {

@@ -13,7 +13,7 @@ import {
   linkProblem,
   type NetworkInterface,
   parseInterfaces,
-} from './network.ts';
+} from '../../shared/network/network.ts';
 
 /** The action `probe-address`: exits with 0 if another host has the address, and with 7 if none answers. */
 export async function probeAddress(context: AgentContext): Promise<ActionResult> {

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentContext, unlessAbsent } from '@holdfast/agent-sdk';
-import { canonicalAddress, type InterfaceAddress } from './network.ts';
+import { canonicalAddress, type InterfaceAddress } from '../../shared/network/network.ts';
 
 /** Where Linux distributions configure a host's static addresses. Directories are read one level deep. */
 const CONFIGURATIONS = [

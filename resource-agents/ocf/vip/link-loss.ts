@@ -1,7 +1,7 @@
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentContext, pathExists, SupervisedProcess } from '@holdfast/agent-sdk';
-import { writeRunFile } from '../tracker/run-files.ts';
+import { writeRunFile } from '../../shared/processes/run-files.ts';
 import { updateMarker } from './host-address.ts';
 
 /** A start within this time after a failed monitor is taken to be the recovery from that failure. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { addressBytes, type NetworkInterface } from './network.ts';
+import { addressBytes, type NetworkInterface } from '../../shared/network/network.ts';
 import { RawSocket } from './raw-socket.ts';
 
 /** ARP or neighbour discovery on one interface. */

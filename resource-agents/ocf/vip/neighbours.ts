@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AgentContext, AgentError, parameter, SupervisedProcess } from '@holdfast/agent-sdk';
 import { hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
-import { addressBytes, type NetworkInterface } from './network.ts';
+import { addressBytes, type NetworkInterface } from '../../shared/network/network.ts';
 
 /** An address on an interface. */
 export interface AddressOnInterface {

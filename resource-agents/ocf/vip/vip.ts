@@ -12,7 +12,7 @@ import {
   PermissionError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { heldFile, recordHeld } from '../tracker/run-files.ts';
+import { heldFile, recordHeld } from '../../shared/processes/run-files.ts';
 import { announceAddress, probeAddress } from './address-actions.ts';
 import { ADDRESS_OPTIONS, addressArguments } from './address-options.ts';
 import { forgetAdded, hostAddressSource, recordAdded, updateMarker, wasAdded } from './host-address.ts';
@@ -37,7 +37,7 @@ import {
   linkProblem,
   type NetworkInterface,
   parseInterfaces,
-} from './network.ts';
+} from '../../shared/network/network.ts';
 import {
   findPlace,
   forgetPlace,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError } from '@holdfast/agent-sdk';
-import { isServer, postmasterPid, serverProcesses, signalAll } from './server-processes.ts';
+import { isServer, postmasterPid, serverProcesses, signalAll } from '../processes/server-processes.ts';
 import type { ServerContext } from './server-programs.ts';
 import { skipStuckArchiver } from './stuck-archiver.ts';
 

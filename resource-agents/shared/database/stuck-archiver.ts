@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { postmasterPid, serverProcesses, signalAll } from './server-processes.ts';
+import { postmasterPid, serverProcesses, signalAll } from '../processes/server-processes.ts';
 import { runAsServerUser, type ServerContext } from './server-programs.ts';
 
 /** A shutdown stops waiting for an archiver that completes no WAL segment within this time. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { syncDirectorySync } from '@holdfast/files';
+import { syncDirectorySync } from '@holdfast/store/files';
 import { type Context, runFile } from './flavor.ts';
 import type { ReplicationState } from './replication-state.ts';
 

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
-import { failWhileRunning } from '../database/server-processes.ts';
+import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { consumeSavedProof, hasProof, proofOf, saveProofForRestart } from './completeness.ts';

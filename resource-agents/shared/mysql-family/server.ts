@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
 import { diskFullReason, freeBytes } from '../database/disk-space.ts';
-import { DENIED, programOf } from '../database/server-processes.ts';
+import { DENIED, programOf } from '../processes/server-processes.ts';
 import { deleteProof } from './completeness.ts';
 import { findProgram, identityOf, logFile, makeDirectory, userOption } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';

@@ -1,6 +1,6 @@
 import { type PoolState, poolStateFromText, poolStateName, poolStateToText } from '@holdfast/agent-sdk';
 import { type PoolServer, readServer, serverText } from '@holdfast/model';
-import { runTool, ToolError } from './balancer.ts';
+import { runTool, ToolError } from '../processes/run-tool.ts';
 
 /** Runs a program and returns its output. Rejects if the program fails. */
 export type RunProgram = (command: string, args: readonly string[]) => Promise<string>;

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 
 /**
  * The result of a tracked script. A script that cannot be run is `disabled`, and trackers ignore it. One that has tried

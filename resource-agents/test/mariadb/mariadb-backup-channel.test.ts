@@ -11,8 +11,8 @@ import {
   FRAME,
   receiveFrames,
   sendFrame,
-} from '../mariadb/backup-channel.ts';
-import type { Context } from '../mariadb/parameters.ts';
+} from '../../ocf/mariadb/backup-channel.ts';
+import type { Context } from '../../ocf/mariadb/parameters.ts';
 
 const REQUEST = { address: '127.0.0.1', token: 'token' };
 

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, type ReplicationBoard } from '@holdfast/agent-sdk';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { MARIADB } from '../mariadb/flavor.ts';
-import { mariadb } from '../mariadb/mariadb.ts';
-import type { Context } from '../mariadb/parameters.ts';
-import { withFlavor } from '../mysql-family/flavor.ts';
-import { checkBeforeStart } from '../mysql-family/inspect.ts';
-import { isMissing, isRoot, sh } from './built-agents.ts';
+import { MARIADB } from '../../ocf/mariadb/flavor.ts';
+import { mariadb } from '../../ocf/mariadb/mariadb.ts';
+import type { Context } from '../../ocf/mariadb/parameters.ts';
+import { withFlavor } from '../../shared/mysql-family/flavor.ts';
+import { checkBeforeStart } from '../../shared/mysql-family/inspect.ts';
+import { isMissing, isRoot, sh } from '../built-agents.ts';
 
 const needs = { root: isRoot, MariaDB: existsSync('/usr/sbin/mariadbd') };
 

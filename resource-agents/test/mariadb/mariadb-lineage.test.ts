@@ -13,13 +13,13 @@ import {
   positionAfterPromotion,
   positionOf,
   withActualDomain,
-} from '../mariadb/gtid.ts';
-import { lostCommits, mayBeErrant } from '../mariadb/lineage.ts';
-import type { Context } from '../mariadb/parameters.ts';
-import { configuredFilters, filterFlags } from '../mysql-family/filters.ts';
-import { isVerified, wasGivenUp } from '../mysql-family/lineage.ts';
-import type { ReplicationState } from '../mysql-family/replication-state.ts';
-import { replicaServerId } from '../mysql-family/server.ts';
+} from '../../ocf/mariadb/gtid.ts';
+import { lostCommits, mayBeErrant } from '../../ocf/mariadb/lineage.ts';
+import type { Context } from '../../ocf/mariadb/parameters.ts';
+import { configuredFilters, filterFlags } from '../../shared/mysql-family/filters.ts';
+import { isVerified, wasGivenUp } from '../../shared/mysql-family/lineage.ts';
+import type { ReplicationState } from '../../shared/mysql-family/replication-state.ts';
+import { replicaServerId } from '../../shared/mysql-family/server.ts';
 
 const at = (state: string) => positionOf(state, newestOf(state, ''));
 const stateOf = (gtid: string) => ({ position: at(gtid), gtid }) as ReplicationState;

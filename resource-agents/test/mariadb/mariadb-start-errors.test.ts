@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executeAction } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { mariadb } from '../mariadb/mariadb.ts';
-import { installationProblem } from '../mysql-family/data-directory.ts';
+import { mariadb } from '../../ocf/mariadb/mariadb.ts';
+import { installationProblem } from '../../shared/mysql-family/data-directory.ts';
 
 /** Some of the files in a new data directory of MySQL 8.4.2 and 9.6.0. */
 const FILES_OF_MYSQL = ['auto.cnf', 'ibdata1', 'mysql.ibd', 'undo_001', 'undo_002'];

@@ -8,24 +8,24 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { MARIADB } from '../mariadb/flavor.ts';
+import { MARIADB } from '../../ocf/mariadb/flavor.ts';
 import {
   binlogStateAt,
   newestOf,
   positionAfterPromotion,
   positionOf,
   primaryServerId,
-} from '../mariadb/gtid.ts';
-import type { Context } from '../mariadb/parameters.ts';
-import { isPositionDurable, readState } from '../mariadb/read-state.ts';
-import { choosePrimary, refusalText } from '../mysql-family/choose-primary.ts';
-import { isProofValid } from '../mysql-family/completeness.ts';
-import { findProgram } from '../mysql-family/data-directory.ts';
-import { withFlavor } from '../mysql-family/flavor.ts';
-import { closeClients, hasLostPosition, type ReplicationState } from '../mysql-family/replication-state.ts';
-import { serverOn } from '../mysql-family/server.ts';
-import { quoted, Sql } from '../mysql-family/sql.ts';
-import { isMissing, isRoot, sh } from './built-agents.ts';
+} from '../../ocf/mariadb/gtid.ts';
+import type { Context } from '../../ocf/mariadb/parameters.ts';
+import { isPositionDurable, readState } from '../../ocf/mariadb/read-state.ts';
+import { choosePrimary, refusalText } from '../../shared/mysql-family/choose-primary.ts';
+import { isProofValid } from '../../shared/mysql-family/completeness.ts';
+import { findProgram } from '../../shared/mysql-family/data-directory.ts';
+import { withFlavor } from '../../shared/mysql-family/flavor.ts';
+import { closeClients, hasLostPosition, type ReplicationState } from '../../shared/mysql-family/replication-state.ts';
+import { serverOn } from '../../shared/mysql-family/server.ts';
+import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
+import { isMissing, isRoot, sh } from '../built-agents.ts';
 
 const { compareData } = replication;
 

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { DesiredService } from '../pool/balancer.ts';
-import { haproxyConfiguration, haproxyServers } from '../pool/haproxy-configuration.ts';
-import { isMissing } from './built-agents.ts';
-import { desiredService } from './desired-service.ts';
+import type { DesiredService } from '../../ocf/pool/balancer.ts';
+import { haproxyConfiguration, haproxyServers } from '../../ocf/pool/haproxy-configuration.ts';
+import { isMissing } from '../built-agents.ts';
+import { desiredService } from '../desired-service.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'haproxy-configuration-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -2,9 +2,9 @@
 
 import { type PoolServer, readServer } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import type { DesiredService } from '../pool/balancer.ts';
-import { changes, openConnections, readTable, tableText, wantedTable } from '../pool/ipvs-rules.ts';
-import { desiredService as wanted } from './desired-service.ts';
+import type { DesiredService } from '../../ocf/pool/balancer.ts';
+import { changes, openConnections, readTable, tableText, wantedTable } from '../../ocf/pool/ipvs-rules.ts';
+import { desiredService as wanted } from '../desired-service.ts';
 
 const server = (place: string) => readServer(place) as PoolServer;
 const text = (more?: Partial<DesiredService>) => tableText(wantedTable(wanted(more)));

@@ -2,10 +2,10 @@
 
 import { type PoolServer, readServer } from '@holdfast/model';
 import { expect, test, vi } from 'vitest';
-import type { Balancer, DesiredService } from '../pool/balancer.ts';
-import { PoolController } from '../pool/pool-controller.ts';
-import { PoolRegistry, type RunProgram } from '../pool/pool-registry.ts';
-import { desiredService } from './desired-service.ts';
+import type { Balancer, DesiredService } from '../../ocf/pool/balancer.ts';
+import { PoolController } from '../../ocf/pool/pool-controller.ts';
+import { PoolRegistry, type RunProgram } from '../../shared/pool/pool-registry.ts';
+import { desiredService } from '../desired-service.ts';
 
 const servers = ['10.0.0.2', '10.0.0.3'].map((each) => readServer(each) as PoolServer);
 const command = (ask: string) => ({ kind: 'command' as const, ask, statuses: '', timeoutMs: 60_000 });

@@ -5,8 +5,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listProcesses } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing } from './built-agents.ts';
-import { PoolNetwork, poolNeeds, SERVICE } from './pool-network.ts';
+import { BuiltAgents, isMissing } from '../built-agents.ts';
+import { PoolNetwork, poolNeeds, SERVICE } from '../pool-network.ts';
 
 const needs = { ...poolNeeds, haproxy: existsSync('/usr/sbin/haproxy'), nft: existsSync('/usr/sbin/nft') };
 const skipped = isMissing(needs, 'a pool with HAProxy');

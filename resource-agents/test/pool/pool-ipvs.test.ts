@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing } from './built-agents.ts';
-import { PoolNetwork, poolNeeds, SERVICE } from './pool-network.ts';
+import { BuiltAgents, isMissing } from '../built-agents.ts';
+import { PoolNetwork, poolNeeds, SERVICE } from '../pool-network.ts';
 
 const hasProgram = existsSync('/usr/sbin/ipvsadm');
 const hasIpvs = hasProgram && poolNeeds.root && spawnSync('ipvsadm', ['--save']).status === 0;

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { expect, test } from 'vitest';
-import { PoolRegistry } from '../pool/pool-registry.ts';
+import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 
 test('without quorum, a balancer on a non-voter drops a lost voter and keeps the other non-voters', async () => {
   const outputs: Record<string, string> = {

@@ -3,10 +3,10 @@
 import { findByEnvironment } from '@holdfast/agent-sdk';
 import { isGoodStatus, readServer, serverText } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { checkServer } from '../pool/check-server.ts';
-import { readSettings } from '../pool/read-settings.ts';
-import { afterCheck, type ServerHealth } from '../pool/server-health.ts';
-import { computeShares } from '../pool/server-shares.ts';
+import { checkServer } from '../../ocf/pool/check-server.ts';
+import { readSettings } from '../../ocf/pool/read-settings.ts';
+import { afterCheck, type ServerHealth } from '../../ocf/pool/server-health.ts';
+import { computeShares } from '../../ocf/pool/server-shares.ts';
 
 const server = (text: string) => {
   const read = readServer(text);

@@ -3,8 +3,8 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing } from './built-agents.ts';
-import { PoolNetwork, poolNeeds, SERVICE, SERVICE_IPV6 } from './pool-network.ts';
+import { BuiltAgents, isMissing } from '../built-agents.ts';
+import { PoolNetwork, poolNeeds, SERVICE, SERVICE_IPV6 } from '../pool-network.ts';
 
 /** Answers each TCP connection and each datagram on a port with its own name and the sender's address. */
 const ECHO = `

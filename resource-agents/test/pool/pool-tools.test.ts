@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { afterEach, expect, test, vi } from 'vitest';
-import { runTool } from '../pool/balancer.ts';
+import { runTool } from '../../shared/processes/run-tool.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

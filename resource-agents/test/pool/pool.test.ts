@@ -4,9 +4,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { countTrackedConnections } from '../pool/conntrack.ts';
-import { BuiltAgents, isMissing } from './built-agents.ts';
-import { PoolNetwork, poolNeeds, SERVICE } from './pool-network.ts';
+import { countTrackedConnections } from '../../ocf/pool/conntrack.ts';
+import { BuiltAgents, isMissing } from '../built-agents.ts';
+import { PoolNetwork, poolNeeds, SERVICE } from '../pool-network.ts';
 
 const skipped = isMissing({ ...poolNeeds, nft: existsSync('/usr/sbin/nft') }, 'a pool');
 const agents = new BuiltAgents();

@@ -14,8 +14,8 @@ import {
 import { join } from 'node:path';
 import { replicaReportFromText, replicationRecordFromText } from '@holdfast/model';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
-import { PostgresNode, PROGRAMS, prepareNodes } from './postgres-node.ts';
+import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
+import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';
 
 const agents = new BuiltAgents();
 const { directory } = agents;

@@ -5,8 +5,8 @@ import { appendFileSync, existsSync, readdirSync, rmSync, writeFileSync } from '
 import { join } from 'node:path';
 import { replicaReportFromText, replicationRecordFromText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
-import { PostgresNode, prepareNodes } from './postgres-node.ts';
+import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
+import { PostgresNode, prepareNodes } from '../postgres-node.ts';
 
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const POLL_OPTIONS = { timeout: 45_000, interval: 200 };

@@ -21,22 +21,22 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, parameter } from '@holdfast/agent-sdk';
 import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { directoryState, makeDatabase } from '../database/new-database.ts';
-import { programDirectory, runAsServerUser } from '../database/server-programs.ts';
-import { setAside } from '../database/set-aside.ts';
-import { stopPostgres } from '../database/stop-postgres.ts';
-import { changeSettings, replaceStagingPath } from '../postgres/auto-conf.ts';
-import { pgdataFullReason } from '../postgres/data-files.ts';
-import { withFileLock } from '../postgres/file-lock.ts';
-import { nextTimeline, prepareTimeline, withReserved } from '../postgres/new-timeline.ts';
-import { type Context, PARAMETERS } from '../postgres/parameters.ts';
-import { postgres } from '../postgres/postgres.ts';
-import { dropHalfRewound, isHalfRewound, rewindTo } from '../postgres/rewind.ts';
-import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../postgres/server-log.ts';
-import { becomeStandby } from '../postgres/server-status.ts';
-import { logOf } from '../postgres/start-server.ts';
-import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../postgres/wal-position.ts';
-import { isRoot, sh } from './built-agents.ts';
+import { directoryState, makeDatabase } from '../../shared/database/new-database.ts';
+import { programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { setAside } from '../../shared/database/set-aside.ts';
+import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { changeSettings, replaceStagingPath } from '../../ocf/postgres/auto-conf.ts';
+import { pgdataFullReason } from '../../ocf/postgres/data-files.ts';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
+import { nextTimeline, prepareTimeline, withReserved } from '../../ocf/postgres/new-timeline.ts';
+import { type Context, PARAMETERS } from '../../ocf/postgres/parameters.ts';
+import { postgres } from '../../ocf/postgres/postgres.ts';
+import { dropHalfRewound, isHalfRewound, rewindTo } from '../../ocf/postgres/rewind.ts';
+import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../../ocf/postgres/server-log.ts';
+import { becomeStandby } from '../../ocf/postgres/server-status.ts';
+import { logOf } from '../../ocf/postgres/start-server.ts';
+import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../../ocf/postgres/wal-position.ts';
+import { isRoot, sh } from '../built-agents.ts';
 
 let directory = '';
 beforeEach(() => {
@@ -215,7 +215,7 @@ test('the file lock admits one holder at a time and is released when its holder 
   };
   await Promise.all([withFileLock(lock, work('one')), withFileLock(lock, work('one'))]);
   expect(events).toEqual(['one begins', 'one ends', 'one begins', 'one ends']);
-  const module = join(import.meta.dirname, '../postgres/file-lock.ts');
+  const module = join(import.meta.dirname, '../../shared/processes/file-lock.ts');
   const script = `import { withFileLock } from '${module}'; withFileLock('${lock}', () => new Promise(() => console.log('has it')));`;
   const other = spawn(process.execPath, [
     '--input-type=module',

@@ -4,8 +4,8 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
-import { PostgresNode, prepareNodes } from './postgres-node.ts';
+import { BuiltAgents, isMissing, isRoot } from '../built-agents.ts';
+import { PostgresNode, prepareNodes } from '../postgres-node.ts';
 
 const agents = new BuiltAgents();
 const { directory } = agents;

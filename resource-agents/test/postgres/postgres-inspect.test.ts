@@ -4,9 +4,9 @@ import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { unitHazards } from '../database/enabled-units.ts';
-import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
-import { PostgresNode, prepareNodes } from './postgres-node.ts';
+import { unitHazards } from '../../shared/database/enabled-units.ts';
+import { BuiltAgents, isMissing, isRoot } from '../built-agents.ts';
+import { PostgresNode, prepareNodes } from '../postgres-node.ts';
 
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 

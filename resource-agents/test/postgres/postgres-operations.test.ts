@@ -14,9 +14,9 @@ import {
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { slotName } from '../postgres/slot-names.ts';
-import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
-import { PostgresNode, prepareNodes } from './postgres-node.ts';
+import { slotName } from '../../ocf/postgres/slot-names.ts';
+import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
+import { PostgresNode, prepareNodes } from '../postgres-node.ts';
 
 const agents = new BuiltAgents();
 const { directory } = agents;

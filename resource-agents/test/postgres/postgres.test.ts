@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { postmasterPid, serverProcesses } from '../database/server-processes.ts';
-import { changeSettings } from '../postgres/auto-conf.ts';
-import { PARAMETERS } from '../postgres/parameters.ts';
-import { replicationError } from '../postgres/remote-primary.ts';
-import { asyncCommitHorizon } from '../postgres/server-status.ts';
+import { postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
+import { changeSettings } from '../../ocf/postgres/auto-conf.ts';
+import { PARAMETERS } from '../../ocf/postgres/parameters.ts';
+import { replicationError } from '../../ocf/postgres/remote-primary.ts';
+import { asyncCommitHorizon } from '../../ocf/postgres/server-status.ts';
 import {
   formatLsn,
   formatPosition,
@@ -17,8 +17,8 @@ import {
   newestTimelineStart,
   parseLsn,
   walPosition,
-} from '../postgres/wal-position.ts';
-import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
+} from '../../ocf/postgres/wal-position.ts';
+import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 
 test('derives the timelines and their start positions from the files in pg_wal', () => {
   const pgdata = mkdtempSync(join(tmpdir(), 'postgres-'));

@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StatusReport } from '../../../packages/client/src/index.ts';
+import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
 import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
 import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replicated-database.ts';
 import { Machine } from '../../harness/namespaces/machine.ts';

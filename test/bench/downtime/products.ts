@@ -1,7 +1,7 @@
 // How each product is set up and operated. Nothing here changes a default of its timing.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ControlClient, DEFAULT_SOCKET } from '../../../packages/client/src/index.ts';
+import { ControlClient, DEFAULT_SOCKET } from '../../../packages/libraries/client/src/index.ts';
 import { cibOf, corosyncConf, startPacemaker } from '../../harness/products/pacemaker-machines.ts';
 import { bmcParameters } from '../../harness/rack/bmc.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';

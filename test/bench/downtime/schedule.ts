@@ -1,5 +1,5 @@
 // The mix of events. A seed decides only their order, their moments, and which of two idle hosts they hit.
-import { SeededRandom } from '../../../packages/simulator/src/world/random.ts';
+import { SeededRandom } from '../../../packages/testing/simulator/src/world/random.ts';
 
 /** The active host has the virtual IP when the event begins. */
 type Target = 'active' | 'idle' | 'all';

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { type MeasuredKind, median, THRESHOLDS, Trend } from '@holdfast/observe';
+import { type MeasuredKind, median, THRESHOLDS, Trend } from '@holdfast/early-warning';
 import { SeededRandom } from '@holdfast/simulator';
 
 const { values } = parseArgs({

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeInitialDefaults } from '../../../packages/admin/src/index.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { writeInitialDefaults } from '../../../packages/libraries/admin/src/index.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { HoldfastCluster } from '../../harness/products/holdfast-cluster.ts';
 import { KeepalivedCluster } from '../../harness/products/keepalived-cluster.ts';

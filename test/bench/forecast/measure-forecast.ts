@@ -5,7 +5,7 @@
 import { parseArgs } from 'node:util';
 import { parseCib } from '@holdfast/formats';
 import type { ClusterInformation, NodeState } from '@holdfast/model';
-import { PolicyThread } from '../../../packages/daemon/src/policy/policy-thread.ts';
+import { PolicyThread } from '../../../packages/programs/daemon/src/policy/policy-thread.ts';
 import { generateCib } from '../scheduler/generator/generate-cib.ts';
 
 const { values: flags } = parseArgs({
@@ -37,7 +37,7 @@ const asFenced = ({ id, name }: NodeState): NodeState => ({
 
 let answered: () => void = () => undefined;
 const thread = new PolicyThread({
-  entry: new URL('../../../packages/daemon/src/policy/policy-worker.ts', import.meta.url),
+  entry: new URL('../../../packages/programs/daemon/src/policy/policy-worker.ts', import.meta.url),
   timeoutMs: 600_000,
   memoryMb: 512,
   logger: { log: ({ message }) => console.log(message) },

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { createHostExecutor, type HostExecutor } from '../../../packages/executor/src/index.ts';
+import { createHostExecutor, type HostExecutor } from '../../../packages/adapters/executor/src/index.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 /** The unit of the times in /proc/PID/stat. */

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type DevCluster, startDevCluster } from '../../../packages/lab/src/dev-cluster.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { type DevCluster, startDevCluster } from '../../../packages/programs/lab/src/dev-cluster.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 
 const OWN_ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 /** The unit of the times in /proc/PID/stat. */

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { startDevCluster } from '../../../packages/lab/src/dev-cluster.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { startDevCluster } from '../../../packages/programs/lab/src/dev-cluster.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import { killService } from '../../cluster/agents/kill-service.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');

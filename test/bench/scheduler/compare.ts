@@ -24,8 +24,8 @@ function cpuMs(): number {
 }
 
 async function runWorker(directory: string): Promise<void> {
-  const { parseCib } = await import(`${directory}/packages/formats/src/index.ts`);
-  const { computeTransition } = await import(`${directory}/packages/policy-engine/src/index.ts`);
+  const { parseCib } = await import(`${directory}/packages/shared/formats/src/index.ts`);
+  const { computeTransition } = await import(`${directory}/packages/core/policy-engine/src/index.ts`);
   process.on('message', () => {
     const start = cpuMs();
     let rounds = 0;

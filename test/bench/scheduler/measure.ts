@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { youngGenerationMb } from '../../../packages/daemon/src/policy/policy-thread.ts';
+import { youngGenerationMb } from '../../../packages/programs/daemon/src/policy/policy-thread.ts';
 import type { Size } from './clusters.ts';
 
 export interface Measured {

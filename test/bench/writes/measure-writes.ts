@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { startDevCluster } from '../../../packages/lab/src/dev-cluster.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import { startDevCluster } from '../../../packages/programs/lab/src/dev-cluster.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 /** The unit of the times in /proc/PID/stat. */

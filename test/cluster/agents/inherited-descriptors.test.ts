@@ -11,9 +11,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { listMarkedProcesses } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { listMarkedProcesses } from '../../../packages/libraries/admin/src/dev-cluster/marked-processes.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import { startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';
 import { ROOT } from '../../harness/paths.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DevCluster } from '../../../packages/lab/src/dev-cluster.ts';
+import type { DevCluster } from '../../../packages/programs/lab/src/dev-cluster.ts';
 import { until } from '../../harness/timing.ts';
 
 /** Recovery times, measured from the kill of a service's process. Milliseconds. */

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { killService, processOf } from './kill-service.ts';

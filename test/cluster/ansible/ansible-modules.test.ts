@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runById } from '../../../packages/cli/test/run-by-id.ts';
+import { runById } from '../../../packages/programs/cli/test/run-by-id.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { scaled } from '../../harness/timing.ts';

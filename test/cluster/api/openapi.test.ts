@@ -9,7 +9,7 @@ import { ConfigurationDraft, readStatements } from '@holdfast/formats';
 import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { CONTROL_PATHS, type ControlApi, type RequestOf } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { killMembers } from '../../../packages/lab/src/dev-supervisor.ts';
+import { killMembers } from '../../../packages/programs/lab/src/dev-supervisor.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';

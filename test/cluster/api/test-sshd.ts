@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '../../../packages/lab/src/free-address.ts';
+import { freePort } from '../../../packages/programs/lab/src/free-address.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseStatements } from '@holdfast/formats';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { editConfiguration } from '../../../packages/admin/src/configuration/edit-configuration.ts';
+import { editConfiguration } from '../../../packages/libraries/admin/src/configuration/edit-configuration.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';

@@ -2,8 +2,8 @@
 
 import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { encodeJoinToken } from '../../../packages/daemon/src/join/join-token.ts';
-import { readTokenBody, splitJoinToken } from '../../../packages/protocol/src/join-token.ts';
+import { encodeJoinToken } from '../../../packages/programs/daemon/src/join/join-token.ts';
+import { readTokenBody, splitJoinToken } from '../../../packages/shared/protocol/src/join-token.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST } from '../../harness/paths.ts';
 

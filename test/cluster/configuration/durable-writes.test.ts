@@ -4,8 +4,8 @@
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { signalProcess } from '../../../packages/admin/src/dev-cluster/marked-processes.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { signalProcess } from '../../../packages/libraries/admin/src/dev-cluster/marked-processes.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { randomNumbers } from '../random/random-numbers.ts';

@@ -5,11 +5,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { ConfigureDelete } from '../../../packages/cli/src/commands/configure/delete.ts';
-import { ConfigureLoad } from '../../../packages/cli/src/commands/configure/load.ts';
-import { ResourceParam } from '../../../packages/cli/src/commands/resource/param.ts';
-import { type Outcome, type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { ConfigureDelete } from '../../../packages/programs/cli/src/commands/configure/delete.ts';
+import { ConfigureLoad } from '../../../packages/programs/cli/src/commands/configure/load.ts';
+import { ResourceParam } from '../../../packages/programs/cli/src/commands/resource/param.ts';
+import { type Outcome, type Runnable, runAt } from '../../../packages/programs/cli/test/run-command.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { isMissing } from '../../../resource-agents/test/built-agents.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { until } from '../../harness/timing.ts';

@@ -4,8 +4,8 @@
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange, HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { largeChange } from '../../bench/main-loop/large-change.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';

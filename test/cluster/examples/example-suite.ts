@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { eventText } from '@holdfast/client';
 import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import {
   type ContainerCluster,
   startContainerCluster,
-} from '../../../packages/lab/src/machines/container-cluster.ts';
-import { readRunnableExample } from '../../../packages/lab/src/machines/example-commands.ts';
-import { measureDowntime } from '../../../packages/lab/src/machines/measure-downtime.ts';
-import { missingPrograms } from '../../../packages/lab/src/machines/start-containers.ts';
-import { deployExample, undeployExample } from '../../../packages/lab/src/machines/start-example.ts';
-import { whyNoContainers } from '../../../packages/lab/src/machines/systemd-container.ts';
+} from '../../../packages/programs/lab/src/machines/container-cluster.ts';
+import { readRunnableExample } from '../../../packages/programs/lab/src/machines/example-commands.ts';
+import { measureDowntime } from '../../../packages/programs/lab/src/machines/measure-downtime.ts';
+import { missingPrograms } from '../../../packages/programs/lab/src/machines/start-containers.ts';
+import { deployExample, undeployExample } from '../../../packages/programs/lab/src/machines/start-example.ts';
+import { whyNoContainers } from '../../../packages/programs/lab/src/machines/systemd-container.ts';
 import { ROOT } from '../../harness/paths.ts';
 
 /** Groups of examples that run one after another on the same hosts, with the number of hosts. */

@@ -7,18 +7,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
-import { exampleNames } from '../../../packages/admin/src/example/example-files.ts';
-import { readRunnableExample } from '../../../packages/lab/src/machines/example-commands.ts';
-import { activeMachine, canBeLost, statusOf } from '../../../packages/lab/src/machines/machine-status.ts';
-import { runArgv } from '../../../packages/lab/src/machines/run-program.ts';
-import { disksOf } from '../../../packages/lab/src/machines/serve-containers.ts';
-import { containerPrefix, controlContainer } from '../../../packages/lab/src/machines/start-containers.ts';
-import { startExample } from '../../../packages/lab/src/machines/start-example.ts';
+import { exampleNames } from '../../../packages/libraries/admin/src/example/example-files.ts';
+import { readRunnableExample } from '../../../packages/programs/lab/src/machines/example-commands.ts';
+import { activeMachine, canBeLost, statusOf } from '../../../packages/programs/lab/src/machines/machine-status.ts';
+import { runArgv } from '../../../packages/programs/lab/src/machines/run-program.ts';
+import { disksOf } from '../../../packages/programs/lab/src/machines/serve-containers.ts';
+import { containerPrefix, controlContainer } from '../../../packages/programs/lab/src/machines/start-containers.ts';
+import { startExample } from '../../../packages/programs/lab/src/machines/start-example.ts';
 import {
   cgroupOf,
   removeContainerCgroup,
   whyNoContainers,
-} from '../../../packages/lab/src/machines/systemd-container.ts';
+} from '../../../packages/programs/lab/src/machines/systemd-container.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
 import { EXAMPLE_GROUPS } from './example-suite.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runTour } from '../../../packages/lab/src/failover-tour.ts';
+import { runTour } from '../../../packages/programs/lab/src/failover-tour.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, failResource, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { clientOf, failResource, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';

@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
-import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import type { DevCluster } from '../../../packages/lab/src/dev-cluster.ts';
-import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import type { DevCluster } from '../../../packages/programs/lab/src/dev-cluster.ts';
+import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { until } from '../../harness/timing.ts';
 
 /** The results of repeatedly killing the leader of one cluster. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';

@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { collectValues } from '../../../packages/admin/src/example/collect-values.ts';
-import { loadExample } from '../../../packages/admin/src/example/example-files.ts';
-import { fillExample } from '../../../packages/admin/src/example/fill-example.ts';
+import { collectValues } from '../../../packages/libraries/admin/src/example/collect-values.ts';
+import { loadExample } from '../../../packages/libraries/admin/src/example/example-files.ts';
+import { fillExample } from '../../../packages/libraries/admin/src/example/fill-example.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';

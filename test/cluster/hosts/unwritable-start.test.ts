@@ -11,7 +11,7 @@ import { run } from '../../harness/run-command.ts';
 const reason = namespacesSkipReason();
 if (reason) console.warn(`an unwritable state directory: skipped, ${reason}`);
 
-const SOURCES = join(ROOT, 'packages/daemon/src');
+const SOURCES = join(ROOT, 'packages/programs/daemon/src');
 /** Prepares the directories as a daemon does, and calls a command as an agent does. */
 const PROGRAM = `
 import { execFile } from 'node:child_process';

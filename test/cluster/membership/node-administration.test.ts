@@ -3,11 +3,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { ClusterStop } from '../../../packages/cli/src/commands/cluster/stop.ts';
-import { Configure } from '../../../packages/cli/src/commands/configure/index.ts';
-import { NodeAddress } from '../../../packages/cli/src/commands/node/address.ts';
-import { type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { ClusterStop } from '../../../packages/programs/cli/src/commands/cluster/stop.ts';
+import { Configure } from '../../../packages/programs/cli/src/commands/configure/index.ts';
+import { NodeAddress } from '../../../packages/programs/cli/src/commands/node/address.ts';
+import { type Runnable, runAt } from '../../../packages/programs/cli/test/run-command.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 

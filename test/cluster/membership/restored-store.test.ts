@@ -3,8 +3,8 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, scaled, until } from '../../harness/timing.ts';
 

@@ -4,9 +4,9 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { importKeepalived } from '../../../packages/importers/src/index.ts';
-import { primitivesOf } from '../../../packages/model/src/index.ts';
-import { checkServer } from '../../../resource-agents/pool/check-server.ts';
+import { importKeepalived } from '../../../packages/compat/importers/src/index.ts';
+import { primitivesOf } from '../../../packages/shared/model/src/index.ts';
+import { checkServer } from '../../../resource-agents/ocf/pool/check-server.ts';
 import { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';

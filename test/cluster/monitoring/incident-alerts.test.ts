@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';

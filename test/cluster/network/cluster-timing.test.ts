@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pauseMember, resumeMember } from '../../../packages/lab/src/dev-faults.ts';
+import { pauseMember, resumeMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { NO_TOLERANCE, pause } from '../../harness/timing.ts';
 

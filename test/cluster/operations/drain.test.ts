@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DrillKind, DrillReport } from '../../../packages/client/src/index.ts';
+import type { DrillKind, DrillReport } from '../../../packages/libraries/client/src/index.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';

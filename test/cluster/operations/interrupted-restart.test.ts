@@ -3,9 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Configure } from '../../../packages/cli/src/commands/configure/index.ts';
-import { runAt } from '../../../packages/cli/test/run-command.ts';
-import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { Configure } from '../../../packages/programs/cli/src/commands/configure/index.ts';
+import { runAt } from '../../../packages/programs/cli/test/run-command.ts';
+import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';

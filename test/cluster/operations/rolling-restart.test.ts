@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Maintenance } from '../../../packages/cli/src/commands/maintenance.ts';
-import { runAt } from '../../../packages/cli/test/run-command.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
-import { ServicePoller } from '../../../packages/lab/src/service-poller.ts';
+import { Maintenance } from '../../../packages/programs/cli/src/commands/maintenance.ts';
+import { runAt } from '../../../packages/programs/cli/test/run-command.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { ServicePoller } from '../../../packages/programs/lab/src/service-poller.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';

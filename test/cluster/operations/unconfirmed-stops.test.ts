@@ -3,13 +3,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ClusterStop } from '../../../packages/cli/src/commands/cluster/stop.ts';
-import { Configure } from '../../../packages/cli/src/commands/configure/index.ts';
-import { NodeMaintenance } from '../../../packages/cli/src/commands/node/maintenance.ts';
-import { ResourceStop } from '../../../packages/cli/src/commands/resource/stop.ts';
-import { Ticket } from '../../../packages/cli/src/commands/ticket.ts';
-import { type Runnable, runAt } from '../../../packages/cli/test/run-command.ts';
-import { clientOf, killMember } from '../../../packages/lab/src/dev-faults.ts';
+import { ClusterStop } from '../../../packages/programs/cli/src/commands/cluster/stop.ts';
+import { Configure } from '../../../packages/programs/cli/src/commands/configure/index.ts';
+import { NodeMaintenance } from '../../../packages/programs/cli/src/commands/node/maintenance.ts';
+import { ResourceStop } from '../../../packages/programs/cli/src/commands/resource/stop.ts';
+import { Ticket } from '../../../packages/programs/cli/src/commands/ticket.ts';
+import { type Runnable, runAt } from '../../../packages/programs/cli/test/run-command.ts';
+import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { until } from '../../harness/timing.ts';
 

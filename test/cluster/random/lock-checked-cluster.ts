@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { StatusReport } from '../../../packages/client/src/index.ts';
+import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { CLIENT_ADDRESS, NETWORKS } from '../../harness/rack/switch.ts';

@@ -8,8 +8,8 @@ import type { TransportPeer } from '@holdfast/ports';
 import { encodeEnvelope } from '@holdfast/protocol';
 import { generateIdentity, type Identity, Libp2pTransport, loadIdentity } from '@holdfast/transport';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf } from '../../../packages/lab/src/dev-faults.ts';
+import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
 

@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { warningsOf } from '../../../packages/client/src/index.ts';
+import { warningsOf } from '../../../packages/libraries/client/src/index.ts';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';

@@ -2,8 +2,8 @@
 
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { runPacemakerCommand } from '../../../packages/cli/src/tool/run-pacemaker-command.ts';
+import { runPacemakerCommand } from '../../../packages/programs/cli/src/tool/run-pacemaker-command.ts';
 import { readRecording, splitCommand } from './recorded-calls.ts';
 
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url));

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from 'vitest';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { readRecording } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

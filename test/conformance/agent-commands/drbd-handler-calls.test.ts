@@ -1,11 +1,11 @@
 // @module-tag system
 
 import { beforeEach, describe, expect, test } from 'vitest';
-import { HoldfastError } from '../../../packages/model/src/index.ts';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import type { Cluster, CommandRequest } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
-import type { ApiResponse } from '../../../packages/protocol/src/index.ts';
+import { HoldfastError } from '../../../packages/shared/model/src/index.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import type { Cluster, CommandRequest } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
+import type { ApiResponse } from '../../../packages/shared/protocol/src/index.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

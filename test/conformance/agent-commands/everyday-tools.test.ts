@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { PROGRAMS, runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
-import type { ApiRequest, FenceReport } from '../../../packages/protocol/src/index.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { PROGRAMS, runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
+import type { ApiRequest, FenceReport } from '../../../packages/shared/protocol/src/index.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { TestExecutor } from '../../../packages/executor/test/agents/test-executor.ts';
-import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
-import { bootCluster } from '../../../packages/node/test/cluster-fixtures.ts';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { TestExecutor } from '../../../packages/adapters/executor/test/agents/test-executor.ts';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 

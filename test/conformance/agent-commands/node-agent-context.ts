@@ -1,6 +1,6 @@
 import { AgentContext, type CommandResult } from '@holdfast/agent-sdk';
-import type { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 /** An agent context whose cluster commands are served by one simulated node. */

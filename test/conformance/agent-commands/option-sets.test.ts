@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
-import { bootCluster } from '../../../packages/node/test/cluster-fixtures.ts';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 /** The node-specific set precedes the general one, and has the ID that a new set would get by default. */

@@ -1,6 +1,6 @@
-import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
-import { bootCluster } from '../../../packages/node/test/cluster-fixtures.ts';
-import type { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** The nodes have the IDs that Corosync gave them in the recordings. */
 const CONFIGURATION = `

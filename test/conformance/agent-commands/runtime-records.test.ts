@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { beforeEach, describe, expect, test } from 'vitest';
-import { configurationDifference } from '../../../packages/admin/src/history/configuration-difference.ts';
+import { configurationDifference } from '../../../packages/libraries/admin/src/history/configuration-difference.ts';
 import {
   ConfigurationDraft,
   declaredConfiguration,
@@ -9,16 +9,16 @@ import {
   printConfiguration,
   readConfiguration,
   readStatements,
-} from '../../../packages/formats/src/index.ts';
+} from '../../../packages/shared/formats/src/index.ts';
 import {
   type Configuration,
   HoldfastError,
   validateConfiguration,
   withRecordsOf,
-} from '../../../packages/model/src/index.ts';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+} from '../../../packages/shared/model/src/index.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

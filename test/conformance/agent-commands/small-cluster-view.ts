@@ -1,7 +1,7 @@
-import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/model/src/index.ts';
-import type { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/protocol/src/index.ts';
+import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/shared/model/src/index.ts';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/shared/protocol/src/index.ts';
 
 /** Returns the view of a simulated cluster that the daemon on node `self` gives to the commands. */
 export function viewOf(world: InMemoryWorld, self: string): Cluster {

@@ -1,15 +1,15 @@
 import { beforeEach, expect, test } from 'vitest';
-import { ClientCluster } from '../../../packages/cli/src/tool/client-cluster.ts';
-import { ControlClient } from '../../../packages/client/src/index.ts';
-import { API_REQUESTS } from '../../../packages/daemon/src/control/api-requests.ts';
-import { RequestFields } from '../../../packages/daemon/src/control/request-fields.ts';
+import { ClientCluster } from '../../../packages/programs/cli/src/tool/client-cluster.ts';
+import { ControlClient } from '../../../packages/libraries/client/src/index.ts';
+import { API_REQUESTS } from '../../../packages/programs/daemon/src/control/api-requests.ts';
+import { RequestFields } from '../../../packages/programs/daemon/src/control/request-fields.ts';
 import {
   HoldfastError,
   revisionedConfigurationToJson,
   StreamableConfiguration,
-} from '../../../packages/model/src/index.ts';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+} from '../../../packages/shared/model/src/index.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { runPacemakerCommand } from '../../../packages/cli/src/tool/run-pacemaker-command.ts';
-import { ConfigurationDraft, formatCib, readStatements } from '../../../packages/formats/src/index.ts';
-import { bootCluster } from '../../../packages/node/test/cluster-fixtures.ts';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { runPacemakerCommand } from '../../../packages/programs/cli/src/tool/run-pacemaker-command.ts';
+import { ConfigurationDraft, formatCib, readStatements } from '../../../packages/shared/formats/src/index.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 

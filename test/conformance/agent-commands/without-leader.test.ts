@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { expect, test } from 'vitest';
-import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

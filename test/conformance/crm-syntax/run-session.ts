@@ -15,9 +15,9 @@ import {
 } from '@holdfast/formats';
 import { type Configuration, EMPTY_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import { Errors } from '@oclif/core';
-import { createClient } from '../../../packages/cli/src/command/create-client.ts';
-import { openSession } from '../../../packages/cli/src/shell/open-session.ts';
-import { runById } from '../../../packages/cli/test/run-by-id.ts';
+import { createClient } from '../../../packages/programs/cli/src/command/create-client.ts';
+import { openSession } from '../../../packages/programs/cli/src/shell/open-session.ts';
+import { runById } from '../../../packages/programs/cli/test/run-by-id.ts';
 
 const action = (name: string, timeout: string, interval?: string, role?: string): AdvisedAction => ({
   name,

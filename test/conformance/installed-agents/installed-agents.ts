@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type AgentMetadata, parseAgentMetadata } from '../../../packages/formats/src/index.ts';
+import { type AgentMetadata, parseAgentMetadata } from '../../../packages/shared/formats/src/index.ts';
 
 const OCF_ROOT = '/usr/lib/ocf';
 const DIRECTORY = join(OCF_ROOT, 'resource.d');

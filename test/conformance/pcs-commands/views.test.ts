@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { runById } from '../../../packages/cli/test/run-by-id.ts';
+import { runById } from '../../../packages/programs/cli/test/run-by-id.ts';
 import { readRecording, splitCommand } from '../agent-commands/recorded-calls.ts';
 import { PCS_CIB } from '../typed-words/base-cib.ts';
 

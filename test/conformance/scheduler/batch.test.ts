@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runBatch } from '../../../packages/cli/src/simulate/run-batch.ts';
+import { runBatch } from '../../../packages/programs/cli/src/simulate/run-batch.ts';
 import { CASE_DIRECTORIES, caseDirectoryPath, listCases } from './case-files.ts';
 import { runCase } from './results.ts';
 

@@ -5,11 +5,11 @@ import { parseCib } from '@holdfast/formats';
 import type { ActionGraph } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { expect, it, vi } from 'vitest';
-import { deferMovesUntilFenced } from '../../../packages/policy-engine/src/graph/defer-moves-until-fenced.ts';
+import { deferMovesUntilFenced } from '../../../packages/core/policy-engine/src/graph/defer-moves-until-fenced.ts';
 import { CASE_DIRECTORIES, listCases, readInput } from './case-files.ts';
 
 // The spy gives the test the graph as it was before the moves were held.
-vi.mock('../../../packages/policy-engine/src/graph/defer-moves-until-fenced.ts', { spy: true });
+vi.mock('../../../packages/core/policy-engine/src/graph/defer-moves-until-fenced.ts', { spy: true });
 
 const cases = CASE_DIRECTORIES.flatMap((directory) => listCases(directory) ?? []);
 

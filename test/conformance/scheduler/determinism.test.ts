@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import { formatSimulation, simulate } from '@holdfast/simulate';
+import { formatSimulation, simulate } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
 import { listCases, readInput } from './case-files.ts';
 import { generateCluster } from './fuzz/generate-cluster.ts';

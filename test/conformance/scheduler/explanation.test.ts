@@ -4,7 +4,7 @@
 import { parseCib } from '@holdfast/formats';
 import { addScores } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
-import { effectiveTime } from '@holdfast/simulate';
+import { effectiveTime } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
 import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from './case-files.ts';
 

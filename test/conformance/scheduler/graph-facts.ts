@@ -1,5 +1,5 @@
 import type { ActionGraph, GraphAction } from '@holdfast/model';
-import { parseActionGraph } from '../../../packages/formats/test/parse-action-graph.ts';
+import { parseActionGraph } from '../../../packages/shared/formats/test/parse-action-graph.ts';
 
 /** One synapse as comparable strings. IDs that only reflect creation order are omitted. */
 export interface SynapseFact {

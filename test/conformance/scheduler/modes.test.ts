@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseCib } from '@holdfast/formats';
-import { computeStableTransition, effectiveTime, formatDecisions } from '@holdfast/simulate';
+import { computeStableTransition, effectiveTime, formatDecisions } from '@holdfast/what-if';
 import { expect, it } from 'vitest';
 import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from './case-files.ts';
 import { timeOf } from './results.ts';

@@ -1,7 +1,7 @@
 import type { ActionGraph } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
-import { playGraph, type Simulation } from '@holdfast/simulate';
-import { parseActionGraph } from '../../../packages/formats/test/parse-action-graph.ts';
+import { playGraph, type Simulation } from '@holdfast/what-if';
+import { parseActionGraph } from '../../../packages/shared/formats/test/parse-action-graph.ts';
 import type { Property } from './properties.ts';
 
 /**

@@ -4,9 +4,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseCib } from '@holdfast/formats';
-import { playGraph } from '@holdfast/simulate';
+import { playGraph } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
-import { parseActionGraph } from '../../../packages/formats/test/parse-action-graph.ts';
+import { parseActionGraph } from '../../../packages/shared/formats/test/parse-action-graph.ts';
 import { CASE_DIRECTORIES, caseDirectoryPath, listCases } from './case-files.ts';
 import { readSections } from './summary-sections.ts';
 

@@ -1,6 +1,6 @@
 /** Prints a digest of the output for generated clusters and every eighth case; see `determinism.test.ts`. */
 import { createHash } from 'node:crypto';
-import { formatSimulation, simulate, simulationToJson } from '@holdfast/simulate';
+import { formatSimulation, simulate, simulationToJson } from '@holdfast/what-if';
 import { listCases } from './case-files.ts';
 import { generateCluster } from './fuzz/generate-cluster.ts';
 import { runCase } from './results.ts';

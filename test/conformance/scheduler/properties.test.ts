@@ -4,7 +4,7 @@
 // @module-tag recorded
 
 import { parseCib } from '@holdfast/formats';
-import { type Simulation, simulate } from '@holdfast/simulate';
+import { type Simulation, simulate } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
 import { CASE_DIRECTORIES, listCases, readExpected, readInput, type SchedulerCase } from './case-files.ts';
 import { documentOf } from './fuzz/compare-clusters.ts';

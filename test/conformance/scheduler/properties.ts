@@ -1,6 +1,6 @@
 import type { Synapse } from '@holdfast/model';
 import { type NodeInstance, type ResourceInstance, Role } from '@holdfast/policy-engine';
-import { computeStableTransition, playGraph, type Simulation } from '@holdfast/simulate';
+import { computeStableTransition, playGraph, type Simulation } from '@holdfast/what-if';
 
 /** An invariant that every simulated transition must satisfy, for any cluster. */
 export interface Property {

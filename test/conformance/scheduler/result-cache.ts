@@ -6,10 +6,10 @@ import { type CaseResult, checkDirectory } from './results.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const SOURCES = [
-  'packages/model/src',
-  'packages/formats/src',
-  'packages/policy-engine/src',
-  'packages/simulate/src',
+  'packages/shared/model/src',
+  'packages/shared/formats/src',
+  'packages/core/policy-engine/src',
+  'packages/core/what-if/src',
   'test/conformance/scheduler',
 ];
 

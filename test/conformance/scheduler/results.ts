@@ -1,4 +1,4 @@
-import { type SimulateOptions, simulateDocument } from '@holdfast/simulate';
+import { type SimulateOptions, simulateDocument } from '@holdfast/what-if';
 import {
   type CaseDirectory,
   type CaseOutput,

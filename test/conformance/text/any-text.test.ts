@@ -14,20 +14,20 @@ import {
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
-import type { JsonText } from '@holdfast/observe';
+import type { JsonText } from '@holdfast/history';
 import { runProgram } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
-import { formatBrief } from '../../../packages/admin/src/status/format-brief.ts';
-import { formatStatus } from '../../../packages/admin/src/status/format-status.ts';
-import { paint } from '../../../packages/admin/src/status/terminal-colours.ts';
-import { DaemonMetrics } from '../../../packages/daemon/src/lifecycle/daemon-metrics.ts';
-import { readLog } from '../../../packages/daemon/src/logging/log-reading.ts';
-import { FENCING } from '../../../packages/node/test/crm-cluster.ts';
-import { overJson } from '../../../packages/node/test/in-memory-host.ts';
-import { IncidentWorld } from '../../../packages/observe/test/incidents/incident-world.ts';
-import { resource, SETTINGS } from '../../../packages/observe/test/metrics/cluster-fixtures.ts';
+import { formatBrief } from '../../../packages/libraries/admin/src/status/format-brief.ts';
+import { formatStatus } from '../../../packages/libraries/admin/src/status/format-status.ts';
+import { paint } from '../../../packages/libraries/admin/src/status/terminal-colours.ts';
+import { DaemonMetrics } from '../../../packages/programs/daemon/src/lifecycle/daemon-metrics.ts';
+import { readLog } from '../../../packages/programs/daemon/src/logging/log-reading.ts';
+import { FENCING } from '@holdfast/in-memory-cluster';
+import { overJson } from '@holdfast/in-memory-cluster';
+import { IncidentWorld } from '../../../packages/monitoring/alerts/test/incidents/incident-world.ts';
+import { resource, SETTINGS } from '../../../packages/monitoring/metrics/test/cluster-fixtures.ts';
 import { EVERY_PIECE, oddText, SEED } from './odd-text.ts';
 import { TextCluster } from './text-cluster.ts';
 

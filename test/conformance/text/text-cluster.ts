@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
-import { EventSource, History } from '@holdfast/observe';
+import { EventSource, History } from '@holdfast/history';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { type ApiRequest, type ApiResponse, errorResponse } from '@holdfast/protocol';
 import { expect } from 'vitest';
-import { checkXmlCharacters } from '../../../packages/daemon/src/control/xml-characters.ts';
-import { createClusterView } from '../../../packages/daemon/src/lifecycle/cluster-view.ts';
-import { createDaemonLogger } from '../../../packages/daemon/src/logging/pino-logger.ts';
-import { CrmCluster } from '../../../packages/node/test/crm-cluster.ts';
-import { type InMemoryHost, overJson } from '../../../packages/node/test/in-memory-host.ts';
-import type { TimelessInput } from '../../../packages/node/test/in-memory-world.ts';
+import { checkXmlCharacters } from '../../../packages/programs/daemon/src/control/xml-characters.ts';
+import { createClusterView } from '../../../packages/programs/daemon/src/lifecycle/cluster-view.ts';
+import { createDaemonLogger } from '../../../packages/programs/daemon/src/logging/pino-logger.ts';
+import { CrmCluster } from '@holdfast/in-memory-cluster';
+import { type InMemoryHost, overJson } from '@holdfast/in-memory-cluster';
+import type { TimelessInput } from '@holdfast/in-memory-cluster';
 
 /** An in-memory cluster whose agents print a given text, with the real log and history of its first node. */
 export class TextCluster extends CrmCluster {

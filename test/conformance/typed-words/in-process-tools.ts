@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PROGRAMS } from '@holdfast/pacemaker-tools';
-import { runPacemakerCommand } from '../../../packages/cli/src/tool/run-pacemaker-command.ts';
+import { runPacemakerCommand } from '../../../packages/programs/cli/src/tool/run-pacemaker-command.ts';
 import { ProcessRunner } from './process-runner.ts';
 import { isNoise, OUR_TOOLS, withoutColours } from './shell-process.ts';
 import type { LineResult, LineRunner } from './shell-runner.ts';

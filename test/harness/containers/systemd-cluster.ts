@@ -5,13 +5,13 @@ import {
   type Disks,
   whyNoContainers as noMachines,
   SystemdContainer,
-} from '../../../packages/lab/src/machines/systemd-container.ts';
+} from '../../../packages/programs/lab/src/machines/systemd-container.ts';
 import { buildPackage } from '../built-package.ts';
 import { FENCE_AGENTS } from '../paths.ts';
 import { Rack } from '../rack/rack.ts';
 import { run } from '../run-command.ts';
 
-export type { SystemdContainer } from '../../../packages/lab/src/machines/systemd-container.ts';
+export type { SystemdContainer } from '../../../packages/programs/lab/src/machines/systemd-container.ts';
 
 /** A shell command that lists all files with "holdfast" in their name or link target. */
 export const FIND_LEFTOVERS =

@@ -6,9 +6,9 @@ import {
   type DevCluster,
   type DevClusterOptions,
   startDevCluster,
-} from '../../../packages/lab/src/dev-cluster.ts';
-import { cutMember, healMember } from '../../../packages/lab/src/dev-faults.ts';
-import { killMembers } from '../../../packages/lab/src/dev-supervisor.ts';
+} from '../../../packages/programs/lab/src/dev-cluster.ts';
+import { cutMember, healMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { killMembers } from '../../../packages/programs/lab/src/dev-supervisor.ts';
 import { HOLDFAST, ROOT } from '../paths.ts';
 import { run, spawnInteractive } from '../run-command.ts';
 import { type HoldfastNode, nodeNamed, type TestCluster } from '../test-cluster.ts';

@@ -44,7 +44,7 @@ export class UnitDaemon {
     const runtime = join(this.folder, 'run');
     this.socket = join(runtime, 'holdfast.sock');
     this.logFile = join(this.folder, 'log');
-    const unit = readFileSync(join(ROOT, 'packages/daemon/systemd/holdfastd.service'), 'utf8');
+    const unit = readFileSync(join(ROOT, 'packages/programs/daemon/systemd/holdfastd.service'), 'utf8');
     const group = options.group ?? /^Group=(.*)$/m.exec(unit)?.[1];
     const gid = group === undefined ? 0 : groupId(group)!;
     mkdirSync(runtime, { recursive: true, mode: 0o755 });

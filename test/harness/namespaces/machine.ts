@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ControlClient } from '../../../packages/client/src/index.ts';
+import { ControlClient } from '../../../packages/libraries/client/src/index.ts';
 import { run, spawnInteractive } from '../run-command.ts';
 import { pause, until } from '../timing.ts';
 

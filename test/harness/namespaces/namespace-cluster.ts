@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { isUnheard, type StatusReport } from '../../../packages/client/src/index.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { isUnheard, type StatusReport } from '../../../packages/libraries/client/src/index.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import { ROOT } from '../paths.ts';
 import { Rack, VIRTUAL_IP } from '../rack/rack.ts';
 import { type Settings, until, withTiming } from '../timing.ts';

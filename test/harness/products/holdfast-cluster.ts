@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { writeInitialDefaults } from '../../../packages/admin/src/index.ts';
-import type { StatusReport } from '../../../packages/client/src/index.ts';
-import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
+import { writeInitialDefaults } from '../../../packages/libraries/admin/src/index.ts';
+import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
+import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import type { Machine } from '../namespaces/machine.ts';
 import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
 import { bmcParameters, FENCE_IPMILAN } from '../rack/bmc.ts';

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
-import { VirtualSwitch as Networks } from '../../../packages/lab/src/machines/virtual-switch.ts';
+import { VirtualSwitch as Networks } from '../../../packages/programs/lab/src/machines/virtual-switch.ts';
 import { follow, spawnInteractive } from '../run-command.ts';
 import { until } from '../timing.ts';
 
@@ -9,7 +9,7 @@ export {
   CLIENT_ADDRESS,
   NETWORKS,
   type Network,
-} from '../../../packages/lab/src/machines/virtual-switch.ts';
+} from '../../../packages/programs/lab/src/machines/virtual-switch.ts';
 
 /** The network between the hosts of a test, in a namespace that a dedicated process keeps alive. */
 export class Switch extends Networks {

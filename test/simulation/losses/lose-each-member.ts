@@ -1,9 +1,9 @@
 import { lossOf } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
 import type { LossForecast, LostService } from '@holdfast/protocol';
-import { nodeLossForecast } from '@holdfast/simulate';
+import { nodeLossForecast } from '@holdfast/what-if';
 import { Scenario, SeededRandom } from '@holdfast/simulator';
-import { forecastLoss } from '../../../packages/node/test/forecast-loss.ts';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { computePolicy } from '../compute-policy.ts';
 import { constrainDesign } from './constrained-design.ts';
 

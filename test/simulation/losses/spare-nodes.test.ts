@@ -2,7 +2,7 @@
 
 import { Scenario, SeededRandom } from '@holdfast/simulator';
 import { expect, test } from 'vitest';
-import { forecastLoss } from '../../../packages/node/test/forecast-loss.ts';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { computePolicy } from '../compute-policy.ts';
 import { constrainDesign } from './constrained-design.ts';
 

@@ -10,14 +10,14 @@ export interface RevertedFix {
 }
 
 const RUNS_TWICE = /^(S1-exclusive|S2-fence-before-recover|S5-log|S6-one-leader|S10-proof)/;
-const WITNESS = 'node/src/authority/witness-protocol.ts';
-const AUTONOMY = 'node/src/authority/autonomy.ts';
-const FACTS = 'model/src/configuration/configuration-facts.ts';
-const QUORUM_LOSS = 'node/src/member/quorum-loss.ts';
-const WATCHDOG_FENCING = 'node/src/leader/fencing/watchdog-fencing.ts';
+const WITNESS = 'core/node/src/authority/witness-protocol.ts';
+const AUTONOMY = 'core/node/src/authority/autonomy.ts';
+const FACTS = 'shared/model/src/configuration/configuration-facts.ts';
+const QUORUM_LOSS = 'core/node/src/member/quorum-loss.ts';
+const WATCHDOG_FENCING = 'core/node/src/leader/fencing/watchdog-fencing.ts';
 const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
 export const NO_RETIRED_IN_SNAPSHOT = expression(
-  'cluster-state/src/replicated/replicated-state.ts',
+  'core/cluster-state/src/replicated/replicated-state.ts',
   'data.retired',
   '[]',
 );
@@ -26,7 +26,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'tie-topology': {
     patches: [
       expression(
-        'node/src/fence-setup.ts',
+        'core/node/src/fence-setup.ts',
         'this.#attributesOf(order.target)',
         "order.id.startsWith('tie-') ? new Map() : this.#attributesOf(order.target)",
       ),
@@ -35,7 +35,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 8,
   },
   'maintenance-dependents': {
-    patches: [expression('planning/src/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
+    patches: [expression('core/planning/src/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
     seed: 23,
   },
@@ -43,7 +43,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       NO_CLONE_LIMITS,
       {
-        file: 'node/src/leader/ownership/instances-left-running.ts',
+        file: 'core/node/src/leader/ownership/instances-left-running.ts',
         original: 'return [...keeps];',
         replacement: 'return [...keeps].filter((each) => !REVERTED || replica.facts.isExclusive(each));',
       },
@@ -53,8 +53,8 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'maintenance-watchdog': {
     patches: [
-      expression('node/src/shutdown-controller.ts', 'this.#member.releaseWatchdog()', 'undefined'),
-      expression('node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
+      expression('core/node/src/shutdown-controller.ts', 'this.#member.releaseWatchdog()', 'undefined'),
+      expression('core/node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
     ],
     finding: /^L6-reset-cause: the watchdog .* code 0/,
     seed: 3,
@@ -73,7 +73,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'rename-promoted': {
     patches: [
       expression(
-        'cluster-state/src/replicated/retired-resources.ts',
+        'core/cluster-state/src/replicated/retired-resources.ts',
         'holdingsOf(retired, holdings)',
         "retired.top.kind === 'clone' ? [] : holdingsOf(retired, holdings)",
       ),
@@ -84,7 +84,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
-      expression('node/src/authority/tie-precedence.ts', 'leaves(peer) - leaves(options.name)', '0'),
+      expression('core/node/src/authority/tie-precedence.ts', 'leaves(peer) - leaves(options.name)', '0'),
     ],
     finding: /^L6-reset-cause: .* is shutting down/,
     seed: 12,
@@ -93,7 +93,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       NO_RETIRED_IN_SNAPSHOT,
       {
-        file: 'node/src/leader/ownership/ownership-tracker.ts',
+        file: 'core/node/src/leader/ownership/ownership-tracker.ts',
         original: 'if (hasRecord(entry, instance)) return false;',
         replacement: `if (hasRecord(entry, instance)) return false;
           if (REVERTED && !this.#context.replica.state.retired.get(holdingSubject(instance).resource)) return false;`,
@@ -105,11 +105,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'stop-all': {
     patches: [
       expression(
-        'node/src/shutdown-controller.ts',
+        'core/node/src/shutdown-controller.ts',
         '!isMajority(consensus.members.members.voters, remains)',
         'true',
       ),
-      expression('node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
+      expression('core/node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
     ],
     finding: /^L6-reset-cause: .* fences .* code 0/,
     seed: 9,
@@ -144,28 +144,28 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 113,
   },
   'stale-ticket': {
-    patches: [expression('node/src/tickets/ticket-revoker.ts', '!isVouchedFor', 'false')],
+    patches: [expression('core/node/src/tickets/ticket-revoker.ts', '!isVouchedFor', 'false')],
     finding: /^S1-ticket/,
     seed: 2,
   },
   'ticket-through-restart': {
     patches: [
-      expression('node/src/tickets/ticket-revoker.ts', 'this.#inService.get(name) === incarnation', 'false'),
-      expression('node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
+      expression('core/node/src/tickets/ticket-revoker.ts', 'this.#inService.get(name) === incarnation', 'false'),
+      expression('core/node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
     ],
     finding: /^L6-stop-cause: the ticket has lapsed/,
     seed: 17,
   },
   'remote-node': {
     patches: [
-      expression('node/src/api/unsupported-error.ts', '!Array.isArray(operations)', 'true'),
+      expression('core/requests/src/unsupported-error.ts', '!Array.isArray(operations)', 'true'),
       expression(
-        'planning/src/pipeline.ts',
+        'core/planning/src/pipeline.ts',
         'withoutUnsupported(input, state.configuration.configuration)',
         'input',
       ),
       expression(
-        'node/src/leader/fencing/transition-fencing.ts',
+        'core/node/src/leader/fencing/transition-fencing.ts',
         '!replica.state.members.has(target)',
         'false',
       ),
@@ -176,7 +176,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'start-retries': {
     patches: [
       expression(
-        'node/src/leader/transitions/transition-planner.ts',
+        'core/node/src/leader/transitions/transition-planner.ts',
         'clearFailures(context, { resource, node })',
         'clearFailures(context, { resource })',
       ),
@@ -186,26 +186,26 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'interrupted-migration': {
     patches: [
-      expression('cluster-state/src/reports/interrupted-migrations.ts', 'from === undefined', 'true'),
+      expression('core/cluster-state/src/reports/interrupted-migrations.ts', 'from === undefined', 'true'),
     ],
     finding: /^L7-status-truth: .* vm runs nowhere/,
     seed: 14,
   },
   'failed-migration': {
-    patches: [expression('node/src/member/follow-up-runs.ts', 'needsCheck(running, result)', 'false')],
+    patches: [expression('core/node/src/member/follow-up-runs.ts', 'needsCheck(running, result)', 'false')],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
     seed: 49,
   },
   'unfinished-migration': {
     patches: [
-      expression('planning/src/graph/migration-graph.ts', 'sources.size === 0', 'true'),
-      expression('planning/src/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
+      expression('core/planning/src/graph/migration-graph.ts', 'sources.size === 0', 'true'),
+      expression('core/planning/src/migration-holds.ts', 'this.#pinned.size === 0', 'true'),
     ],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
     seed: 294,
   },
   'refused-advice': {
-    patches: [expression('status/src/vote-warnings.ts', 'running.length < 2', 'true')],
+    patches: [expression('core/status/src/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
     seed: 4,
   },
@@ -230,7 +230,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       { file: QUORUM_LOSS, original: 'stopsAll ||', replacement: '(REVERTED ? hasLostTicket : stopsAll) ||' },
       expression(
-        'node/src/member/local-member.ts',
+        'core/node/src/member/local-member.ts',
         'this.operations.slots.possiblyActive()',
         'this.operations.slots.possiblyActive().filter((id) => this.#context.replica.facts.isExclusive(id))',
       ),
@@ -249,7 +249,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 67,
   },
   'watchdog-election': {
-    patches: [expression('node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0')],
+    patches: [expression('core/node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0')],
     finding: /^L6-reset-cause: the watchdog .* healthy/,
     seed: 4,
   },
@@ -257,7 +257,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(WATCHDOG_FENCING, 'leaseOf(replica.state, name, timing)', 'timing.leaseMs'),
       // The lengthened watchdog timeout also covers a longer lease.
-      expression('node/src/member/watchdog-controller.ts', 'Math.max(timing.detectionMs, ...others)', '0'),
+      expression('core/node/src/member/watchdog-controller.ts', 'Math.max(timing.detectionMs, ...others)', '0'),
     ],
     finding: /^S10-proof: .*watchdog/,
     seed: 10,
@@ -265,7 +265,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'rename-template': {
     patches: [
       expression(
-        'cluster-state/src/replicated/service-identity.ts',
+        'core/cluster-state/src/replicated/service-identity.ts',
         'readKeys(ResolvedResources.of(configuration), id)',
         'readKeys(ResolvedResources.of({ ...configuration, templates: [] }), id)',
       ),
@@ -274,14 +274,14 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 55,
   },
   'inherited-instances': {
-    patches: [expression('node/src/member/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
+    patches: [expression('core/node/src/member/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
     finding: /^S1-ticket: .* expired/,
     seed: 111,
   },
   'revoke-lost-node': {
     patches: [
       expression(
-        'status/src/tickets/ticket-reports.ts',
+        'core/status/src/tickets/ticket-reports.ts',
         'possiblyActiveOn(state, facts, name)',
         'possiblyActiveOn(state, facts, name).filter((each) => facts.isExclusive(each))',
       ),
@@ -290,20 +290,20 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 105,
   },
   'stop-all-lost-node': {
-    patches: [expression('node/src/shutdown-controller.ts', 'reported ?? this.#unconfirmed()', '[]')],
+    patches: [expression('core/node/src/shutdown-controller.ts', 'reported ?? this.#unconfirmed()', '[]')],
     finding: /^L7-cluster-stop/,
     seed: 69,
   },
   'stop-all-late-daemon': {
     patches: [
       {
-        file: 'node/src/leader/members/admissions.ts',
+        file: 'core/node/src/leader/members/admissions.ts',
         original: 'if (this.#isStoppingAll)',
         replacement: 'if (!REVERTED && this.#isStoppingAll)',
       },
       // Every clean exit counts as the stop of the cluster.
       expression(
-        'node/src/shutdown-controller.ts',
+        'core/node/src/shutdown-controller.ts',
         'clean && replica.state.stopAll',
         "clean && lifecycle.state === 'stoppingAll'",
       ),

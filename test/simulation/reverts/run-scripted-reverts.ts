@@ -29,7 +29,7 @@ const vitest = await startVitest(
     setupFiles: [fileURLToPath(new URL('./revert-for-test.ts', import.meta.url))],
     // The patches apply only to the modules that Node loads itself.
     execArgv: ['--conditions=source'],
-    server: { deps: { external: [/\/packages\/[^/]+\/src\//] } },
+    server: { deps: { external: [/\/packages\/[^/]+\/[^/]+\/src\//] } },
     strictTags: false,
     isolate: false,
     maxWorkers: 1,

@@ -10,35 +10,35 @@ export interface ScriptedFix {
   readonly test: string;
 }
 
-const ADMISSIONS = 'node/src/leader/members/admissions.ts';
-const DISPATCHER = 'node/src/leader/ownership/action-dispatcher.ts';
-const OWNERSHIP = 'node/src/leader/ownership/ownership-tracker.ts';
-const LOCAL_MEMBER = 'node/src/member/local-member.ts';
+const ADMISSIONS = 'core/node/src/leader/members/admissions.ts';
+const DISPATCHER = 'core/node/src/leader/ownership/action-dispatcher.ts';
+const OWNERSHIP = 'core/node/src/leader/ownership/ownership-tracker.ts';
+const LOCAL_MEMBER = 'core/node/src/member/local-member.ts';
 
 export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   'maintenance-tie': {
-    patches: [expression('node/src/authority/autonomy.ts', '!this.isFencingSuspended', 'true')],
-    file: 'node/test/rule-21-maintenance.test.ts',
+    patches: [expression('core/node/src/authority/autonomy.ts', '!this.isFencingSuspended', 'true')],
+    file: 'core/node/test/authority/rule-21-maintenance.test.ts',
     test: 'causes no fencing even immediately after maintenance mode is acknowledged',
   },
   'rename-snapshot': {
     patches: [NO_RETIRED_IN_SNAPSHOT],
-    file: 'node/test/ownership.test.ts',
+    file: 'core/node/test/leader/ownership/ownership.test.ts',
     test: 'as a primitive once does not run twice, even after a restart from a snapshot',
   },
   'migration-from-stalled-disk': {
     patches: [expression(DISPATCHER, 'isDiskStalled(this.#context, node)', 'false')],
-    file: 'node/test/hung-disk.test.ts',
+    file: 'core/node/test/authority/hung-disk.test.ts',
     test: 'no live migration begins from a node whose disk hangs',
   },
   'hello-of-previous-host': {
     patches: [expression(ADMISSIONS, 'received.peerId !== record.peerId', 'false')],
-    file: 'node/test/member-list-entries.test.ts',
+    file: 'core/cluster-state/test/replicated/member-list-entries.test.ts',
     test: 'a hello from the previous host of a name',
   },
   'start-gate': {
     patches: [expression(DISPATCHER, 'rivals.length === 0', 'true')],
-    file: 'node/test/refused-start.test.ts',
+    file: 'core/node/test/member/refused-start.test.ts',
     test: 'does not block other starts',
   },
   'grant-being-released': {
@@ -49,12 +49,12 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
         replacement: 'if (!REVERTED && this.#releasing.has(holdingName(holding))) return false;',
       },
     ],
-    file: 'node/test/refused-start.test.ts',
+    file: 'core/node/test/member/refused-start.test.ts',
     test: 'does not rely on the grant that is being released',
   },
   'stale-migration-record': {
-    patches: [expression('node/src/member/operation-history.ts', 'this.#forgetMigration()', 'undefined')],
-    file: 'node/test/failed-migration.test.ts',
+    patches: [expression('core/node/src/member/operation-history.ts', 'this.#forgetMigration()', 'undefined')],
+    file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'the record of a migration does not outlive',
   },
   'migrate-from-grant': {
@@ -65,144 +65,144 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
         "NEEDS_GRANT.has(action.operation) && action.operation !== 'migrate_from'",
       ),
     ],
-    file: 'node/test/failed-migration.test.ts',
+    file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'migrate_from gets a grant of its own',
   },
   'deadline-of-new-leader': {
     patches: [
       {
-        file: 'node/src/leader/leadership.ts',
+        file: 'core/node/src/leader/leadership.ts',
         original: 'if (!this.#mayDecide) return Number.POSITIVE_INFINITY;',
         replacement: 'if (!REVERTED && !this.#mayDecide) return Number.POSITIVE_INFINITY;',
       },
       // The wait for the tickets also hides the deadlines of a new leader.
       {
-        file: 'node/src/leader/leadership.ts',
+        file: 'core/node/src/leader/leadership.ts',
         original: 'return this.tickets.blocksLeader ?',
         replacement: 'return !REVERTED && this.tickets.blocksLeader ?',
       },
     ],
-    file: 'node/test/three-nodes.test.ts',
+    file: 'core/node/test/three-nodes.test.ts',
     test: 'does not spin while a new leader cannot commit',
   },
   'expected-arrival': {
     patches: [expression(LOCAL_MEMBER, 'this.#expectArrivals()', 'undefined')],
-    file: 'node/test/live-migration.test.ts',
+    file: 'core/node/test/leader/ownership/live-migration.test.ts',
     test: 'however late the guest arrives',
   },
   'arrival-after-regained-lease': {
     patches: [
       expression(LOCAL_MEMBER, 'this.#expected.size > 0', 'false'),
       expression(
-        'node/src/member/resource-slots.ts',
+        'core/node/src/member/resource-slots.ts',
         'activeSince > 0 || this.expected.has(id)',
         'activeSince > 0',
       ),
     ],
-    file: 'node/test/live-migration.test.ts',
+    file: 'core/node/test/leader/ownership/live-migration.test.ts',
     test: 'even if it has lost and regained its lease before',
   },
   'deadline-of-reprobe': {
-    patches: [expression('node/src/leader/ownership/migration-targets.ts', '!known.has(name)', 'false')],
-    file: 'node/test/failed-migration.test.ts',
+    patches: [expression('core/node/src/leader/ownership/migration-targets.ts', '!known.has(name)', 'false')],
+    file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'does not spin on the probe of a migration target',
   },
   'failed-probe': {
     patches: [
-      expression('node/src/leader/ownership/discovered-instances.ts', 'isFailedProbe(history)', 'false'),
+      expression('core/node/src/leader/ownership/discovered-instances.ts', 'isFailedProbe(history)', 'false'),
     ],
-    file: 'node/test/discovered-instances.test.ts',
+    file: 'core/node/test/leader/ownership/discovered-instances.test.ts',
     test: 'does not make its node an owner (level 1)',
   },
   'shutdown-is-no-progress': {
     patches: [
       expression(
-        'node/src/leader/transitions/transition-walk.ts',
+        'core/node/src/leader/transitions/transition-walk.ts',
         'this.walker.complete(action.id, true)',
         'complete(true)',
       ),
     ],
-    file: 'node/test/transition-backoff.test.ts',
+    file: 'core/planning/test/schedule/transition-backoff.test.ts',
     test: 'even if it shuts down a node each time',
   },
   'cleanup-in-maintenance': {
-    patches: [expression('health/src/resource-problems.ts', 'resource?.managed !== false', 'true')],
-    file: 'node/test/failed-migration.test.ts',
+    patches: [expression('core/health/src/resource-problems.ts', 'resource?.managed !== false', 'true')],
+    file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'is not listed with the advice of a cleanup',
   },
   'leader-leaves-with-vote': {
     patches: [expression(ADMISSIONS, 'consensus.isActiveFollower(name)', 'false')],
-    file: 'node/test/two-nodes-leave.test.ts',
+    file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'does not take its vote with it',
   },
   'damped-successor': {
     patches: [expression(ADMISSIONS, 'this.#isFollowing(voter.name)', 'false')],
-    file: 'node/test/two-nodes-leave.test.ts',
+    file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'hands over without waiting for the damping to end',
   },
   'fenced-without-reboot': {
     patches: [expression(LOCAL_MEMBER, 'this.#memory.forgetAttributes()', 'this.#memory.forgetAll()')],
-    file: 'node/test/fabric-fencing.test.ts',
+    file: 'core/node/test/leader/fencing/fabric-fencing.test.ts',
     test: 'a node that was fenced without a reboot',
   },
   'commit-before-handover': {
     patches: [
       {
-        file: 'consensus/src/leadership.ts',
+        file: 'core/consensus/src/leadership.ts',
         original: 'if (!isVoter(core)) sendHeartbeats(core);',
         replacement: 'if (!REVERTED && !isVoter(core)) sendHeartbeats(core);',
       },
     ],
-    file: 'consensus/test/scripts.test.ts',
+    file: 'core/consensus/test/scripts.test.ts',
     test: 'hand over after own removal',
   },
   'slower-peer-in-tie': {
-    patches: [expression('node/src/authority/tie-claim.ts', 'TURN_MS + lagMs', 'TURN_MS')],
-    file: 'node/test/rule-19-witness-object.test.ts',
+    patches: [expression('core/node/src/authority/tie-claim.ts', 'TURN_MS + lagMs', 'TURN_MS')],
+    file: 'core/node/test/authority/rule-19-witness-object.test.ts',
     test: 'even if it notices the tie first',
   },
   'indispensable-watchdog': {
     patches: [
-      expression('node/src/leader/fencing/watchdog-fencing.ts', '!this.#isDispensable(name)', 'false'),
+      expression('core/node/src/leader/fencing/watchdog-fencing.ts', '!this.#isDispensable(name)', 'false'),
     ],
-    file: 'node/test/watchdog-fencing.test.ts',
+    file: 'core/node/test/leader/fencing/watchdog-fencing.test.ts',
     test: 'no longer counts once that node is one of two voters',
   },
   'migration-awaits-probes': {
     patches: [expression(DISPATCHER, "walker.phase === 'draining' ? 'impossible' : 'wait'", "'wait'")],
-    file: 'node/test/failed-migration.test.ts',
+    file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'an aborted transition ends although its migration waits',
   },
   'stop-all-after-maintenance': {
     patches: [
       expression(
-        'cluster-state/src/replicated/possibly-active.ts',
+        'core/cluster-state/src/replicated/possibly-active.ts',
         '!maintenance.coversInstance(instance, name)',
         'false',
       ),
     ],
-    file: 'node/test/possibly-active.test.ts',
+    file: 'core/cluster-state/test/replicated/possibly-active.test.ts',
     test: 'unless maintenance=false covers them',
   },
   'election-of-absent-node': {
     patches: [
       expression(
-        'node/src/member/watchdog-controller.ts',
+        'core/node/src/member/watchdog-controller.ts',
         '[...replica.state.members.values()]',
         "[...replica.state.members.values()].filter(({ status }) => status !== 'fenced')",
       ),
     ],
-    file: 'node/test/watchdog-fencing.test.ts',
+    file: 'core/node/test/leader/fencing/watchdog-fencing.test.ts',
     test: 'still outlast the elections of a slow node',
   },
   'missing-previous-voter': {
-    patches: [expression('status/src/vote-warnings.ts', 'consensus.previousVoters', 'undefined')],
-    file: 'node/test/two-nodes-leave.test.ts',
+    patches: [expression('core/status/src/vote-warnings.ts', 'consensus.previousVoters', 'undefined')],
+    file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'is named as the missing vote',
   },
   'confirm-previous-voter': {
-    patches: [expression('node/src/authority/tie-break.ts', '[members, committedMembers]', '[members]')],
-    file: 'node/test/two-nodes-leave.test.ts',
+    patches: [expression('core/node/src/authority/tie-break.ts', '[members, committedMembers]', '[members]')],
+    file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'can be confirmed off',
   },
 };

@@ -1,7 +1,7 @@
 import { constants, type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { syncDirectory } from '@holdfast/files';
+import { syncDirectory } from '@holdfast/store/files';
 import type { LevelOperation } from './batch-encoder.ts';
 import { allocate } from './libc.ts';
 import { HEAD_KEY, parseKey } from './record-codec.ts';

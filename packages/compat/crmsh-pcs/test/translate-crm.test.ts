@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { statementText } from '../../admin/src/configuration/statement-text.ts';
-import { takeFlags } from '../../admin/src/configuration/take-flags.ts';
-import { scriptLines } from '../../cli/src/shell/script-lines.ts';
+import { statementText } from '../../../libraries/admin/src/configuration/statement-text.ts';
+import { takeFlags } from '../../../libraries/admin/src/configuration/take-flags.ts';
+import { scriptLines } from '../../../programs/cli/src/shell/script-lines.ts';
 import { asLine, readCrmOptions, translateCrm } from '../src/crm/translate-crm.ts';
 
 describe('crmsh command lines', () => {

@@ -1,7 +1,7 @@
 import { isPrivateAttribute, TRANSIENT_UTILIZATION } from '@holdfast/model';
 import type { ClusterState } from '@holdfast/policy-engine';
 import type { NodeReport } from '@holdfast/protocol';
-import type { StatusContext } from '@holdfast/simulate';
+import type { StatusContext } from '@holdfast/what-if';
 import { type Cluster, nodeNumber } from './cluster.ts';
 import { timeText } from './time-text.ts';
 

@@ -5,13 +5,9 @@ export type { ReadOnlyLeader } from './read-only-leader.ts';
 export type { Log, NodeClock, OwnRecords, ReadOnlyNode } from './read-only-node.ts';
 export { orInternalError, refusal } from './refusal.ts';
 export { ApplyQueue, AT_ONCE_CHARS, type PreparedChange } from './replicated/apply-queue.ts';
-export { AUDITED_LEVEL, RUNNING_TWICE } from './replicated/audit-trail.ts';
 export { type Claim, claimReport, isOwner, MAX_CLAIMS } from './replicated/claims.ts';
 export { nodesWithOtherTiming } from './replicated/cluster-timing.ts';
-export type { CommandOutcome, Holder, Holding, ReplicatedCommand } from './replicated/command.ts';
 export { commandText } from './replicated/command-text.ts';
-export { MAX_TOKENS } from './replicated/dashboard-credentials.ts';
-export { type Drain, type DrainEvent, dueEvent, nextDrain } from './replicated/drain-machine.ts';
 export { MaintenanceScope } from './replicated/maintenance-scope.ts';
 export {
   awaitsReset,
@@ -53,7 +49,6 @@ export { definitionsOf, mayBeOneService, serviceKeys, withAgentOf } from './repl
 export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
 export { MAX_STAGED_TOGETHER_CHARS } from './replicated/staged-changes.ts';
-export { STOP_FENCING_LEVEL, type StopFencingRecord } from './replicated/stop-fencing-record.ts';
 export {
   asStopped,
   isBrokenAgentRecord,

@@ -1,6 +1,6 @@
 import { OPERATIONS_PER_SLICE } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import type { ReplicatedCommand } from '../src/replicated/command.ts';
+import type { ReplicatedCommand } from '../../../shared/protocol/src/log/command.ts';
 import { commandText, evictLargeText, writeInSlices } from '../src/replicated/command-text.ts';
 import { EMPTY_HASH, rollHash } from '../src/replicated/state-hash.ts';
 

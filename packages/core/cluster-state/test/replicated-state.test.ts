@@ -1,6 +1,6 @@
 import { changeToJson, runToCompletion } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import type { ReplicatedCommand } from '../src/replicated/command.ts';
+import type { ReplicatedCommand } from '../../../shared/protocol/src/log/command.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
 import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 

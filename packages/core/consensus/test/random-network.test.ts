@@ -2,7 +2,7 @@
 // @module-tag scalable
 
 import { describe, expect, it } from 'vitest';
-import { seeded } from '../../../test/scripted/seeded.ts';
+import { seeded } from '../../../../test/scripted/seeded.ts';
 import { bootstrapState, emptyState, makeMembers, voter } from '../src/index.ts';
 import { type FaultPlan, FaultyWorld } from './support/faulty-world.ts';
 

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { describe, expect, it } from 'vitest';
-import { seeded } from '../../../test/scripted/seeded.ts';
+import { seeded } from '../../../../test/scripted/seeded.ts';
 import { bootstrapState, makeMembers, voter } from '../src/index.ts';
 import type { FaultPlan } from './support/faulty-world.ts';
 import { type LeftOut, TwoVoterWorld } from './support/two-voter-world.ts';

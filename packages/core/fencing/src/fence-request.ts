@@ -1,7 +1,7 @@
 import { devicesToSwitchOn, type FenceStep, levelSteps, settingsOf } from './device-actions.ts';
 import type { FenceAction } from './fence-device.ts';
 import type { FenceLifecycle } from './fence-machine.ts';
-import type { ProofMethod } from './fence-proof.ts';
+import type { ProofMethod } from './fence-confirmation.ts';
 import type { DeviceLevel } from './fence-topology.ts';
 import { HostRotation } from './host-rotation.ts';
 

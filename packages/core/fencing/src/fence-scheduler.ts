@@ -5,7 +5,7 @@ import { type FenceStep, settingsOf } from './device-actions.ts';
 import { deviceOn } from './device-rules.ts';
 import { type FenceDevice, targetCheck, targetCheckMs, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
-import type { ProofMethod } from './fence-proof.ts';
+import type { ProofMethod } from './fence-confirmation.ts';
 import { type FenceOrder, FenceRequest } from './fence-request.ts';
 import { type DeviceLevel, levelsFor } from './fence-topology.ts';
 import { readDelayByTarget } from './pcmk-parameters.ts';

@@ -6,7 +6,7 @@ export * from './fence-agent-traits.ts';
 export * from './fence-device.ts';
 export * from './fence-host.ts';
 export { FenceLifecycle } from './fence-machine.ts';
-export * from './fence-proof.ts';
+export * from './fence-confirmation.ts';
 export * from './fence-request.ts';
 export * from './fence-scheduler.ts';
 export * from './fence-topology.ts';

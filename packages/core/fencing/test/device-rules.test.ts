@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { PowerCluster } from './power-cluster.ts';
-import { DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from './settings/observed-cluster.ts';
+import { PowerCluster } from '@holdfast/in-memory-cluster';
+import { DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from '../../node/test/settings/observed-cluster.ts';
 
 const on = (host: string, parameters: string) => `params 2: rule #uname eq ${host} ${parameters}`;
 const BMC = 'primitive power stonith:fence_ipmilan';

@@ -1,6 +1,6 @@
 import { type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { node, resource, status } from '../../admin/test/status-fixtures.ts';
+import { node, resource, status } from '../../../libraries/admin/test/status-fixtures.ts';
 import { assess, IncidentDetector, IncidentLedger, parseLedger } from '../src/index.ts';
 
 const DELAYS = { outageMs: 10_000, warningMs: 60_000, maintenanceMs: 3_600_000 };

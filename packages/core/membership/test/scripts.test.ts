@@ -1,4 +1,4 @@
-import { testScripts } from '../../../test/scripted/run-scripts.ts';
+import { testScripts } from '../../../../test/scripted/run-scripts.ts';
 import { commands } from './driver/commands.ts';
 import { Context } from './driver/context.ts';
 

@@ -1,3 +1,4 @@
+import type { RequestHandlers } from './request-handlers.ts';
 import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot, refusal } from '@holdfast/cluster-state';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
@@ -30,6 +31,7 @@ const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
  */
 export class ClusterNode {
   readonly #options: NodeOptions;
+  readonly #handlers: RequestHandlers;
   readonly #outbox: Outbox;
   readonly #persistCallbacks = new Map<number, (nowMs: number) => void>();
   #nextToken = 1;
@@ -44,7 +46,8 @@ export class ClusterNode {
   #nowMs = Number.NEGATIVE_INFINITY;
   #wallOffsetMs = 0;
 
-  constructor(options: NodeOptions) {
+  constructor(options: NodeOptions, handlers: RequestHandlers) {
+    this.#handlers = handlers;
     this.#options = options;
     this.#outbox = new Outbox(options.name, options.clusterUuid);
   }
@@ -208,6 +211,7 @@ export class ClusterNode {
   ): void {
     this.#running = new RunningNode({
       options: this.#options,
+      handlers: this.#handlers,
       outbox: this.#outbox,
       stored,
       first,

@@ -1,10 +1,9 @@
 /** @holdfast/node: a complete cluster node, sans-I/O. See README.md. */
 
-export type { ReplicatedCommand, WitnessResponse } from '@holdfast/cluster-state';
+export type { WitnessResponse } from '@holdfast/cluster-state';
 export { nodeAttributeChange } from '@holdfast/cluster-state';
 export { emptyPolicyAnswer, failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/planning';
 export { STATUS_TOPIC } from '@holdfast/status';
-export { operationsOf, secretReferenceError } from './api/secret-reference-error.ts';
 export { type StoreReply, type StoreRequest, witnessExchange } from './authority/witness-protocol.ts';
 export { ClusterNode } from './cluster-node.ts';
 export { ErrorBoundaries } from './error-boundaries.ts';
@@ -15,3 +14,14 @@ export * from './io.ts';
 export { SPARSE_MESH_LEVEL } from './mesh.ts';
 export { decodePeerEnvelope } from './peer-envelope.ts';
 export { forcedRecovery } from './replicated/forced-recovery.ts';
+export { type Leadership } from './leader/leadership.ts';
+export { timedMaintenanceProblem } from './leader/maintenance-expiry.ts';
+export { unlockCommands } from './leader/members/shutdown-locks.ts';
+export { demotionProblem } from './leader/members/voter-reconciler.ts';
+export { clearFailures, historyIdsOf, isKnownResource, orderReprobe } from './leader/transitions/resource-cleanup.ts';
+export { declarer } from './member/declared-failure.ts';
+export { readOnly, type NodeContext } from './node-context.ts';
+export { authorshipOf, recordRequest, type Authorship } from './replicated/authorship.ts';
+export { RECORDED_TIMING_LEVEL } from './timing.ts';
+export type { DrainSources, Respond } from './leader/drains.ts';
+export type { ClientRequests, LocalRequestParts, RequestHandlers } from './request-handlers.ts';

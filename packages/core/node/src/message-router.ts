@@ -1,10 +1,9 @@
+import type { ClientRequests, LeaderRequests } from './request-handlers.ts';
 import { refusal } from '@holdfast/cluster-state';
 import type { Message } from '@holdfast/consensus';
 import type { Message as MembershipMessage } from '@holdfast/membership';
 import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
-import type { LeaderApi } from './api/leader-api.ts';
-import type { RequestForwarder } from './api/request-forwarder.ts';
 import type { LeaseGranter } from './authority/lease-granter.ts';
 import type { LocalFailover } from './availability/local-failover.ts';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
@@ -33,8 +32,8 @@ export interface Recipients {
   readonly member: LocalMember;
   readonly failover: LocalFailover;
   readonly leases: LeaseGranter;
-  readonly requests: RequestForwarder;
-  readonly api: LeaderApi;
+  readonly requests: ClientRequests;
+  readonly api: LeaderRequests;
   readonly statusPublisher: StatusPublisher;
   readonly rollback: RollbackDetector;
   readonly members: MemberList;

@@ -1,3 +1,4 @@
+import type { ClientRequests, RequestHandlers } from './request-handlers.ts';
 import {
   MaintenanceScope,
   type ReadSnapshot,
@@ -19,10 +20,6 @@ import {
   type StatusReport,
 } from '@holdfast/protocol';
 import { NewestReport, QuorumRecorder, STATUS_TOPIC, StatusPublisher } from '@holdfast/status';
-import { DlmViews } from './api/dlm-requests.ts';
-import { LeaderApi } from './api/leader-api.ts';
-import { LocalRequests } from './api/local-requests.ts';
-import { RequestForwarder } from './api/request-forwarder.ts';
 import { Autonomy } from './authority/autonomy.ts';
 import { LeaderSuspicion } from './authority/leader-suspicion.ts';
 import { LeaseGranter } from './authority/lease-granter.ts';
@@ -68,6 +65,7 @@ import { TimingFollower } from './timing-follower.ts';
 
 export interface RunningNodeInit {
   readonly options: NodeOptions;
+  readonly handlers: RequestHandlers;
   readonly outbox: Outbox;
   readonly stored: StoredState;
   readonly first: FirstRecord;
@@ -98,8 +96,7 @@ export class RunningNode {
   readonly #view: NodeView;
   readonly #rollback: RollbackDetector;
   readonly #leaderRole: LeaderRole;
-  readonly #requests: LocalRequests;
-  readonly #forwarder: RequestForwarder;
+  readonly #requests: ClientRequests;
   readonly #messages: MessageRouter;
   readonly #members: MemberList;
   readonly #membershipDriver: MembershipDriver;
@@ -114,7 +111,7 @@ export class RunningNode {
   #dueMs = Number.NEGATIVE_INFINITY;
 
   constructor(init: RunningNodeInit) {
-    const { options, outbox, stored, first, snapshot, incarnation, nowMs, wallMs, persist } = init;
+    const { options, handlers, outbox, stored, first, snapshot, incarnation, nowMs, wallMs, persist } = init;
     const timing = deriveTiming(options);
     const random = seededRandom(options.randomSeed);
     const { heartbeatMs, detectionMs } = timing;
@@ -196,8 +193,7 @@ export class RunningNode {
     const failover = new LocalFailover(context, { runIds, member });
     const leases = new LeaseGranter();
     const newest = new NewestReport();
-    const leaderRole = new LeaderRole(context, { member, leases, tieBreak, newest });
-    const requests = new RequestForwarder(context);
+    const leaderRole = new LeaderRole(context, { member, leases, tieBreak, newest, createDrains: handlers.forDrains });
     const statusPublisher = new StatusPublisher(readOnly(context), {
       leaderRole: {
         get leadership() {
@@ -227,7 +223,8 @@ export class RunningNode {
       leaderRole,
       outdated: init.outdated,
     });
-    const api = new LeaderApi(context);
+    const requests = handlers.forClients(context, { member, tieBreak, shutdown, statusPublisher });
+    const api = handlers.forLeader(context);
     const recipients = {
       member,
       failover,
@@ -247,16 +244,7 @@ export class RunningNode {
     this.#failover = failover;
     this.#tieBreak = tieBreak;
     this.#leaderRole = leaderRole;
-    const dlmViews = new DlmViews(context);
-    this.#requests = new LocalRequests(context, {
-      dlmViews,
-      member,
-      tieBreak,
-      shutdown,
-      statusPublisher,
-      forwarder: requests,
-    });
-    this.#forwarder = requests;
+    this.#requests = requests;
     this.#statusPublisher = statusPublisher;
     this.#members = members;
     this.#shutdown = shutdown;
@@ -276,7 +264,6 @@ export class RunningNode {
       new ObjectStoreMonitor(context, member.operations.attributes),
       leaderRole,
       requests,
-      dlmViews,
       statusPublisher,
       lifecycleDriver,
       new QuorumRecorder(readOnly(context), outbox.log),
@@ -483,7 +470,7 @@ export class RunningNode {
     }
     if (consensus.leader !== this.#leader) {
       this.#leader = consensus.leader;
-      this.#forwarder.leaderChanged(this.#leader);
+      this.#requests.leaderChanged(this.#leader);
       this.#membershipDriver.leaderChanged(this.#leader);
       outbox.log('info', 'leader-changed', `the leader is ${this.#leader ?? 'unknown'}`, {
         leader: this.#leader ?? null,

@@ -1,6 +1,6 @@
 import { seededRandom } from '../src/random.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 export interface ChaosResult {
   readonly problems: readonly string[];

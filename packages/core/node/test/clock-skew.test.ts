@@ -6,8 +6,8 @@ import { warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { ClusterClock } from '../src/cluster-clock.ts';
-import { joinMember } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, NODES } from './crm-cluster.ts';
+import { joinMember } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365.25 * 24 * HOUR_MS;

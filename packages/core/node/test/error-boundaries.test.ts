@@ -10,11 +10,11 @@ import * as dlm from '../../status/src/dlm-warnings.ts';
 import * as drbd from '../../status/src/drbd-health.ts';
 import { LossForecaster } from '../../status/src/loss-forecaster.ts';
 import * as resources from '../../status/src/resource-reports.ts';
-import * as unsupported from '../src/api/unsupported-error.ts';
-import { DrainCoordinator } from '../src/drain/drain-coordinator.ts';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+import * as unsupported from '../../requests/src/unsupported-error.ts';
+import { DrainCoordinator } from '../../requests/src/drain/drain-coordinator.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
-vi.mock('../src/api/unsupported-error.ts', { spy: true });
+vi.mock('../../requests/src/unsupported-error.ts', { spy: true });
 vi.mock('../../planning/src/engine-input/cluster-view.ts', { spy: true });
 vi.mock('../../status/src/database-health.ts', { spy: true });
 vi.mock('../../status/src/dlm-warnings.ts', { spy: true });

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, POWER, resets, service, shutDown } from './crm-fixtures.ts';
-import type { InMemoryWorld } from './in-memory-world.ts';
+import { clusterWith, configure, POWER, resets, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const exits = (world: InMemoryWorld) => [...world.hosts.values()].map(({ exit }) => exit?.clean);
 
@@ -11,7 +11,7 @@ describe('in a two-node cluster, the node that is shutting down loses the tie', 
     ['after the log has recorded the shutdown', 1000],
     ['before the other node has learned of the shutdown', 0],
   ])('if the link fails %s', (_, afterMs) => {
-    const world = clusterWith(2, POWER, service('db', 'n2'));
+    const world = clusterWith(2, POWER, serviceOn('db', 'n2'));
     world.slow.set('n2 stop db', 8000);
     shutDown(world, 'n2');
     world.run(afterMs);
@@ -21,7 +21,7 @@ describe('in a two-node cluster, the node that is shutting down loses the tie', 
   });
 
   test('if the shutdown starts just after the link has failed', () => {
-    const world = clusterWith(2, POWER, service('db', 'n2'));
+    const world = clusterWith(2, POWER, serviceOn('db', 'n2'));
     world.cut('n1', 'n2');
     world.run(300);
     shutDown(world, 'n2');
@@ -30,7 +30,7 @@ describe('in a two-node cluster, the node that is shutting down loses the tie', 
   });
 
   test('but it still fences a dead peer, and then leaves cleanly', () => {
-    const world = clusterWith(2, POWER, service('db', 'n2'));
+    const world = clusterWith(2, POWER, serviceOn('db', 'n2'));
     world.kill('n1', true);
     shutDown(world, 'n2');
     world.run(60_000);
@@ -42,7 +42,7 @@ describe('cluster stop --all', () => {
   test.each([0, 100, 1000])(
     'resets no node if the leader is isolated after %i ms and steps down',
     (afterMs) => {
-      const world = clusterWith(3, POWER, service('db', 'n3'));
+      const world = clusterWith(3, POWER, serviceOn('db', 'n3'));
       world.slow.set('n3 stop db', 8000);
       const stop = world.request('n1', { kind: 'stopAll', origin: 'test' });
       world.run(1000, () => world.answers.has(stop));
@@ -57,7 +57,7 @@ describe('cluster stop --all', () => {
   );
 
   test('does not get a node fenced when the others restart without it', () => {
-    const world = clusterWith(3, POWER, service('db', 'n1'));
+    const world = clusterWith(3, POWER, serviceOn('db', 'n1'));
     world.request('n1', { kind: 'stopAll', origin: 'test' });
     world.run(10_000);
     world.boot('n2');
@@ -67,7 +67,7 @@ describe('cluster stop --all', () => {
   });
 
   test('keeps idle nodes up for as long as a stop elsewhere may take', () => {
-    const world = clusterWith(3, POWER, service('db', 'n3', 'op stop timeout=300s'));
+    const world = clusterWith(3, POWER, serviceOn('db', 'n3', 'op stop timeout=300s'));
     world.slow.set('n3 stop db', 200_000);
     world.request('n1', { kind: 'stopAll', origin: 'test' });
     world.run(400_000);
@@ -77,7 +77,7 @@ describe('cluster stop --all', () => {
 
 describe('a daemon that is stopped before it is admitted', () => {
   test.each([2, 3])('first stops the services left by its crashed predecessor (%i nodes)', (size) => {
-    const world = clusterWith(size, POWER, service('db', 'n2'));
+    const world = clusterWith(size, POWER, serviceOn('db', 'n2'));
     world.kill('n2', false);
     world.boot('n2');
     shutDown(world, 'n2');
@@ -88,7 +88,7 @@ describe('a daemon that is stopped before it is admitted', () => {
   });
 
   test("does not report a clean exit while its predecessor's services are still running", () => {
-    const world = clusterWith(3, service('db', 'n2'));
+    const world = clusterWith(3, serviceOn('db', 'n2'));
     world.kill('n2', false);
     world.isolate('n2');
     world.boot('n2');
@@ -99,7 +99,7 @@ describe('a daemon that is stopped before it is admitted', () => {
   });
 
   test('exits immediately if the host has rebooted, and its peer in a two-node cluster takes over', () => {
-    const world = clusterWith(2, POWER, service('db', 'n2'));
+    const world = clusterWith(2, POWER, serviceOn('db', 'n2'));
     world.kill('n2', true);
     world.cuts.add('n1>n2');
     world.boot('n2');
@@ -112,7 +112,7 @@ describe('a daemon that is stopped before it is admitted', () => {
 });
 
 test('after repeated partitions, no node reports both a leader and a lack of quorum', () => {
-  const world = clusterWith(3, service('db', 'n2'));
+  const world = clusterWith(3, serviceOn('db', 'n2'));
   for (let round = 0; round < 4; round++) {
     for (const name of world.hosts.keys()) world.isolate(name);
     world.run(4000);
@@ -130,7 +130,7 @@ test('after repeated partitions, no node reports both a leader and a lack of quo
 });
 
 test('a daemon that starts during cluster stop --all stops with the others, and starts nothing', () => {
-  const world = clusterWith(3, POWER, service('db', 'n3'), 'property fencing-watchdog-timeout=2s');
+  const world = clusterWith(3, POWER, serviceOn('db', 'n3'), 'property fencing-watchdog-timeout=2s');
   shutDown(world, 'n1');
   world.run(2000);
   world.slow.set('n3 stop db', 3000);
@@ -150,7 +150,7 @@ test('a daemon that starts during cluster stop --all stops with the others, and 
 test.each([7, 8, 9])(
   'a node exits cleanly after a start that was granted and never sent (%i ms)',
   (afterMs) => {
-    const withRole = (role: string) => service('db', 'n3', `meta target-role=${role}`);
+    const withRole = (role: string) => serviceOn('db', 'n3', `meta target-role=${role}`);
     const world = clusterWith(3, POWER, withRole('Stopped'));
     world.policyMs = 10;
     configure(world, withRole('Started'));

@@ -1,9 +1,14 @@
 import type { PageAuthority, PageToken } from '@holdfast/protocol';
-import type { ReplicatedCommand } from './command.ts';
-import type { SnapshotData } from './snapshot-data.ts';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** Maximum number of dashboard tokens. */
 export const MAX_TOKENS = 200;
+
+/** The fields of a snapshot. They keep the spelling "page", which earlier versions have stored. */
+export interface StoredCredentials {
+  readonly pageTokens?: readonly PageToken[];
+  readonly pageAuthority?: PageAuthority;
+}
 
 type DashboardCommand = Extract<
   ReplicatedCommand,
@@ -62,13 +67,13 @@ export class DashboardCredentials {
   }
 
   /** Restores the tokens and CA from a snapshot. Older snapshots lack these fields. */
-  restore({ pageTokens = [], pageAuthority }: Pick<SnapshotData, 'pageTokens' | 'pageAuthority'>): void {
+  restore({ pageTokens = [], pageAuthority }: StoredCredentials): void {
     this.#tokens = pageTokens;
     this.authority = pageAuthority;
   }
 
   /** Returns the snapshot fields. They are omitted while empty, so that older versions can read the snapshot. */
-  toSnapshot(): Pick<SnapshotData, 'pageTokens' | 'pageAuthority'> {
+  toSnapshot(): StoredCredentials {
     return {
       ...(this.#tokens.length > 0 ? { pageTokens: this.#tokens } : {}),
       ...(this.authority ? { pageAuthority: this.authority } : {}),

@@ -1,4 +1,5 @@
-import { type Drain, type DrainChange, type DrainEvent, nextDrain } from './drain-machine.ts';
+import type { Drain, DrainChange, DrainEvent } from '@holdfast/protocol/log';
+import { nextDrain } from './drain-machine.ts';
 
 /** The fields of a snapshot that hold the drains. All are absent below feature level 7. */
 export interface DrainSnapshot {

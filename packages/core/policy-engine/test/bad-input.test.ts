@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { parseCib } from '@holdfast/formats';
-import { simulateDocument } from '@holdfast/simulate';
+import { simulateDocument } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
 import * as policy from '../src/index.ts';
 import { numbers, primitive } from './cib-xml.ts';

@@ -1,6 +1,6 @@
 import type { Clone, Constraint, NodeState, OperationRecord, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { formatScores } from '../../simulate/src/output/scores-text.ts';
+import { formatScores } from '../../what-if/src/output/scores-text.ts';
 import { type ComputeOptions, computeTransition } from '../src/index.ts';
 import { bundle } from './collective-resources.ts';
 import {

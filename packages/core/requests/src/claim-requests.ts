@@ -1,10 +1,5 @@
-import {
-  isOwner,
-  MAX_CLAIMS,
-  type ReplicatedCommand,
-  type ReplicatedState,
-  refusal,
-} from '@holdfast/cluster-state';
+import { isOwner, MAX_CLAIMS, type ReplicatedState, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
 
 /** Lowest feature level that supports claims. */

@@ -1,8 +1,6 @@
-import { type CommandOutcome, refusal } from '@holdfast/cluster-state';
+import { type CommandOutcome } from '@holdfast/protocol/log';
+import { refusal } from '@holdfast/cluster-state';
 import type { ApiResponse } from '@holdfast/protocol';
-
-/** Callback that receives the response to a request. Called once. */
-export type Respond = (response: ApiResponse) => void;
 
 /**
  * Builds the response to a request from the outcomes of its log commands (null if they are unknown).

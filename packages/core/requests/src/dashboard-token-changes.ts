@@ -1,7 +1,9 @@
-import { MAX_TOKENS, type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { MAX_TOKENS } from '@holdfast/operator-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
-import type { Authorship } from './request-author.ts';
+import type { NodeContext } from '@holdfast/node';
+import type { Authorship } from '@holdfast/node';
 
 type DashboardChange = Extract<
   ApiRequest,

@@ -1,6 +1,7 @@
-import { type ReplicatedCommand, type ReplicatedState, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import { type ReplicatedState, refusal } from '@holdfast/cluster-state';
 import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext } from '@holdfast/node';
 
 /** Lowest feature level that supports the DLM. */
 const DLM_LEVEL = 7;

@@ -1,8 +1,8 @@
 import { provesStopped, type ReportRegistry, refusal } from '@holdfast/cluster-state';
 import { holdingSubject } from '@holdfast/model';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { declarer } from '../member/declared-failure.ts';
-import type { NodeContext } from '../node-context.ts';
+import { declarer } from '@holdfast/node';
+import type { NodeContext } from '@holdfast/node';
 
 /** A request to mark an instance on a node as failed. */
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;

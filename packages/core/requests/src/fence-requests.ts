@@ -1,9 +1,11 @@
-import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { Leadership } from '../leader/leadership.ts';
-import type { NodeContext } from '../node-context.ts';
-import { commitResponse, type Respond } from './commit-response.ts';
-import { authorshipOf, recordRequest } from './request-author.ts';
+import type { Leadership } from '@holdfast/node';
+import type { NodeContext } from '@holdfast/node';
+import { commitResponse } from './commit-response.ts';
+import type { Respond } from '@holdfast/node';
+import { authorshipOf, recordRequest } from '@holdfast/node';
 
 /** Lowest feature level at which every leader checks whether unfencing is safe. */
 const UNFENCE_LEVEL = 8;

@@ -11,7 +11,7 @@ import {
   withdrawnAvailability,
 } from '@holdfast/model';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext } from '@holdfast/node';
 import { decodedOperations } from './staged-requests.ts';
 
 /** Refuses a change that rule 30 forbids. What an earlier version has stored may stay, so that it can be edited. */

@@ -1,11 +1,13 @@
-import { mayBeReplaced, type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { mayBeReplaced, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
-import type { Leadership } from '../leader/leadership.ts';
-import type { NodeContext } from '../node-context.ts';
-import { commitResponse, type Respond } from './commit-response.ts';
-import { authorshipOf } from './request-author.ts';
+import type { Leadership } from '@holdfast/node';
+import type { NodeContext } from '@holdfast/node';
+import { commitResponse } from './commit-response.ts';
+import type { Respond } from '@holdfast/node';
+import { authorshipOf } from '@holdfast/node';
 
 type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;
 

@@ -1,4 +1,5 @@
-import { claimReport, orInternalError, type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { claimReport, orInternalError, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
 import type {
   ApiRequest,
@@ -8,17 +9,18 @@ import type {
   SiteTicketChange,
 } from '@holdfast/protocol';
 import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
-import type { Leadership } from '../leader/leadership.ts';
-import { unlockCommands } from '../leader/members/shutdown-locks.ts';
+import type { Leadership } from '@holdfast/node';
+import { unlockCommands } from '@holdfast/node';
 import {
   clearFailures,
   historyIdsOf,
   isKnownResource,
   orderReprobe,
-} from '../leader/transitions/resource-cleanup.ts';
-import { type NodeContext, readOnly } from '../node-context.ts';
+} from '@holdfast/node';
+import { type NodeContext, readOnly } from '@holdfast/node';
 import { changesNothing, claimCommand } from './claim-requests.ts';
-import { commitResponse, type Respond } from './commit-response.ts';
+import { commitResponse } from './commit-response.ts';
+import type { Respond } from '@holdfast/node';
 import { dashboardTokenCommand } from './dashboard-token-changes.ts';
 import { dlmCommand } from './dlm-requests.ts';
 import { orderFailure } from './fail-requests.ts';
@@ -27,7 +29,7 @@ import { guaranteeError } from './guarantee-error.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
-import { authorshipOf, recordRequest } from './request-author.ts';
+import { authorshipOf, recordRequest } from '@holdfast/node';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';

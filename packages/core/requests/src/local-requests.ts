@@ -1,46 +1,53 @@
+import type { ClientRequests, LocalRequestParts } from '@holdfast/node';
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { StatusPublisher } from '@holdfast/status';
-import type { TieBreak } from '../authority/tie-break.ts';
-import { timedMaintenanceProblem } from '../leader/maintenance-expiry.ts';
-import { declarer } from '../member/declared-failure.ts';
-import type { LocalMember } from '../member/local-member.ts';
-import type { NodeContext } from '../node-context.ts';
-import type { ShutdownController } from '../shutdown-controller.ts';
+import { timedMaintenanceProblem } from '@holdfast/node';
+import { declarer } from '@holdfast/node';
+import type { NodeContext } from '@holdfast/node';
 import { claimProblem } from './claim-requests.ts';
-import { type DlmViews, dlmProblem } from './dlm-requests.ts';
+import { DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
 import { reachabilityProblem, unfencingProblem } from './fence-requests.ts';
-import type { RequestForwarder } from './request-forwarder.ts';
-
-/** The components of a node that serve requests from local clients. */
-export interface LocalRequestParts {
-  readonly member: LocalMember;
-  readonly tieBreak: TieBreak;
-  readonly shutdown: ShutdownController;
-  readonly statusPublisher: StatusPublisher;
-  readonly dlmViews: DlmViews;
-  /** Forwards the requests that need the leader. */
-  readonly forwarder: RequestForwarder;
-}
+import { RequestForwarder } from './request-forwarder.ts';
 
 /** Handles requests from local clients: serves those that concern only this node and forwards the rest. */
-export class LocalRequests {
+export class LocalRequests implements ClientRequests {
   readonly #context: NodeContext;
   readonly #parts: LocalRequestParts;
+  readonly #forwarder: RequestForwarder;
+  readonly #dlmViews: DlmViews;
 
   constructor(context: NodeContext, parts: LocalRequestParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#forwarder = new RequestForwarder(context);
+    this.#dlmViews = new DlmViews(context);
   }
 
   accept(requestId: number, request: ApiRequest): void {
     if (request.kind === 'fence' && this.#parts.tieBreak.fenceOnRequest(requestId, request)) return;
     const response = this.#handleLocally(request);
     if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
-    else if (request.kind === 'dlmView') this.#parts.dlmViews.accept(requestId, request.after);
-    else this.#parts.forwarder.accept(requestId, request);
+    else if (request.kind === 'dlmView') this.#dlmViews.accept(requestId, request.after);
+    else this.#forwarder.accept(requestId, request);
     if (request.kind === 'leave') this.#parts.shutdown.begin(request.timeoutMs);
+  }
+
+  responded(id: number, response: ApiResponse): void {
+    this.#forwarder.responded(id, response);
+  }
+
+  leaderChanged(leader: string | undefined): void {
+    this.#forwarder.leaderChanged(leader);
+  }
+
+  advance(): void {
+    this.#forwarder.advance();
+    this.#dlmViews.advance();
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(this.#forwarder.nextDeadlineMs(), this.#dlmViews.nextDeadlineMs());
   }
 
   #handleLocally(request: ApiRequest): ApiResponse | undefined {

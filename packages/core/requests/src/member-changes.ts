@@ -1,10 +1,11 @@
-import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import { refusal } from '@holdfast/cluster-state';
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, RemoveMemberAnswer } from '@holdfast/protocol';
-import type { Leadership } from '../leader/leadership.ts';
-import type { NodeContext } from '../node-context.ts';
-import type { Respond } from './commit-response.ts';
-import type { Authorship } from './request-author.ts';
+import type { Leadership } from '@holdfast/node';
+import type { NodeContext } from '@holdfast/node';
+import type { Respond } from '@holdfast/node';
+import type { Authorship } from '@holdfast/node';
 
 type Request = Extract<ApiRequest, { kind: 'removeMember' | 'memberAddresses' }>;
 

@@ -6,7 +6,7 @@ import {
   type Whereabouts,
 } from '@holdfast/model';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext } from '@holdfast/node';
 import { decodedOperations } from './staged-requests.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext } from '@holdfast/node';
 import { LocalReads } from './local-reads.ts';
 
 interface Forwarded {

@@ -1,4 +1,5 @@
-import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import { refusal } from '@holdfast/cluster-state';
 import {
   changeTicket,
   isTrue,
@@ -9,8 +10,8 @@ import {
   ticketExpiryMs,
 } from '@holdfast/model';
 import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
-import type { Authorship } from './request-author.ts';
+import type { NodeContext } from '@holdfast/node';
+import type { Authorship } from '@holdfast/node';
 
 /** Lowest feature level that supports tickets. */
 const TICKETS_LEVEL = 4;

@@ -1,7 +1,8 @@
-import type { ReplicatedCommand, ReplicatedState } from '@holdfast/cluster-state';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
+import type { ReplicatedState } from '@holdfast/cluster-state';
 import { type ChangeOperation, changeFromJson, HoldfastError, LIMITS } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
-import type { Authorship } from './request-author.ts';
+import type { Authorship } from '@holdfast/node';
 
 const MAX_ID_CHARS = 64;
 

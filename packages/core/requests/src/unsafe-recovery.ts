@@ -1,5 +1,5 @@
 import { ConfigurationFacts, EMPTY_CONFIGURATION, type Entity, HoldfastError } from '@holdfast/model';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext } from '@holdfast/node';
 
 /**
  * Returns an error if the operations (as JSON) enable `unsafe-recovery` in a cluster of two voters without a witness

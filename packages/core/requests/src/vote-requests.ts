@@ -2,11 +2,12 @@ import { type MemberRecord, refusal } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
 import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
-import { demotionProblem } from '../leader/members/voter-reconciler.ts';
-import { SPARSE_MESH_LEVEL } from '../mesh.ts';
-import type { NodeContext } from '../node-context.ts';
-import { commitResponse, type Respond } from './commit-response.ts';
-import { authorshipOf } from './request-author.ts';
+import { demotionProblem } from '@holdfast/node';
+import { SPARSE_MESH_LEVEL } from '@holdfast/node';
+import type { NodeContext } from '@holdfast/node';
+import { commitResponse } from './commit-response.ts';
+import type { Respond } from '@holdfast/node';
+import { authorshipOf } from '@holdfast/node';
 
 type Request = Extract<ApiRequest, { kind: 'memberVote' }>;
 

@@ -1,8 +1,8 @@
 import type { ClaimReport } from '@holdfast/protocol';
-import { seededRandom } from '../src/random.ts';
-import { heal, inject } from './chaos.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { seededRandom } from '../../node/src/random.ts';
+import { heal, inject } from '../../node/test/chaos.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

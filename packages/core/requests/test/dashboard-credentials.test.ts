@@ -2,10 +2,10 @@ import type { ApiRequest, PageAuthority, PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
-import { dashboardTokenCommand } from '../src/api/dashboard-token-changes.ts';
-import type { NodeContext } from '../src/node-context.ts';
-import { bootCluster } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { dashboardTokenCommand } from '../src/dashboard-token-changes.ts';
+import type { NodeContext } from '../../node/src/node-context.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const by = { user: 'ann', host: 'n1', command: 'holdfast dashboard token' };
 const tokenOf = (id: string, expiresAtMs = 1000): PageToken => ({

@@ -1,7 +1,7 @@
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 test('an invitation for three nodes admits three, and a repeated request counts once', () => {
   const world = new InMemoryWorld();

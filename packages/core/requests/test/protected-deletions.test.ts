@@ -2,8 +2,8 @@ import { readConfiguration } from '@holdfast/formats';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const PARTS = {
   web: 'primitive web ocf:test:Dummy',

@@ -2,9 +2,9 @@
 
 import type { AttributeBlock, Clone, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { FENCING as CRM_FENCING, CrmCluster } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { FENCING as CRM_FENCING, CrmCluster } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const FENCING = [block('o', { 'fencing-enabled': 'true' })];
 

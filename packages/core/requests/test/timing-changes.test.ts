@@ -2,8 +2,8 @@
 
 import type { ApiResponse } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
-import { resets } from './crm-fixtures.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { resets } from '@holdfast/in-memory-cluster';
 
 const WEB = `${service('web')}\nlocation home web 100: n3`;
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';

@@ -4,13 +4,13 @@ import type { AttributeBlock, Bundle, Configuration, Primitive } from '@holdfast
 import { computeTransition } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test, vi } from 'vitest';
-import { unsupportedError } from '../src/api/unsupported-error.ts';
-import { policyAnswer } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { unsupportedError } from '../src/unsupported-error.ts';
+import { policyAnswer } from '@holdfast/node';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 // The spy lets a test store a configuration that an earlier version accepted.
-vi.mock('../src/api/unsupported-error.ts', { spy: true });
+vi.mock('../src/unsupported-error.ts', { spy: true });
 
 const guest = (id: string): AttributeBlock => ({
   id,

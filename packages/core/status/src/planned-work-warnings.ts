@@ -1,4 +1,4 @@
-import type { Drain } from '@holdfast/cluster-state';
+import type { Drain } from '@holdfast/protocol/log';
 import { maintenanceTimers } from '@holdfast/model';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';

@@ -1,12 +1,5 @@
-import {
-  isDiskStalled,
-  isMerelyExpired,
-  isVotePresent,
-  linkStalledSinceMs,
-  RUNNING_TWICE,
-  stalledAtMs,
-  unwrittenSinceMs,
-} from '@holdfast/cluster-state';
+import { isDiskStalled, isMerelyExpired, isVotePresent, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from '@holdfast/cluster-state';
+import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { countVoters, isMajority, majoritySize } from '@holdfast/consensus';
 import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
 import { neverJoined } from '@holdfast/planning';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { problemsOf, sentenceOf } from '../../client/src/index.ts';
-import { clusterWith, configure, POWER, service } from './crm-fixtures.ts';
-import type { InMemoryWorld } from './in-memory-world.ts';
+import { problemsOf, sentenceOf } from '@holdfast/client';
+import { clusterWith, configure, POWER, serviceOn } from '@holdfast/in-memory-cluster';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function problems(world: InMemoryWorld): string {
   const status = world.leader()?.node?.status();
@@ -9,7 +9,7 @@ function problems(world: InMemoryWorld): string {
 }
 
 test('the status keeps the cause of a failed fencing while the next attempt runs', () => {
-  const world = clusterWith(3, POWER, service('db', 'n3'));
+  const world = clusterWith(3, POWER, serviceOn('db', 'n3'));
   world.fenceWorks = false;
   world.fenceProblem = 'wrong password';
   world.kill('n3', false);
@@ -28,7 +28,7 @@ test.each([
   const world = clusterWith(3);
   world.fenceWorks = false;
   world.fenceProblem = 'no such disk';
-  configure(world, 'primitive disk stonith:fence_scsi params pcmk_host_list="n1 n2 n3"', service('db', 'n3'));
+  configure(world, 'primitive disk stonith:fence_scsi params pcmk_host_list="n1 n2 n3"', serviceOn('db', 'n3'));
   world.run(3000);
   expect(problems(world)).toContain('n1, n2, n3 could not be unfenced: no such disk');
   repair(world);

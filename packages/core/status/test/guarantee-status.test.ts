@@ -3,8 +3,8 @@ import { assess, headlineOf, lossOf } from '@holdfast/health';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { type ApiRequest, isHarmful, type StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
-import { forecastLoss } from './forecast-loss.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const PAIR = ['n1', 'n2'];
 const VIP = service('vip', 'meta guarantee=availability');

@@ -1,10 +1,10 @@
 import type { LocationConstraint } from '@holdfast/model';
 import type { LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { forecastLoss } from './forecast-loss.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
-import { ObservedCluster, web } from './settings/observed-cluster.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { ObservedCluster, web } from '../../node/test/settings/observed-cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

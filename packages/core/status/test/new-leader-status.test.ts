@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 test('a new leader of a large cluster does not show resources as stopped before their nodes report', () => {
   const world = new InMemoryWorld();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 import { livenessPartsOf, type PeerMessage, warningsOf } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const RESOURCES = [fenceDevice(), primitive('web')];
 

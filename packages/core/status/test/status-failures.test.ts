@@ -1,8 +1,8 @@
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { emptyPolicyAnswer } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { emptyPolicyAnswer } from '@holdfast/node';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,4 +1,4 @@
-/** @holdfast/simulate: applies hypothetical events to a cluster and reports the outcome. See README.md. */
+/** @holdfast/what-if: applies hypothetical events to a cluster and reports the outcome. See README.md. */
 
 export { effectiveTime, executionDate } from './effective-time.ts';
 export { type InjectedEvents, injectEvents } from './events/inject-events.ts';

@@ -10,14 +10,14 @@ import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { SelfSignedCertificate } from '../../../daemon/test/self-signed-certificate.ts';
-import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { nodeAlert } from '../../src/alerts/alert-event.ts';
-import { AlertSender } from '../../src/alerts/alert-sender.ts';
-import { alertTargets } from '../../src/alerts/alert-targets.ts';
-import { isSevere } from '../../src/alerts/program/message.ts';
+import { SelfSignedCertificate } from '../../../programs/daemon/test/self-signed-certificate.ts';
+import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
+import { nodeAlert } from '../src/alert-event.ts';
+import { AlertSender } from '../src/alert-sender.ts';
+import { alertTargets } from '../src/alert-targets.ts';
+import { isSevere } from '../src/program/message.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../src/alerts/program/main.ts', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../src/program/main.ts', import.meta.url));
 const servers: Server[] = [];
 
 afterEach(() => {

@@ -1,10 +1,10 @@
 import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
-import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { nodeAlert } from '../../src/alerts/alert-event.ts';
-import { AlertSender } from '../../src/alerts/alert-sender.ts';
-import { alertTargets } from '../../src/alerts/alert-targets.ts';
+import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
+import { nodeAlert } from '../src/alert-event.ts';
+import { AlertSender } from '../src/alert-sender.ts';
+import { alertTargets } from '../src/alert-targets.ts';
 
 test("a failed webhook is reported with the server's message, without the exit code of the built-in program", async () => {
   const runs: AlertRun[] = [];

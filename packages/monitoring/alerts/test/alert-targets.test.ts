@@ -1,8 +1,8 @@
 import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { alertEnvironment } from '../../src/alerts/alert-environment.ts';
-import { alertsOf, nodeAlert } from '../../src/alerts/alert-event.ts';
-import { type AlertTarget, alertTargets, shownRecipient } from '../../src/alerts/alert-targets.ts';
+import { alertEnvironment } from '../src/alert-environment.ts';
+import { alertsOf, nodeAlert } from '../src/alert-event.ts';
+import { type AlertTarget, alertTargets, shownRecipient } from '../src/alert-targets.ts';
 
 const targets = (text: string) => alertTargets(readConfiguration(text).alerts);
 const one = (text: string) => targets(text)[0] as AlertTarget;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Incident } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { postWebhook } from '../../src/alerts/program/webhook.ts';
+import { postWebhook } from '../src/program/webhook.ts';
 import { incidentMessage, OPEN } from './incident-fixtures.ts';
 
 const PROGRAM = '/usr/bin/prometheus-alertmanager';

@@ -1,8 +1,8 @@
 import type { Incident } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type AlertEvent, incidentAlert, nodeAlert } from '../../src/alerts/alert-event.ts';
-import { DeliveryQueue } from '../../src/alerts/delivery-queue.ts';
-import type { Refusal } from '../../src/alerts/program/message.ts';
+import { type AlertEvent, incidentAlert, nodeAlert } from '../src/alert-event.ts';
+import { DeliveryQueue } from '../src/delivery-queue.ts';
+import type { Refusal } from '../src/program/message.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,5 +1,5 @@
 import type { Incident } from '@holdfast/protocol';
-import type { AlertMessage } from '../../src/alerts/program/message.ts';
+import type { AlertMessage } from '../src/program/message.ts';
 
 export const OPEN: Incident = {
   id: 'i4k7m2p',

@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Incident } from '@holdfast/protocol';
 import { afterEach, expect, test } from 'vitest';
-import type { AlertMessage } from '../../src/alerts/program/message.ts';
-import { postWebhook } from '../../src/alerts/program/webhook.ts';
+import type { AlertMessage } from '../src/program/message.ts';
+import { postWebhook } from '../src/program/webhook.ts';
 import { incidentMessage, OPEN, RESOLVED } from './incident-fixtures.ts';
 
 const SINCE = '2023-11-14T22:13:20.000Z';

@@ -4,8 +4,8 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
-import { sendMail } from '../../src/alerts/program/mail.ts';
-import type { AlertMessage, RefusedAddresses } from '../../src/alerts/program/message.ts';
+import { sendMail } from '../src/program/mail.ts';
+import type { AlertMessage, RefusedAddresses } from '../src/program/message.ts';
 import { incidentMessage, OPEN, RESOLVED } from './incident-fixtures.ts';
 
 vi.mock('node:os', async (original) => {

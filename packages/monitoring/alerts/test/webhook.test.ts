@@ -2,7 +2,7 @@ import { createServer, type IncomingHttpHeaders, type Server, type ServerRespons
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import { postWebhook } from '../../src/alerts/program/webhook.ts';
+import { postWebhook } from '../src/program/webhook.ts';
 
 interface Received {
   readonly url: string;

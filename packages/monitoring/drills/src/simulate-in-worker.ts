@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { ClusterInformation } from '@holdfast/model';
-import type { InjectedEvents, TransitionPreview } from '@holdfast/simulate';
+import type { InjectedEvents, TransitionPreview } from '@holdfast/what-if';
 
 /** A request to a worker thread to simulate the transition that a drill would cause. */
 export interface SimulationJob {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { dueNow, nextTime } from '../../src/drills/drill-calendar.ts';
+import { dueNow, nextTime } from '../src/drill-calendar.ts';
 
 const AFTER = Date.parse('2026-03-20T12:00:00Z');
 

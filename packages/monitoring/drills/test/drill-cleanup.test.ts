@@ -3,9 +3,9 @@
 import { banNode, type ConfigurationDraft, preferNode } from '@holdfast/formats';
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DrillActions, edited } from '../../src/drills/drill-actions.ts';
-import { drillRecords, withRunning } from '../../src/drills/drill-records.ts';
-import { restorePlacement } from '../../src/drills/drill-run.ts';
+import { DrillActions, edited } from '../src/drill-actions.ts';
+import { drillRecords, withRunning } from '../src/drill-records.ts';
+import { restorePlacement } from '../src/drill-run.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 const by = { user: 'alice', host: 'n1', command: 'holdfast drill web' };

@@ -1,10 +1,10 @@
 import type { AlertRunner } from '@holdfast/ports';
 import type { DrillMessage, DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DrillActions } from '../../src/drills/drill-actions.ts';
-import { DrillCoordinator } from '../../src/drills/drill-coordinator.ts';
-import { withRunning } from '../../src/drills/drill-records.ts';
-import { OutOfBandRunner } from '../../src/drills/out-of-band-runner.ts';
+import { DrillActions } from '../src/drill-actions.ts';
+import { DrillCoordinator } from '../src/drill-coordinator.ts';
+import { withRunning } from '../src/drill-records.ts';
+import { OutOfBandRunner } from '../src/out-of-band-runner.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 const by = { user: 'alice', host: 'n1', command: 'holdfast drill web' };

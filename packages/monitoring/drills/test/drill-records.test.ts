@@ -1,6 +1,6 @@
 import { EMPTY_CONFIGURATION, validateConfiguration } from '@holdfast/model';
 import { expect, it } from 'vitest';
-import { drillRecords, withCalendar, withRunning } from '../../src/drills/drill-records.ts';
+import { drillRecords, withCalendar, withRunning } from '../src/drill-records.ts';
 
 const by = { user: 'alice', host: 'n1', command: 'holdfast drill web' };
 const wish = { resource: 'web', kind: 'move', probe: '10.0.0.1:80' } as const;

@@ -2,8 +2,8 @@
 
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DrillActions } from '../../src/drills/drill-actions.ts';
-import { DrillRun } from '../../src/drills/drill-run.ts';
+import { DrillActions } from '../src/drill-actions.ts';
+import { DrillRun } from '../src/drill-run.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 const by = { user: 'alice', host: 'n1', command: 'holdfast drill web' };

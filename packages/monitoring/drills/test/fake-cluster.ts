@@ -6,7 +6,7 @@ import {
   revisionedConfiguration,
 } from '@holdfast/model';
 import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
+import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 
 /** A fake cluster that stores a configuration but never starts or moves resources. */
 export class FakeCluster implements Cluster {

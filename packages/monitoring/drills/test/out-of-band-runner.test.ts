@@ -1,6 +1,6 @@
 import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
-import { OutOfBandRunner } from '../../src/drills/out-of-band-runner.ts';
+import { OutOfBandRunner } from '../src/out-of-band-runner.ts';
 
 test('a hanging drill monitor does not block the stop of the service', async () => {
   let emitResult: (result: AgentResult) => void = () => undefined;

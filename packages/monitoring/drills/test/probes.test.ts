@@ -3,8 +3,8 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { AlertRunner } from '@holdfast/ports';
 import { expect, it } from 'vitest';
-import { SelfSignedCertificate } from '../../../daemon/test/self-signed-certificate.ts';
-import { probeOf } from '../../src/drills/probes.ts';
+import { SelfSignedCertificate } from '../../../programs/daemon/test/self-signed-certificate.ts';
+import { probeOf } from '../src/probes.ts';
 
 const runners = { runner: {} as AlertRunner, monitor: async () => true };
 

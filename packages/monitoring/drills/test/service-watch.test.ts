@@ -2,7 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ServiceWatch } from '../../src/drills/service-watch.ts';
+import { ServiceWatch } from '../src/service-watch.ts';
 
 it('measures an outage from the first failed probe to the next response, even if probes hang', async () => {
   // The clock advances with each probe, so that late timers do not change the measurement.

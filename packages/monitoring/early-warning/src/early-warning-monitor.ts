@@ -2,9 +2,9 @@ import { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
 import type { LinkQuality, StatusWarning } from '@holdfast/protocol';
-import type { AlertFacts } from '../alerts/alert-event.ts';
-import { measuredStore } from '../metrics/measured-store.ts';
-import type { MetricFamily } from '../metrics/metric-family.ts';
+import type { AlertFacts } from '@holdfast/alerts';
+import { measuredStore } from '@holdfast/metrics';
+import type { MetricFamily } from '@holdfast/metrics';
 import { LinkMonitor, type LinkMonitorOptions } from './link-monitor.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
 import {

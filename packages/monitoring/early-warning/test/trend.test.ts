@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { THRESHOLDS } from '../../src/early-warning/thresholds.ts';
-import { type Outlook, Trend } from '../../src/early-warning/trend.ts';
+import { THRESHOLDS } from '../src/thresholds.ts';
+import { type Outlook, Trend } from '../src/trend.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterEach, expect, test } from 'vitest';
-import { BalancerListener } from '../../src/balancers/balancer-listener.ts';
+import { BalancerListener } from '../src/balancer-listener.ts';
 
 const host = '127.0.0.1';
 let listener: BalancerListener | undefined;

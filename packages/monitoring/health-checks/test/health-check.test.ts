@@ -4,8 +4,8 @@ import {
   evaluateHealthCheck,
   type HealthCheckResult,
   type Replication,
-} from '../../src/balancers/health-check.ts';
-import { parseHealthCheck } from '../../src/balancers/health-check-query.ts';
+} from '../src/health-check.ts';
+import { parseHealthCheck } from '../src/health-check-query.ts';
 
 const node = (name: string, more = {}) => ({
   name,

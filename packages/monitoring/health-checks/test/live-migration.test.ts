@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from '../../../node/test/crm-cluster.ts';
-import { evaluateHealthCheck } from '../../src/balancers/health-check.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { evaluateHealthCheck } from '../src/health-check.ts';
 
 function guestOn(source: string): CrmCluster {
   return new CrmCluster(

@@ -5,8 +5,8 @@ import {
   replicationRecordName,
 } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { viewOfServices } from '../../src/balancers/service-view.ts';
+import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
+import { viewOfServices } from '../src/service-view.ts';
 
 /** Returns the lag that load balancer checks use for a replica with the given report. */
 async function lagOf(report: Partial<CopyReport>): Promise<number | null | undefined> {

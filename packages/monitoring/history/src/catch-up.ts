@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Journal, type JournalLine, readLinesInChunks } from '@holdfast/store';
-import type { EventSource } from '../event-source.ts';
+import type { EventSource } from './event-source.ts';
 import { type HistoryPeers, requestHistory } from './history-peers.ts';
 import { MAX_CHARS, readEvents } from './read-events.ts';
 

@@ -1,6 +1,6 @@
 import type { TypedEvent } from '@holdfast/protocol';
 import { formatLine, type JournalLine } from '@holdfast/store';
-import type { EventSource } from '../event-source.ts';
+import type { EventSource } from './event-source.ts';
 import { eventLine } from './history-line.ts';
 
 export interface EventRecorderOptions {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SerialQueue } from '@holdfast/store';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { InputArchive } from '../src/history/input-archive.ts';
+import { InputArchive } from '../src/input-archive.ts';
 
 vi.mock('node:fs/promises', { spy: true });
 

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '@holdfast/ports';
-import { paceRequests } from '../listening/pace-requests.ts';
-import { RetryingListener } from '../listening/retrying-listener.ts';
+import { paceRequests } from '@holdfast/transport/http';
+import { RetryingListener } from '@holdfast/transport/http';
 import { METRICS_CONTENT_TYPE } from './metric-family.ts';
 
 export interface MetricsListenerOptions {

@@ -1,8 +1,8 @@
 import type { AgentRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
-import { OutOfBandRunner } from '../src/drills/out-of-band-runner.ts';
-import { EarlyWarningMonitor, type EarlyWarningOptions } from '../src/early-warning/early-warning-monitor.ts';
-import { AgentMeter } from '../src/metrics/agent-meter.ts';
+import { OutOfBandRunner } from '../../drills/src/out-of-band-runner.ts';
+import { EarlyWarningMonitor, type EarlyWarningOptions } from '../../early-warning/src/early-warning-monitor.ts';
+import { AgentMeter } from '../src/agent-meter.ts';
 
 /** A runner that reports a process exit as soon as it is started. */
 const runner: AgentRunner = {

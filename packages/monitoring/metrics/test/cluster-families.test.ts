@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DaemonMetrics } from '../../../daemon/src/lifecycle/daemon-metrics.ts';
-import { OPEN } from '../alerts/incident-fixtures.ts';
+import { DaemonMetrics } from '../../../programs/daemon/src/lifecycle/daemon-metrics.ts';
+import { OPEN } from '../../alerts/test/incident-fixtures.ts';
 import { memberOf, metricsText, node, resource, SETTINGS, statusOf } from './cluster-fixtures.ts';
 
 const linesOf = (text: string, name: string) =>

@@ -1,10 +1,10 @@
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import type { TypedEvent } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { AgentMeter } from '../../src/metrics/agent-meter.ts';
-import { DowntimeMeter } from '../../src/metrics/downtime-meter.ts';
-import { FailoverMeter } from '../../src/metrics/failover-meter.ts';
-import { type MetricFamily, writeMetrics } from '../../src/metrics/metric-family.ts';
+import { AgentMeter } from '../src/agent-meter.ts';
+import { DowntimeMeter } from '../src/downtime-meter.ts';
+import { FailoverMeter } from '../src/failover-meter.ts';
+import { type MetricFamily, writeMetrics } from '../src/metric-family.ts';
 import { node, resource, statusOf } from './cluster-fixtures.ts';
 
 const lines = async (families: readonly MetricFamily[], pattern: RegExp) =>

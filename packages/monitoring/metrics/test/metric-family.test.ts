@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Counter } from '../../src/metrics/counter.ts';
-import { Histogram } from '../../src/metrics/histogram.ts';
-import { writeMetrics } from '../../src/metrics/metric-family.ts';
+import { Counter } from '../src/counter.ts';
+import { Histogram } from '../src/histogram.ts';
+import { writeMetrics } from '../src/metric-family.ts';
 
 const gauge = { type: 'gauge', help: 'Help' } as const;
 

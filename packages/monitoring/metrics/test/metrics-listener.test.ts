@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import { MetricsListener } from '../../src/metrics/metrics-listener.ts';
+import { MetricsListener } from '../src/metrics-listener.ts';
 
 let listener: MetricsListener | undefined;
 const logged: string[] = [];

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { FakeControlServer } from './fake-control-server.ts';
 
 const ROOT = join(import.meta.dirname, '..');
-const BUNDLE = join(ROOT, 'dist/bundle/holdfast.mjs');
+const BUNDLE = join(ROOT, '../../cli/dist/bundle/holdfast.mjs');
 const isBuilt = existsSync(BUNDLE) && statSync(BUNDLE).mtimeMs >= statSync(join(ROOT, 'src/main.ts')).mtimeMs;
 if (!isBuilt)
   console.log(

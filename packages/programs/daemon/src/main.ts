@@ -1,4 +1,5 @@
 // holdfastd: the cluster daemon that runs on every node.
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
@@ -63,6 +64,6 @@ else {
   void runDaemon(values.config, {
     ...networkAdapters(GOSSIP_TOPICS),
     ...hostAdapters(programFiles()),
-    createCore: (options) => new ClusterNode(options),
+    createCore: (options) => new ClusterNode(options, REQUEST_HANDLERS),
   });
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DevClusterRecord } from '@holdfast/admin';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 import { HoldfastError } from '@holdfast/model';
 import { isFree } from './free-address.ts';
 

@@ -13,8 +13,8 @@ import {
   layOutMembers,
   refuseSecondCluster,
   writeDevRecord,
-} from '../../admin/src/dev-cluster/dev-layout.ts';
-import { processStartTime } from '../../admin/src/dev-cluster/marked-processes.ts';
+} from '../../../libraries/admin/src/dev-cluster/dev-layout.ts';
+import { processStartTime } from '../../../libraries/admin/src/dev-cluster/marked-processes.ts';
 import { fillTemplate } from '../src/dev-cluster.ts';
 import { TimelineRecorder } from '../src/failover-timeline.ts';
 import { runDev } from '../src/run-dev.ts';

@@ -7,21 +7,21 @@ import { join } from 'node:path';
 import { metadataXml } from '@holdfast/agent-sdk';
 import { checkAgents, type DescribedAgent, knownAgents, readConfiguration } from '@holdfast/formats';
 import { type Configuration, namedAgents, primitivesOf, validateConfiguration } from '@holdfast/model';
-import { injectEvents, nodeLossForecast, settle, simulate } from '@holdfast/simulate';
+import { injectEvents, nodeLossForecast, settle, simulate } from '@holdfast/what-if';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { collectValues, machinesText } from '../../admin/src/example/collect-values.ts';
-import { exampleNames, loadExample } from '../../admin/src/example/example-files.ts';
-import { fillExample } from '../../admin/src/example/fill-example.ts';
+import { collectValues, machinesText } from '../../../libraries/admin/src/example/collect-values.ts';
+import { exampleNames, loadExample } from '../../../libraries/admin/src/example/example-files.ts';
+import { fillExample } from '../../../libraries/admin/src/example/fill-example.ts';
 import {
   forecastPlacement,
   formatPlacementForecast,
   newCluster,
   type SimulatedEvents,
-} from '../../admin/src/example/placement-forecast.ts';
-import type { Example } from '../../admin/src/example/read-example.ts';
+} from '../../../libraries/admin/src/example/placement-forecast.ts';
+import type { Example } from '../../../libraries/admin/src/example/read-example.ts';
 import { readRunnableExample } from '../src/machines/example-commands.ts';
 
-const ROOT = join(import.meta.dirname, '../../..');
+const ROOT = join(import.meta.dirname, '../../../..');
 const OCF_ROOT = '/usr/lib/ocf';
 
 /** Events that a README documents in addition to the loss of each node. */
@@ -192,7 +192,7 @@ async function describeAgent(agent: string): Promise<DescribedAgent | undefined>
   const [standard, provider = '', type = ''] = agent.split(':');
   if (standard === 'systemd') return undefined;
   if (provider === 'holdfast') {
-    const module = await import(join(ROOT, 'resource-agents', type, `${type}.ts`));
+    const module = await import(join(ROOT, 'resource-agents/ocf', type, `${type}.ts`));
     const found = Object.values(module).find((each) => (each as { name?: string } | null)?.name === type);
     return { agent, metadata: metadataXml(found as Parameters<typeof metadataXml>[0]), reads: [] };
   }

@@ -182,7 +182,7 @@ export interface ReadIndexAnswer {
   readonly index: number;
 }
 
-/** Response of POST /v1/preview: the policy engine inputs for `planOf` in @holdfast/simulate. */
+/** Response of POST /v1/preview: the policy engine inputs for `planOf` in @holdfast/what-if. */
 export interface PreviewAnswer {
   readonly now: ClusterInformation;
   /** The parts of the input that the change alters; null if no change was given. */

@@ -4,7 +4,7 @@ import { statusWarning, WARNING_LEVELS, warningFields, warningsOf } from '../src
 
 test('docs/reference/metrics-and-alerts.md lists every warning code with its level', () => {
   const page = readFileSync(
-    new URL('../../../docs/reference/metrics-and-alerts.md', import.meta.url),
+    new URL('../../../../docs/reference/metrics-and-alerts.md', import.meta.url),
     'utf8',
   );
   const rows = [...page.matchAll(/^\| `([A-Z_]+)` \| (\w+) \|/gm)].map(([, code, level]) => [code, level]);

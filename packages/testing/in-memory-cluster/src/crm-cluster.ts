@@ -3,7 +3,7 @@ import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { ApiRequest, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { expect } from 'vitest';
-import { policyAnswer } from '../src/index.ts';
+import { policyAnswer } from '@holdfast/node';
 import { bootCluster } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 

@@ -7,7 +7,7 @@ import { InMemoryWorld } from './in-memory-world.ts';
 export const POWER = 'primitive power stonith:fence_test params pcmk_host_check=none';
 
 /** Returns the crm statements for a service that prefers a node. */
-export function service(id: string, node: string, meta = ''): string {
+export function serviceOn(id: string, node: string, meta = ''): string {
   return `primitive ${id} ocf:test:Dummy op monitor interval=1s ${meta}\nlocation ${id}-home ${id} 100: ${node}`;
 }
 

@@ -1,3 +1,4 @@
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import {
   type ClusterInformation,
   type Configuration,
@@ -24,7 +25,7 @@ import {
   type NodeOutput,
   type PolicyAnswer,
   policyAnswer,
-} from '../src/index.ts';
+} from '@holdfast/node';
 import { InMemoryHost, overJson } from './in-memory-host.ts';
 
 type WithoutTime<T> = T extends unknown ? Omit<T, 'nowMs' | 'wallMs'> : never;
@@ -155,7 +156,7 @@ export class InMemoryWorld {
       bootId: `${name}-boot-${host.boots}`,
       incarnationId: `${name}-life-${host.generation}`,
       featureLevel: this.featureLevels.get(name) ?? FEATURE_LEVEL,
-    });
+    }, REQUEST_HANDLERS);
     const stored = {
       records: new Map(structuredClone([...host.records])),
       entries: structuredClone(host.entries),

@@ -1,7 +1,7 @@
 import type { AgentRun } from '@holdfast/ports';
 import { describe, expect, it } from 'vitest';
 import { NeedlessStopChecker } from '../src/checkers/l3-needless-stop.ts';
-import { ProofChecker } from '../src/checkers/s10-proof.ts';
+import { ProofChecker } from '../src/checkers/s10-confirmation.ts';
 
 describe('S10: the fencing of an incarnation whose number is in use', () => {
   function findingsWith(identityAtProof: string): string[] {

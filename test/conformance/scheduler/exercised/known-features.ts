@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLUSTER_OPTIONS, currentOptionName, OCF, OP_STATUS, RESOURCE_META } from '@holdfast/model';
 
-const ENGINE = join(import.meta.dirname, '../../../../packages/policy-engine/src');
+const ENGINE = join(import.meta.dirname, '../../../../packages/core/policy-engine/src');
 /** The part of the model with which the policy engine reads clones and templates. */
 const RESOLUTION = '../../model/src/configuration/resolution.ts';
 

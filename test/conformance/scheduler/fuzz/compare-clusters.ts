@@ -1,7 +1,7 @@
 import { formatActionGraph, formatCib, parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
-import { effectiveTime, formatDecisions, simulateDocument } from '@holdfast/simulate';
+import { effectiveTime, formatDecisions, simulateDocument } from '@holdfast/what-if';
 import type { CaseOutput } from '../case-files.ts';
 import { differenceOf, factsOf, type Level, type LevelDifference } from '../levels.ts';
 import { withoutDropped } from './dropped-settings.ts';

@@ -1,7 +1,7 @@
 import type { ActionGraph, ClusterInformation } from '@holdfast/model';
 import type { ComputeOptions, Decision, PolicyResult } from '@holdfast/policy-engine';
-import { playGraph, simulateCleanup } from '@holdfast/simulate';
-import { STATE_CHANGING_OPERATIONS } from '../../../../packages/simulate/src/preview/stable-transition.ts';
+import { playGraph, simulateCleanup } from '@holdfast/what-if';
+import { STATE_CHANGING_OPERATIONS } from '../../../../packages/core/what-if/src/preview/stable-transition.ts';
 import { GENERATED_NOW } from './generated-now.ts';
 
 /** The limit for convergence. A change causes at most a few transitions, and a failure somewhat more. */

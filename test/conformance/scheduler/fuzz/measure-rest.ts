@@ -7,7 +7,7 @@
 import { parseArgs } from 'node:util';
 import type { ClusterInformation } from '@holdfast/model';
 import type { ComputeOptions } from '@holdfast/policy-engine';
-import { computeStableTransition } from '@holdfast/simulate';
+import { computeStableTransition } from '@holdfast/what-if';
 import { endlessTransitions } from './endless-transitions.ts';
 import { generateCluster } from './generate-cluster.ts';
 

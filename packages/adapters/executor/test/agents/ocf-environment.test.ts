@@ -18,7 +18,7 @@ const RUN = {
 };
 
 test('docs/reference/agents.md documents every environment variable that agents receive', () => {
-  const guide = readFileSync(new URL('../../../../docs/reference/agents.md', import.meta.url), 'utf8');
+  const guide = readFileSync(new URL('../../../../../docs/reference/agents.md', import.meta.url), 'utf8');
   const base = baseEnvironment(
     { ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandDirectory: '/c' },
     {},

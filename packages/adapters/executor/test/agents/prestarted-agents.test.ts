@@ -12,7 +12,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { listProcesses } from '../../src/spawner/marked-processes.ts';
 import { TestExecutor } from './test-executor.ts';
 
-const SDK = new URL('../../../agent-sdk/src/index.ts', import.meta.url).pathname;
+const SDK = new URL('../../../../libraries/agent-sdk/src/index.ts', import.meta.url).pathname;
 /** An agent built with the SDK that records how each of its processes was started. */
 const PROGRAM = `
 import { spawn } from 'node:child_process';

@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { replaceFile, replaceFileSync } from '../src/index.ts';
+import { replaceFile, replaceFileSync } from '../../src/files/index.ts';
 
 /** The syncs and renames so far, and the error code with which each fails. */
 const disk = vi.hoisted(() => {

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
-import { RetryingListener } from '../../src/listening/retrying-listener.ts';
+import { RetryingListener } from '../../src/http/retrying-listener.ts';
 
 const server = createServer();
 afterEach(() => void server.close());

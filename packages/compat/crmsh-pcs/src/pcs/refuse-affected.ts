@@ -1,4 +1,4 @@
-import { type PreviewStep, previewLines, type TransitionPreview } from '@holdfast/simulate';
+import { type PreviewStep, previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { type PcsEdit, usageError } from './pcs-arguments.ts';
 
 interface SideEffectPolicy {

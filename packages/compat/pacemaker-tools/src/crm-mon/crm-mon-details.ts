@@ -1,7 +1,7 @@
 import { isTrue, ocfCodeText, operationStatusText } from '@holdfast/model';
 import { type Ban, type ClusterState, readBans } from '@holdfast/policy-engine';
 import type { FenceReport } from '@holdfast/protocol';
-import { type StatusLine, statusLine } from '@holdfast/simulate';
+import { type StatusLine, statusLine } from '@holdfast/what-if';
 import { timeText } from '../time-text.ts';
 
 /** Counts primitives and clone instances, including stopped ones. */

@@ -6,7 +6,7 @@ import {
   nodeTitle,
   type StatusContext,
   type StatusLine,
-} from '@holdfast/simulate';
+} from '@holdfast/what-if';
 
 /** A piece of text and its CSS class. */
 export type Span = readonly [text: string, className?: string];

@@ -17,7 +17,7 @@ import {
   type StatusContext,
   type StatusLine,
   statusLine,
-} from '@holdfast/simulate';
+} from '@holdfast/what-if';
 import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import type { Cluster } from '../cluster.ts';
 import { currentInformation } from '../last-known-state.ts';

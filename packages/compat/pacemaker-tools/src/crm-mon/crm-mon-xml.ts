@@ -2,7 +2,7 @@ import { type XmlOutput, xml } from '@holdfast/formats';
 import { type ClusterInformation, ConfigurationFacts, isTrue } from '@holdfast/model';
 import { type ClusterState, type NodeInstance, unpackCluster } from '@holdfast/policy-engine';
 import type { FenceReport, PreviewAnswer, StatusReport } from '@holdfast/protocol';
-import { statusXml } from '@holdfast/simulate';
+import { statusXml } from '@holdfast/what-if';
 import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import { type Cluster, nodeNumber } from '../cluster.ts';
 import { isCutOff, lastKnown } from '../last-known-state.ts';

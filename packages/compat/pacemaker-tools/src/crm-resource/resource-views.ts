@@ -2,7 +2,7 @@ import { formatCib, formatXml, readXml, type XmlElement } from '@holdfast/format
 import { type Configuration, EMPTY_CONFIGURATION, primitivesOf, type Resource } from '@holdfast/model';
 import { type ClusterState, unpackCluster } from '@holdfast/policy-engine';
 import type { PreviewAnswer } from '@holdfast/protocol';
-import { formatSection, primitiveLine, resourceLines, statusLine } from '@holdfast/simulate';
+import { formatSection, primitiveLine, resourceLines, statusLine } from '@holdfast/what-if';
 import { configurationDocument, findElement } from '../cib/cib-document.ts';
 import { type Cluster, sendRequest } from '../cluster.ts';
 

@@ -1,6 +1,6 @@
 import { type XmlOutput, xml } from '@holdfast/formats';
 import type { Configuration, Constraint, Resource } from '@holdfast/model';
-import { resourceXml, statusXml } from '@holdfast/simulate';
+import { resourceXml, statusXml } from '@holdfast/what-if';
 import type { Cluster } from '../cluster.ts';
 import { statusContext } from '../node-view.ts';
 import { activeInstances } from './resource-moves.ts';

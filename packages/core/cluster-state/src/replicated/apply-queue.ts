@@ -7,7 +7,7 @@ import {
   type RevisionedConfiguration,
   runToCompletion,
 } from '@holdfast/model';
-import type { ReplicatedCommand } from './command.ts';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { writeInSlices } from './command-text.ts';
 import { type ReadSnapshot, readSnapshot } from './snapshot-data.ts';
 import type { StagedChanges } from './staged-changes.ts';

@@ -1,5 +1,5 @@
 import type { ClaimReport } from '@holdfast/protocol';
-import type { CommandOutcome, ReplicatedCommand } from './command.ts';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { MemberRecord } from './member-record.ts';
 
 /** Maximum number of claims. */

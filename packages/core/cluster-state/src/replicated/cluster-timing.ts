@@ -1,4 +1,4 @@
-import type { CommandOutcome, ReplicatedCommand } from './command.ts';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE } from './command-outcome.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 

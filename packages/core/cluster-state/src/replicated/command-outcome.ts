@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import type { CommandOutcome } from './command.ts';
+import type { CommandOutcome } from '@holdfast/protocol/log';
 
 /** Outcome of an entry that took effect or was a no-op. */
 export const DONE: CommandOutcome = { ok: true, value: null };

@@ -1,5 +1,5 @@
 import { OPERATIONS_PER_SLICE } from '@holdfast/model';
-import type { ReplicatedCommand } from './command.ts';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** Strings longer than this leave the cache once hashed. Shorter ones stay, although the log may hold many. */
 const KEPT_CHARS = 4 * 1024;

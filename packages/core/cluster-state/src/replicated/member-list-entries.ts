@@ -1,5 +1,5 @@
-import { authorOf } from './audit-trail.ts';
-import type { CommandOutcome, ReplicatedCommand } from './command.ts';
+import { authorOf } from '@holdfast/operator-state';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, refuse, VOID } from './command-outcome.ts';
 import { mayBeReplaced, newMember } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';

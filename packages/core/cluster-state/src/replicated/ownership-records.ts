@@ -1,5 +1,5 @@
 import { bundleOfPart, type Definition, holdingSubject } from '@holdfast/model';
-import type { Holder, Holding } from './command.ts';
+import type { Holder, Holding } from '@holdfast/protocol/log';
 
 /** The ownership records: the node incarnations that may be running each instance and promoted role (S2). */
 export class Holdings {

@@ -1,8 +1,7 @@
+import type { AttributeChanges } from '@holdfast/protocol/log';
+
 /** A node's transient attributes by name. */
 export type OwnAttributes = Readonly<Record<string, string>>;
-
-/** Changed attributes with their new values; null for a deletion. */
-export type AttributeChanges = Readonly<Record<string, string | null>>;
 
 const NOTHING: OwnAttributes = {};
 

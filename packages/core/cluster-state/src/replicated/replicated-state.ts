@@ -6,15 +6,15 @@ import {
 } from '@holdfast/model';
 import type { RecoveryReport } from '@holdfast/protocol';
 import type { PreparedChange } from './apply-queue.ts';
-import { AUDITED_LEVEL, AuditTrail, auditOf, authorOf } from './audit-trail.ts';
+import { AUDITED_LEVEL, AuditTrail, auditOf, authorOf } from '@holdfast/operator-state';
 import { Claims } from './claims.ts';
 import { applyClusterTiming, NO_CLUSTER_TIMING } from './cluster-timing.ts';
-import type { CommandOutcome, Holder, ReplicatedCommand } from './command.ts';
+import type { CommandOutcome, Holder, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, VOID } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
 import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
-import { DashboardCredentials } from './dashboard-credentials.ts';
-import { DrainLock } from './drain-lock.ts';
+import { DashboardCredentials } from '@holdfast/operator-state';
+import { DrainLock } from '@holdfast/operator-state';
 import {
   applyDlmBatch,
   applyIncarnationEntry,
@@ -36,7 +36,7 @@ import { applyTicketChange, SiteTickets } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH, rollHash } from './state-hash.ts';
-import type { StopFencingRecord } from './stop-fencing-record.ts';
+import type { StopFencingRecord } from '@holdfast/protocol/log';
 
 /** The state that every node builds from the log (DESIGN section 5). Equal index implies equal state (S5). */
 export class ReplicatedState {

@@ -5,7 +5,7 @@ import {
   type Definition,
   type Resource,
 } from '@holdfast/model';
-import type { Holding } from './command.ts';
+import type { Holding } from '@holdfast/protocol/log';
 import { isAbsent, type MemberRecord } from './member-record.ts';
 import type { Holdings } from './ownership-records.ts';
 import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';

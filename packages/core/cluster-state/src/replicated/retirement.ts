@@ -5,7 +5,7 @@ import {
   type OrderConstraint,
   type Resource,
 } from '@holdfast/model';
-import type { Holding } from './command.ts';
+import type { Holding } from '@holdfast/protocol/log';
 import { definitionsOf, enabledDefinitions, serviceKeys, strongKeys } from './service-identity.ts';
 
 /**

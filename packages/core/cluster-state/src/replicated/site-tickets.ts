@@ -1,5 +1,5 @@
 import { changeTicket, isBoothTicket, isTrue, type TicketState, ticketAttributes } from '@holdfast/model';
-import type { CommandOutcome, ReplicatedCommand } from './command.ts';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, VOID } from './command-outcome.ts';
 
 type TicketCommand = Extract<ReplicatedCommand, { kind: 'siteTicket' }>;

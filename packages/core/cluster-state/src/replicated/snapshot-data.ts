@@ -8,13 +8,13 @@ import {
 import type { AuditRecord, PageAuthority, PageToken, RecoveryReport } from '@holdfast/protocol';
 import type { ClaimsSnapshot } from './claims.ts';
 import type { ClusterTiming } from './cluster-timing.ts';
-import type { Holder } from './command.ts';
-import type { DrainSnapshot } from './drain-lock.ts';
+import type { Holder } from '@holdfast/protocol/log';
+import type { DrainSnapshot } from '@holdfast/operator-state';
 import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
 import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
-import type { StopFencingRecord } from './stop-fencing-record.ts';
+import type { StopFencingRecord } from '@holdfast/protocol/log';
 
 /** Content of a snapshot of the replicated state, as JSON. */
 export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot {

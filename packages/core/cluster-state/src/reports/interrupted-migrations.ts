@@ -1,5 +1,5 @@
 import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
-import type { Holder } from '../replicated/command.ts';
+import type { Holder } from '@holdfast/protocol/log';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { isNotInstalled, newestRecord, provesStopped } from './history-records.ts';
 import { progressOf } from './migration-progress.ts';

@@ -2,7 +2,7 @@
 
 import { parseStatements } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
 const DB = `${service('db')}\nlocation home db 100: n3`;
 const APPS = `${service('app')}\nclone apps app`;

@@ -1,9 +1,9 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { applyChange, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
 import { type DlmBatch, FEATURE_LEVEL } from '@holdfast/protocol';
-import type { Holding, ReplicatedCommand } from '../../cluster-state/src/replicated/command.ts';
-import type { DrainEvent } from '../../cluster-state/src/replicated/drain-machine.ts';
-import type { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
+import type { Holding, ReplicatedCommand } from '../../../../shared/protocol/src/log/command.ts';
+import type { DrainEvent } from '@holdfast/protocol/log';
+import type { ReplicatedState } from '../../src/replicated/replicated-state.ts';
 
 export const NODES = ['n1', 'n2', 'n3'];
 const IDS = ['a', 'b', 'c', 'd'];

@@ -1,9 +1,9 @@
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { Holdings } from '../../cluster-state/src/replicated/ownership-records.ts';
-import { RetiredResources } from '../../cluster-state/src/replicated/retired-resources.ts';
-import { withRemoved } from '../../planning/src/engine-input/removed-resources.ts';
-import { primitive } from './cluster-fixtures.ts';
+import { Holdings } from '../../src/replicated/ownership-records.ts';
+import { RetiredResources } from '../../src/replicated/retired-resources.ts';
+import { withRemoved } from '../../../planning/src/engine-input/removed-resources.ts';
+import { primitive } from '@holdfast/in-memory-cluster';
 
 function address(id: string, values: Record<string, string>): Primitive {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));

@@ -1,4 +1,4 @@
-import { seeded } from '../../../../test/scripted/seeded.ts';
+import { seeded } from '../../../../../test/scripted/seeded.ts';
 import {
   Membership,
   type MembershipEvent,

@@ -1,4 +1,5 @@
-import { type ReplicatedCommand, refusal } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import { refusal } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';

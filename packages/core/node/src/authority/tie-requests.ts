@@ -1,6 +1,6 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { recordRequest } from '../api/request-author.ts';
+import { recordRequest } from '../replicated/authorship.ts';
 import type { NodeContext } from '../node-context.ts';
 
 export type FenceRequest = Extract<ApiRequest, { kind: 'fence' }>;

@@ -1,3 +1,4 @@
+import type { CreateDrains } from './drains.ts';
 import type { NewestReport } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { TieBreak } from '../authority/tie-break.ts';
@@ -11,6 +12,7 @@ export interface LeaderRoleParts {
   readonly leases: LeaseGranter;
   readonly tieBreak: TieBreak;
   readonly newest: NewestReport;
+  readonly createDrains: CreateDrains;
 }
 
 /** Creates a `Leadership` when this node is elected, and discards it when the node steps down or the term changes. */
@@ -20,11 +22,13 @@ export class LeaderRole {
   readonly #leases: LeaseGranter;
   readonly #tieBreak: TieBreak;
   readonly #newest: NewestReport;
+  readonly #createDrains: CreateDrains;
   #leadership: Leadership | undefined;
 
   constructor(context: NodeContext, parts: LeaderRoleParts) {
     this.#context = context;
     this.#newest = parts.newest;
+    this.#createDrains = parts.createDrains;
     this.#member = parts.member;
     this.#leases = parts.leases;
     this.#tieBreak = parts.tieBreak;
@@ -44,7 +48,7 @@ export class LeaderRole {
       dirtyFlags.dirty = true;
     }
     if (!replica.isLeader || this.#leadership) return;
-    this.#leadership = new Leadership(this.#context, this.#leases, this.#newest.report);
+    this.#leadership = new Leadership(this.#context, this.#leases, this.#createDrains, this.#newest.report);
     const proof = this.#tieBreak.takeProof();
     if (proof) {
       this.#leadership.planner.unannounced.remember(proof.target, proof.targetIncarnation);

@@ -1,3 +1,4 @@
+import type { CreateDrains, Drains } from './drains.ts';
 import {
   type ReadOnlyLeader,
   ReportRegistry,
@@ -31,7 +32,6 @@ import {
   ResourceStateCache,
 } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
-import { DrainCoordinator } from '../drain/drain-coordinator.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
@@ -70,7 +70,7 @@ export class Leadership {
   readonly planner: TransitionPlanner;
   /** What the status may read of this leader. */
   readonly view: LeaderView;
-  readonly drains: DrainCoordinator;
+  readonly drains: Drains;
   /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
@@ -89,7 +89,7 @@ export class Leadership {
   #ended = false;
 
   /** @param earlier the newest status report that this node has from before this term */
-  constructor(context: NodeContext, leases: LeaseGranter, earlier?: StatusReport) {
+  constructor(context: NodeContext, leases: LeaseGranter, createDrains: CreateDrains, earlier?: StatusReport) {
     this.#context = context;
     this.term = context.replica.consensus.term;
     const { reports } = this;
@@ -141,7 +141,7 @@ export class Leadership {
       degradedSince: new DegradedTracker(earlier),
     };
     const replan = (reason: string) => schedule.invalidateAndRetry(reason, 'request');
-    this.drains = new DrainCoordinator(context, { leader: this.view, forecast, replan });
+    this.drains = createDrains(context, { leader: this.view, forecast, replan });
     this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>

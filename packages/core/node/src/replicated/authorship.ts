@@ -1,4 +1,4 @@
-import { AUDITED_LEVEL } from '@holdfast/cluster-state';
+import { AUDITED_LEVEL } from '@holdfast/operator-state';
 import type { ApiRequest, Author } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 

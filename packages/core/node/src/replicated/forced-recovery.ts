@@ -1,4 +1,4 @@
-import type { ReplicatedCommand } from '@holdfast/cluster-state';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { forceRecovery, newestMembers } from '@holdfast/consensus';
 import { HoldfastError } from '@holdfast/model';
 import type { StoredEntry, StoredState, StoreOperation } from '@holdfast/ports';

@@ -1,4 +1,4 @@
-import type { CommandOutcome, ReplicatedCommand } from '@holdfast/cluster-state';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { NEVER } from '@holdfast/ports';
 
 /**

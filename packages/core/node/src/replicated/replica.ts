@@ -1,14 +1,5 @@
-import {
-  ApplyQueue,
-  type CommandOutcome,
-  commandText,
-  MAX_STAGED_TOGETHER_CHARS,
-  type PreparedChange,
-  type ReadSnapshot,
-  type ReplicatedCommand,
-  ReplicatedState,
-  readSnapshot,
-} from '@holdfast/cluster-state';
+import { ApplyQueue, commandText, MAX_STAGED_TOGETHER_CHARS, type PreparedChange, type ReadSnapshot, ReplicatedState, readSnapshot } from '@holdfast/cluster-state';
+import { type CommandOutcome, type ReplicatedCommand } from '@holdfast/protocol/log';
 import {
   bootstrapState,
   Consensus,

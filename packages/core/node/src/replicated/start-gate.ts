@@ -1,11 +1,5 @@
-import {
-  type Holding,
-  instanceLimit,
-  isAbsent,
-  mayBeRenamedTo,
-  type ReplicatedState,
-  serviceKeys,
-} from '@holdfast/cluster-state';
+import { type Holding } from '@holdfast/protocol/log';
+import { instanceLimit, isAbsent, mayBeRenamedTo, type ReplicatedState, serviceKeys } from '@holdfast/cluster-state';
 import { type ConfigurationFacts, type GraphAction, holdingSubject, promotedHolding } from '@holdfast/model';
 
 /** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */

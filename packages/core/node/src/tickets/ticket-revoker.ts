@@ -1,4 +1,5 @@
-import type { MemberRecord, ReplicatedCommand } from '@holdfast/cluster-state';
+import type { MemberRecord } from '@holdfast/cluster-state';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import {
   isGrantOverdue,
   isTrue,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { NodeOutput } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import type { NodeOutput } from '../../src/index.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

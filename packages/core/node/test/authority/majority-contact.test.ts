@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { majorityContactMs, majoritySinceMs } from '../src/authority/majority-contact.ts';
-import type { NodeContext } from '../src/node-context.ts';
+import { majorityContactMs, majoritySinceMs } from '../../src/authority/majority-contact.ts';
+import type { NodeContext } from '../../src/node-context.ts';
 
 const VOTERS = ['n1', 'n2', 'n3', 'n4'].map((name) => ({ name, weight: 1, witness: false }));
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type StoreReply, type StoreRequest, witnessExchange } from '../src/index.ts';
-import { bootCluster } from './cluster-fixtures.ts';
-import { configure, service, shutDown } from './crm-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { type StoreReply, type StoreRequest, witnessExchange } from '../../src/index.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { configure, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Two nodes with watchdogs and a witness object; `db` runs on n1. */
 class Pair extends InMemoryWorld {
@@ -26,7 +26,7 @@ class Pair extends InMemoryWorld {
     bootCluster(this, ['n1', 'n2']);
     configure(
       this,
-      service('db', 'n1'),
+      serviceOn('db', 'n1'),
       'property fencing-watchdog-timeout=2s witness-object=http://store/bucket',
     );
     this.run(4000);

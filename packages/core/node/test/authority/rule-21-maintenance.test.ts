@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, POWER, resets, service, shutDown } from './crm-fixtures.ts';
-import type { InMemoryWorld } from './in-memory-world.ts';
+import { clusterWith, configure, POWER, resets, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=2s';
 const CLUSTER_WIDE = {
@@ -16,8 +16,8 @@ const CLUSTER_WIDE = {
 const OF_DB = {
   ...CLUSTER_WIDE,
   'node maintenance': 'node n2 attributes maintenance=on',
-  'resource maintenance': service('db', 'n2', 'meta maintenance=true'),
-  'is-managed=false': service('db', 'n2', 'meta is-managed=false'),
+  'resource maintenance': serviceOn('db', 'n2', 'meta maintenance=true'),
+  'is-managed=false': serviceOn('db', 'n2', 'meta is-managed=false'),
 };
 
 function cutAll(world: InMemoryWorld): void {
@@ -26,7 +26,7 @@ function cutAll(world: InMemoryWorld): void {
 
 describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
   test.each(Object.entries(OF_DB))('leaves the host and its service running under %s', (_, statement) => {
-    const world = clusterWith(3, service('db', 'n2'), service('web', 'n1'), WATCHDOG);
+    const world = clusterWith(3, serviceOn('db', 'n2'), serviceOn('web', 'n1'), WATCHDOG);
     configure(world, statement);
     world.run(1000);
     shutDown(world, 'n2');
@@ -36,7 +36,7 @@ describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
   });
 
   test('exits promptly although a monitor was running when it sent its last report', () => {
-    const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
+    const world = clusterWith(3, serviceOn('db', 'n2'), WATCHDOG);
     // The monitor is running nearly all the time, and so also when maintenance mode cancels it.
     world.slow.set('n2 monitor db', 15_000);
     world.run(12_000);
@@ -48,15 +48,15 @@ describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
   });
 
   test('resets no host when the whole cluster stops and the leader keeps an unmanaged service', () => {
-    const world = clusterWith(3, service('db', 'n1'), service('web', 'n2'), WATCHDOG);
-    configure(world, service('db', 'n1', 'meta is-managed=false'));
+    const world = clusterWith(3, serviceOn('db', 'n1'), serviceOn('web', 'n2'), WATCHDOG);
+    configure(world, serviceOn('db', 'n1', 'meta is-managed=false'));
     world.request('n1', { kind: 'stopAll', origin: 'test' });
     world.run(20_000);
     expect([resets(world), world.where('db')]).toEqual([[], ['n1']]);
     world.boot('n2');
     world.boot('n3');
     world.run(5000);
-    configure(world, service('db', 'n1', 'meta is-managed=true'));
+    configure(world, serviceOn('db', 'n1', 'meta is-managed=true'));
     world.run(60_000);
     expect(world.where('db')).toEqual(['n1']);
   });
@@ -66,7 +66,7 @@ describe('rule 21: a cut link', () => {
   test.each(Object.entries(CLUSTER_WIDE))(
     'causes no fencing in a two-node cluster under %s',
     (_, statement) => {
-      const world = clusterWith(2, POWER, service('web', 'n1'), service('db', 'n2'));
+      const world = clusterWith(2, POWER, serviceOn('web', 'n1'), serviceOn('db', 'n2'));
       configure(world, statement);
       world.run(1000);
       cutAll(world);
@@ -79,7 +79,7 @@ describe('rule 21: a cut link', () => {
   );
 
   test('causes no fencing even immediately after maintenance mode is acknowledged', () => {
-    const world = clusterWith(2, POWER, service('db', 'n2'));
+    const world = clusterWith(2, POWER, serviceOn('db', 'n2'));
     world.policyMs = 500;
     configure(world, CLUSTER_WIDE['maintenance-mode']);
     cutAll(world);
@@ -88,7 +88,7 @@ describe('rule 21: a cut link', () => {
   });
 
   test('is resolved by fencing again after maintenance mode is turned off', () => {
-    const world = clusterWith(2, POWER, service('db', 'n2'), 'property maintenance-mode=true');
+    const world = clusterWith(2, POWER, serviceOn('db', 'n2'), 'property maintenance-mode=true');
     configure(world, 'property maintenance-mode=false');
     world.run(3000);
     cutAll(world);
@@ -97,7 +97,7 @@ describe('rule 21: a cut link', () => {
   });
 
   test.each(Object.entries(OF_DB))('stops nothing with no-quorum-policy=stop under %s', (_, statement) => {
-    const world = clusterWith(3, POWER, service('db', 'n2'), 'property no-quorum-policy=stop');
+    const world = clusterWith(3, POWER, serviceOn('db', 'n2'), 'property no-quorum-policy=stop');
     configure(world, statement);
     world.run(1000);
     cutAll(world);
@@ -109,8 +109,8 @@ describe('rule 21: a cut link', () => {
     const world = clusterWith(
       3,
       POWER,
-      service('db', 'n2'),
-      service('web', 'n2'),
+      serviceOn('db', 'n2'),
+      serviceOn('web', 'n2'),
       'property no-quorum-policy=stop',
     );
     configure(world, OF_DB['is-managed=false']);
@@ -123,7 +123,7 @@ describe('rule 21: a cut link', () => {
   test.each([WATCHDOG, `${WATCHDOG} no-quorum-policy=fence`, 'property unsafe-recovery=true'])(
     'resets no node with "%s", and no second instance starts after maintenance',
     (option) => {
-      const world = clusterWith(3, service('db', 'n2'), option);
+      const world = clusterWith(3, serviceOn('db', 'n2'), option);
       configure(world, CLUSTER_WIDE['maintenance-mode']);
       world.run(1000);
       world.isolate('n2');
@@ -135,12 +135,12 @@ describe('rule 21: a cut link', () => {
   );
 
   test('lets the watchdog reset a node with an unmanaged service, because the other nodes rely on that', () => {
-    const world = clusterWith(3, service('db', 'n2'), service('web', 'n1'), WATCHDOG);
+    const world = clusterWith(3, serviceOn('db', 'n2'), serviceOn('web', 'n1'), WATCHDOG);
     configure(world, OF_DB['is-managed=false']);
     world.run(1000);
     world.isolate('n2');
     world.run(20_000);
-    configure(world, service('db', 'n2', 'meta is-managed=true'));
+    configure(world, serviceOn('db', 'n2', 'meta is-managed=true'));
     world.run(5000);
     expect(resets(world)).toEqual(['n2']);
     expect(world.where('db')).toHaveLength(1);
@@ -149,7 +149,7 @@ describe('rule 21: a cut link', () => {
 
 describe('rule 21: the watchdog', () => {
   test('is disarmed while its node is in maintenance, and armed again afterwards', () => {
-    const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
+    const world = clusterWith(3, serviceOn('db', 'n2'), WATCHDOG);
     const timeouts = () => [...world.hosts.values()].map(({ watchdogMs }) => watchdogMs);
     configure(world, OF_DB['node maintenance']);
     world.run(1000);
@@ -164,7 +164,7 @@ describe('rule 21: the watchdog', () => {
     ['maintenance has begun', 'property maintenance-mode=true'],
     ['the option was switched off', 'property fencing-watchdog-timeout=0'],
   ])('is disarmed by the successor of a killed daemon if %s meanwhile', (_, statement) => {
-    const world = clusterWith(3, service('db', 'n2'), 'property fencing-watchdog-timeout=20s');
+    const world = clusterWith(3, serviceOn('db', 'n2'), 'property fencing-watchdog-timeout=20s');
     const name = ['n2', 'n3'].find((each) => each !== world.leader()?.name) ?? '';
     world.kill(name, false);
     configure(world, statement);
@@ -175,7 +175,7 @@ describe('rule 21: the watchdog', () => {
   });
 
   test('is armed again when a maintenance window ends by its date rule', () => {
-    const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
+    const world = clusterWith(3, serviceOn('db', 'n2'), WATCHDOG);
     const end = new Date(1_900_000_000_000 + world.nowMs + 30_000).toISOString().slice(0, 19);
     configure(world, `property window: rule date lt ${end}Z maintenance-mode=true`);
     world.run(20_000);

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { NODES, service } from './crm-cluster.ts';
-import { PowerCluster, powerDevice } from './power-cluster.ts';
+import { NODES, service } from '@holdfast/in-memory-cluster';
+import { PowerCluster, powerDevice } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster whose leader is n1, with one service on the given node. */
 function serving(node: string, settings = '', nodes = ['n1', 'n2']): PowerCluster {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, service } from './crm-fixtures.ts';
+import { clusterWith, configure, serviceOn } from '@holdfast/in-memory-cluster';
 
 const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none ip=${id}`;
 
 /** Returns the fence agent runs against n2, as `ACTION DEVICE`, caused by an operator's request or a cut link. */
 function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly string[]): string[] {
-  const world = clusterWith(2, service('db', 'n1'), ...statements);
+  const world = clusterWith(2, serviceOn('db', 'n1'), ...statements);
   const runs: string[] = [];
   world.onFence = (host, { action, nodeName, parameters }) => {
     if (host === 'n1' && nodeName === 'n2' && action !== 'status') runs.push(`${action} ${parameters.ip}`);
@@ -39,7 +39,7 @@ describe('the tiebreaker selects the same fence devices as the leader', () => {
   });
 
   test('and selects none once the clone of the only device is stopped', () => {
-    const world = clusterWith(2, service('db', 'n1'), device('pdu'), 'clone fencing pdu');
+    const world = clusterWith(2, serviceOn('db', 'n1'), device('pdu'), 'clone fencing pdu');
     configure(world, 'clone fencing pdu meta target-role=Stopped');
     world.run(2000);
     expect(world.leader()?.node?.status()?.fencing.configured).toBe(false);

@@ -2,8 +2,8 @@
 
 import type { Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function deviceWithDelays(delays: Readonly<Record<string, string>>): Primitive {
   const pairs = Object.entries({ ipport: '1', ...delays }).map(([name, value]) => ({

@@ -2,8 +2,8 @@
 
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 interface Setting {
   readonly resources?: readonly Primitive[];

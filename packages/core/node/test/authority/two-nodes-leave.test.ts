@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../src/index.ts';
-import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../../src/index.ts';
+import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function running(): InMemoryWorld {
   const world = new InMemoryWorld();

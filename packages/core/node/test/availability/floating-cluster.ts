@@ -1,4 +1,4 @@
-import { CrmCluster } from '../crm-cluster.ts';
+import { CrmCluster } from '@holdfast/in-memory-cluster';
 
 export const PAIR = ['n1', 'n2'];
 export const AVAILABLE = 'meta guarantee=availability';

@@ -2,7 +2,7 @@
 
 import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { service } from '../crm-cluster.ts';
+import { service } from '@holdfast/in-memory-cluster';
 import { AVAILABLE, FLOATING, FloatingCluster, PAIR, PREFERS_N1, VIP, WEB } from './floating-cluster.ts';
 
 const GROUP = `${VIP}\n${WEB}\ngroup shop vip web ${AVAILABLE}\n${PREFERS_N1}`;

@@ -1,7 +1,7 @@
 import type { StoredEntry } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, joinMember } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, joinMember } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -11,9 +11,9 @@ import {
 import { computeTransition } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { policyAnswer } from '../src/index.ts';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { policyAnswer } from '../../src/index.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

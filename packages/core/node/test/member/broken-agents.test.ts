@@ -1,9 +1,9 @@
 import { assess } from '@holdfast/health';
 import { warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES } from './crm-cluster.ts';
-import type { InMemoryHost } from './in-memory-host.ts';
-import type { TimelessInput } from './in-memory-world.ts';
+import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
+import type { InMemoryHost } from '@holdfast/in-memory-cluster';
+import type { TimelessInput } from '@holdfast/in-memory-cluster';
 
 const ERROR = '/agents/App exited with 2: 9: Syntax error: end of file unexpected';
 const dummy = (id: string) => `primitive ${id} ocf:test:Dummy op monitor interval=1s`;

@@ -2,7 +2,7 @@
 
 import { setTargetRole } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING } from './crm-cluster.ts';
+import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
 
 const monitored = (id: string, rest = '') => `primitive ${id} ocf:test:Dummy op monitor interval=1s ${rest}`;
 /** Without the threshold, the service would move to another node instead of waiting. */

@@ -1,8 +1,8 @@
 import type { Constraint } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const ON_N3: Constraint = {
   kind: 'location',

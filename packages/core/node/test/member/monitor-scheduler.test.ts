@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { ResourceSlot } from '../src/member/resource-slot.ts';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { ResourceSlot } from '../../src/member/resource-slot.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const RESOURCES = 40;
 

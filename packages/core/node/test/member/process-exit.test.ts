@@ -2,8 +2,8 @@
 
 import type { Configuration, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const INTERVAL_MS = 30_000;
 

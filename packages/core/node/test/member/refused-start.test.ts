@@ -1,8 +1,8 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };

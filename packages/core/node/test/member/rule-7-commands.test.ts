@@ -2,13 +2,13 @@ import type { GraphAction } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import type { Command, MemberReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { provesStopped } from '../../cluster-state/src/reports/history-records.ts';
-import { CommandGuard } from '../src/member/command-guard.ts';
-import { OperationExecutor } from '../src/member/operation-executor.ts';
-import { PersistedNodeState } from '../src/member/persisted-node-state.ts';
-import { Reporter } from '../src/member/reporter.ts';
-import { RunIds } from '../src/member/run-ids.ts';
-import { Outbox } from '../src/outbox.ts';
+import { provesStopped } from '../../../cluster-state/src/reports/history-records.ts';
+import { CommandGuard } from '../../src/member/command-guard.ts';
+import { OperationExecutor } from '../../src/member/operation-executor.ts';
+import { PersistedNodeState } from '../../src/member/persisted-node-state.ts';
+import { Reporter } from '../../src/member/reporter.ts';
+import { RunIds } from '../../src/member/run-ids.ts';
+import { Outbox } from '../../src/outbox.ts';
 
 function action(id: number, operation: string, attributes: Record<string, string> = {}): GraphAction {
   return {

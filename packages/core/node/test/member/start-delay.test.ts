@@ -2,7 +2,7 @@
 
 import { assessResource } from '@holdfast/health';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 
 /** The wall clock of an in-memory cluster at its start. */
 const EPOCH_MS = 1_900_000_000_000;

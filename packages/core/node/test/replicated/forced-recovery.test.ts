@@ -2,10 +2,10 @@ import { bootstrapState, makeMembers, voter } from '@holdfast/consensus';
 import { runToCompletion } from '@holdfast/model';
 import type { StoredEntry, StoredState } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
-import type { ReplicatedCommand } from '../../cluster-state/src/replicated/command.ts';
-import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
-import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
-import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../src/index.ts';
+import type { ReplicatedCommand } from '../../../../shared/protocol/src/log/command.ts';
+import { ReplicatedState } from '../../../cluster-state/src/replicated/replicated-state.ts';
+import { readSnapshot } from '../../../cluster-state/src/replicated/snapshot-data.ts';
+import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../../src/index.ts';
 
 const first: FirstRecord = {
   origin: 'founder',

@@ -3,8 +3,8 @@
 import { changeToJson, OPERATIONS_PER_SLICE } from '@holdfast/model';
 import { type ApiRequest, type ApiResponse, encodeEnvelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const MANY = 12 * OPERATIONS_PER_SLICE;

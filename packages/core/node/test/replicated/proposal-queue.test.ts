@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ReplicatedCommand } from '../../cluster-state/src/replicated/command.ts';
-import { ProposalQueue } from '../src/replicated/proposal-queue.ts';
+import type { ReplicatedCommand } from '../../../../shared/protocol/src/log/command.ts';
+import { ProposalQueue } from '../../src/replicated/proposal-queue.ts';
 
 const change: ReplicatedCommand = { kind: 'configure', change: {}, origin: 'test', atMs: 0 };
 const urgent: ReplicatedCommand = { kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 0 };

@@ -1,6 +1,6 @@
 import { makeMembers, type Snapshot, voter } from '@holdfast/consensus';
 import { describe, expect, test } from 'vitest';
-import { putSnapshot, readConsensus, snapshotRecords } from '../src/replicated/stored-consensus.ts';
+import { putSnapshot, readConsensus, snapshotRecords } from '../../src/replicated/stored-consensus.ts';
 
 const members = makeMembers([voter('n1')]);
 const snapshot = (data: string): Snapshot => ({ index: 7, term: 2, members, data });

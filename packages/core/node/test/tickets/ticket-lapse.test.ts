@@ -2,9 +2,9 @@
 
 import type { ApiRequest, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const THREE = ['n1', 'n2', 'n3'];
 

@@ -1,10 +1,5 @@
-import {
-  type ReadOnlyNode,
-  type ReplicatedCommand,
-  type ReportRegistry,
-  STOP_FENCING_LEVEL,
-  type StopFencingRecord,
-} from '@holdfast/cluster-state';
+import { type ReadOnlyNode, type ReportRegistry } from '@holdfast/cluster-state';
+import { type ReplicatedCommand, STOP_FENCING_LEVEL, type StopFencingRecord } from '@holdfast/protocol/log';
 import { type ClusterInformation, hasFailed, holdingSubject, OCF } from '@holdfast/model';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
 

@@ -1,12 +1,5 @@
-import {
-  type Holding,
-  type MemberRecord,
-  type ReplicatedState,
-  type Retirement,
-  serviceKeys,
-  wasPeer,
-  withFailedMigration,
-} from '@holdfast/cluster-state';
+import { type Holding } from '@holdfast/protocol/log';
+import { type MemberRecord, type ReplicatedState, type Retirement, serviceKeys, wasPeer, withFailedMigration } from '@holdfast/cluster-state';
 import {
   bundleOfPart,
   type ConfigurationFacts,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { clusterWith, service } from './crm-fixtures.ts';
+import { clusterWith, serviceOn } from '@holdfast/in-memory-cluster';
 
 test('the status omits the failures of a fenced node, because no cleanup could clear them', () => {
-  const world = clusterWith(3, 'property fencing-enabled=false', service('db', 'n3'));
+  const world = clusterWith(3, 'property fencing-enabled=false', serviceOn('db', 'n3'));
   const failures = () =>
     world
       .leader()

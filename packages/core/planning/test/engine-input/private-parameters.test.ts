@@ -1,7 +1,7 @@
 import { computeTransition, parameterDigest } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
-import { writeInput } from '../../observe/src/history/pack-input.ts';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+import { writeInput } from '../../../../monitoring/history/src/pack-input.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
 const METADATA = `<resource-agent name="Dummy"><parameters>
 <parameter name="at"><content type="string"/></parameter>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, resets } from './crm-fixtures.ts';
-import type { InMemoryWorld } from './in-memory-world.ts';
+import { clusterWith, configure, resets } from '@holdfast/in-memory-cluster';
+import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NO_DEVICE = 'property fencing-enabled=false';
 

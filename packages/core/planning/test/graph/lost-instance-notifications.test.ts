@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING } from './crm-cluster.ts';
+import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster in which `db` is promoted on one node, and the notifications that another receives from now on. */
 function promotedOn(primary: string, notify: boolean, others = 0) {

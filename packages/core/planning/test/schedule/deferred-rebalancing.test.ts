@@ -1,9 +1,9 @@
 import { computeTransition } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { policyAnswer } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { policyAnswer } from '@holdfast/node';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const SERVICES = ['a', 'b', 'c', 'd', 'e', 'f'];
 

@@ -2,9 +2,9 @@
 
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,10 +1,10 @@
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
-import { policyAnswer } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { policyAnswer } from '@holdfast/node';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns a primitive whose monitor has `on-fail=ignore`. */
 function tolerant(id: string): Primitive {

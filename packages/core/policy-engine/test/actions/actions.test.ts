@@ -1,8 +1,8 @@
 import type { Constraint, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { order } from './constraints.ts';
-import { allStopped, attributes, cluster, operation, primitive, started, up } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { order } from '../constraints.ts';
+import { allStopped, attributes, cluster, operation, primitive, started, up } from '../small-cluster.ts';
 
 /** Returns the actions, including pseudo-actions, as `KEY NODE <- KEYS OF INPUTS`. */
 function graph(input: ReturnType<typeof cluster>): string[] {

@@ -1,9 +1,9 @@
 import type { Bundle, ClusterInformation, Constraint, NodeState } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bundle } from './collective-resources.ts';
-import { location } from './constraints.ts';
-import { attributes, cluster, operation, primitive, type SmallNode, started } from './small-cluster.ts';
-import { inputsOf, scheduledActions } from './transition-queries.ts';
+import { bundle } from '../collective-resources.ts';
+import { location } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, type SmallNode, started } from '../small-cluster.ts';
+import { inputsOf, scheduledActions } from '../transition-queries.ts';
 
 const web = (meta: Record<string, string>, more: Record<string, string> = {}): Bundle =>
   bundle('web', primitive('app'), { replicas: '2', ...more }, meta);

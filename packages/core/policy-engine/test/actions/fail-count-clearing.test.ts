@@ -1,7 +1,7 @@
 import type { ClusterInformation, OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, operation, primitive, started } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, operation, primitive, started } from '../small-cluster.ts';
 
 /** Returns the `clear_failcount` actions with their nodes. */
 const clears = (input: ClusterInformation): string[] =>

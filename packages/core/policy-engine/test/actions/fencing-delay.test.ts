@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, operation, primitive } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, operation, primitive } from '../small-cluster.ts';
 
 /** Returns the priority fencing delays when n2 is lost and the resource runs on the node `on`. */
 function delays(init: {

@@ -1,7 +1,7 @@
 import type { Clone } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, primitive, started, stopped } from '../small-cluster.ts';
 
 test('notifies restarting members of a cloned group of the stop implied by fencing', () => {
   const clone: Clone = {

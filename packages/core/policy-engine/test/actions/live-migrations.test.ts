@@ -1,8 +1,8 @@
 import type { Bundle, Clone, Constraint, OperationDefinition, OperationRecord } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { type ComputeOptions, computeTransition } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const STOPPED_ROLE_MONITOR: OperationDefinition = {
   id: 'm',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, primitive, started, stopped } from '../small-cluster.ts';
 
 // Found by simulation: Pacemaker's graph for this input has a cycle, so the group stayed down.
 test('replaces a live migration that would wait for itself with a stop and a start', () => {

@@ -1,8 +1,8 @@
 import type { NodeState, Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
-import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { type ComputeOptions, computeTransition } from '../../src/index.ts';
+import { cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const REMOTE = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
 

@@ -1,9 +1,9 @@
 import type { Clone, ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { clone } from './collective-resources.ts';
-import { attributes, cluster, primitive, started, stopped, up } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER, scheduledActions } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { clone } from '../collective-resources.ts';
+import { attributes, cluster, primitive, started, stopped, up } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER, scheduledActions } from '../transition-queries.ts';
 
 /** Builds a cluster with a notifying clone that by default runs on n1 and can start on n2. */
 function input(notify = 'true', up = ['n1'], standby: readonly string[] = []): ClusterInformation {

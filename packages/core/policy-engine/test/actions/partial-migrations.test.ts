@@ -1,8 +1,8 @@
 import type { OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, operation, primitive, type SmallNode, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, operation, primitive, type SmallNode, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 /** Returns the actions for a resource whose `migrate_to` succeeded on n2 but whose `migrate_from` has not run on n1. */
 function decided(

@@ -1,7 +1,7 @@
 import type { OperationDefinition } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
 
 const monitor = (id: string, interval: string, more: Record<string, string> = {}): OperationDefinition => ({
   id,

@@ -1,7 +1,7 @@
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { endingTimeoutMs } from '../src/index.ts';
-import { primitive } from './small-cluster.ts';
+import { endingTimeoutMs } from '../../src/index.ts';
+import { primitive } from '../small-cluster.ts';
 
 test('evaluates the rules for a stop timeout in local time, as a transition does', () => {
   const at = {

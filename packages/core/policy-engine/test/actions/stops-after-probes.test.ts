@@ -1,9 +1,9 @@
 import type { Group, Resource } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle, clone, group } from './collective-resources.ts';
-import { location } from './constraints.ts';
-import { attributes, cluster, operation, primitive, type SmallNode, started } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle, clone, group } from '../collective-resources.ts';
+import { location } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, type SmallNode, started } from '../small-cluster.ts';
 
 /** Returns the keys of the actions that the action `key` on `node` waits for. */
 function inputsOf(key: string, input: ReturnType<typeof cluster>, node?: string): (string | undefined)[] {

@@ -1,8 +1,8 @@
 import type { Constraint, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { formatScores } from '../../simulate/src/output/scores-text.ts';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
+import { formatScores } from '../../../what-if/src/output/scores-text.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started } from '../small-cluster.ts';
 
 /** Returns the lines of the score output that contain `text`, sorted. */
 function scoresOf(input: ReturnType<typeof cluster>, text: string): string[] {

@@ -1,10 +1,10 @@
 import type { Bundle, Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle } from './collective-resources.ts';
-import { colocation, location } from './constraints.ts';
-import { attributes, cluster, primitive, started } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle } from '../collective-resources.ts';
+import { colocation, location } from '../constraints.ts';
+import { attributes, cluster, primitive, started } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 /** Builds a bundle in which each replica has its own IP address. */
 function web(child: Primitive, container: Record<string, string>): Bundle {

@@ -1,8 +1,8 @@
 import type { Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle, clone } from './collective-resources.ts';
-import { location } from './constraints.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle, clone } from '../collective-resources.ts';
+import { location } from '../constraints.ts';
 import {
   attributes,
   cluster,
@@ -11,8 +11,8 @@ import {
   type SmallNode,
   started,
   stopped,
-} from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+} from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 type Input = ReturnType<typeof cluster>;
 

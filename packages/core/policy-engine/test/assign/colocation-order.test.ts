@@ -1,8 +1,8 @@
 import type { Clone, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
-import { PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, primitive, started, stopped } from '../small-cluster.ts';
+import { PACEMAKER } from '../transition-queries.ts';
 
 test('sorts the colocations of equal-priority dependents by resource ID', () => {
   const colocation = (id: string, resource: string): Constraint => ({

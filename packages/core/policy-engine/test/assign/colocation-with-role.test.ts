@@ -1,10 +1,10 @@
 import type { Constraint, Group, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle, clone } from './collective-resources.ts';
-import { colocation, location } from './constraints.ts';
-import { cluster, primitive, up } from './small-cluster.ts';
-import { PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle, clone } from '../collective-resources.ts';
+import { colocation, location } from '../constraints.ts';
+import { cluster, primitive, up } from '../small-cluster.ts';
+import { PACEMAKER } from '../transition-queries.ts';
 
 describe('a resource colocated with a role', () => {
   const store = clone('store-clone', primitive('store'), { promotable: 'true' });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { inHashTableOrder } from '../src/assign/hash-table-order.ts';
-import type { NodeInstance } from '../src/state/node-instance.ts';
+import { inHashTableOrder } from '../../src/assign/hash-table-order.ts';
+import type { NodeInstance } from '../../src/state/node-instance.ts';
 
 // The expected order is the one in which `crm_simulate` 3.0.0 prefers nodes with these IDs and equal capacity,
 // regardless of their names.

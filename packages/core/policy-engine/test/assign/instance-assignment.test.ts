@@ -7,11 +7,11 @@ import type {
   Primitive,
 } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { clone } from './collective-resources.ts';
-import { colocation, location } from './constraints.ts';
-import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { clone } from '../collective-resources.ts';
+import { colocation, location } from '../constraints.ts';
+import { cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 function cloneOf(child: Primitive | Group, meta: Record<string, string> = {}): Clone {
   return clone(`${child.id}-clone`, child, meta);

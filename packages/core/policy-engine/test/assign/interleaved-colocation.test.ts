@@ -1,8 +1,8 @@
 import type { Clone, Constraint, Group } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, primitive } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, primitive } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const meta = (values: Record<string, string>) => attributes({ interleave: 'true', ...values });
 

@@ -1,9 +1,9 @@
 import type { Clone, Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
-import { colocation, location } from './constraints.ts';
-import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { type ComputeOptions, computeTransition } from '../../src/index.ts';
+import { colocation, location } from '../constraints.ts';
+import { attributes, cluster, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const row: Group = {
   kind: 'group',

@@ -1,8 +1,8 @@
 import type { Constraint, LocationConstraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { colocation, location } from './constraints.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { colocation, location } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
 
 function assignments(input: ReturnType<typeof cluster>): Record<string, string | undefined> {
   const { state } = computeTransition(input);

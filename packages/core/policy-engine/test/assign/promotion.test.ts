@@ -1,10 +1,10 @@
 import type { Clone, Constraint, Group, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { formatScores } from '../../simulate/src/output/scores-text.ts';
-import { computeTransition } from '../src/index.ts';
-import { clone } from './collective-resources.ts';
-import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { PACEMAKER } from './transition-queries.ts';
+import { formatScores } from '../../../what-if/src/output/scores-text.ts';
+import { computeTransition } from '../../src/index.ts';
+import { clone } from '../collective-resources.ts';
+import { cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { PACEMAKER } from '../transition-queries.ts';
 
 function promotable(child: Primitive | Group, meta: Record<string, string> = {}): Clone {
   return clone('c', child, { promotable: 'true', ...meta });

@@ -1,8 +1,8 @@
 import type { Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, primitive } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, primitive } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 test('honors node-attribute in a colocation with a tag except in Pacemaker mode', () => {
   const prefers = (resource: string, node: string): Constraint => ({

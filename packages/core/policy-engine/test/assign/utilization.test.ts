@@ -1,10 +1,10 @@
 import type { Bundle, Clone, Constraint, Group, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle } from './collective-resources.ts';
-import { colocation } from './constraints.ts';
-import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle } from '../collective-resources.ts';
+import { colocation } from '../constraints.ts';
+import { attributes, cluster, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const needing = (id: string, cpu: string, meta: Record<string, string> = {}): Primitive =>
   primitive(id, meta, { utilization: attributes({ cpu }) });

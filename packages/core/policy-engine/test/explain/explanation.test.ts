@@ -1,9 +1,9 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { describeBans } from '../src/explain/score-source-text.ts';
-import { computeTransition, formatExplanation, type ResourceExplanation } from '../src/index.ts';
-import { colocation, location } from './constraints.ts';
-import { allStopped, cluster, primitive, started } from './small-cluster.ts';
+import { describeBans } from '../../src/explain/score-source-text.ts';
+import { computeTransition, formatExplanation, type ResourceExplanation } from '../../src/index.ts';
+import { colocation, location } from '../constraints.ts';
+import { allStopped, cluster, primitive, started } from '../small-cluster.ts';
 
 function explained(input: ReturnType<typeof cluster>, resource: string): ResourceExplanation {
   const found = computeTransition(input).explanation.find((each) => each.resource === resource);

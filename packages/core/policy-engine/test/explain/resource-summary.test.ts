@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type InstanceState, summarizeResource } from '../src/index.ts';
+import { type InstanceState, summarizeResource } from '../../src/index.ts';
 
 function instance(node: string, pending: string | null): InstanceState {
   const flags = {

@@ -1,8 +1,8 @@
 import type { Constraint, OperationRecord, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { group } from './collective-resources.ts';
-import { colocation, location, order } from './constraints.ts';
+import { computeTransition } from '../../src/index.ts';
+import { group } from '../collective-resources.ts';
+import { colocation, location, order } from '../constraints.ts';
 import {
   attributes,
   cluster,
@@ -11,8 +11,8 @@ import {
   type SmallNode,
   started,
   stopped,
-} from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+} from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const { provider: _none, ...FENCE } = primitive('fence', {}, { class: 'stonith', type: 'fence_test' });

@@ -1,7 +1,7 @@
 import type { GraphAction, Synapse } from '@holdfast/model';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FencingWaits } from '../src/graph/fencing-waits.ts';
+import { FencingWaits } from '../../src/graph/fencing-waits.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 

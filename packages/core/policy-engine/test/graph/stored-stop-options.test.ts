@@ -1,8 +1,8 @@
 import type { ClusterInformation, GraphAction, ResourceHistory } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { parameterDigest } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER, scheduledActions } from './transition-queries.ts';
+import { parameterDigest } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER, scheduledActions } from '../transition-queries.ts';
 
 function operations(all: Record<string, Record<string, string>>) {
   return Object.entries(all).map(([name, { level, ...values }]) => ({

@@ -1,8 +1,8 @@
 import type { ClusterInformation, Constraint, Resource } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { location } from './constraints.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { location } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
 
 /** 2026-12-23 14:00 UTC. */
 const NOW = 1_798_034_400;

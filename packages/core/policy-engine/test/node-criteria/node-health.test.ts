@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, primitive } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, primitive } from '../small-cluster.ts';
 
 /** Returns the node assigned to a resource when the only online node, n1, has the given health. */
 function place(

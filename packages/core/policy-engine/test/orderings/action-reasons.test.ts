@@ -1,10 +1,10 @@
 import type { Constraint, OperationDefinition, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { group } from './collective-resources.ts';
-import { order } from './constraints.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { group } from '../collective-resources.ts';
+import { order } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 function decisions(input: ReturnType<typeof cluster>): string[] {
   return computeTransition(input).decisions.map(

@@ -1,8 +1,8 @@
 import type { Clone, ClusterInformation, Constraint, Resource, ResourceHistory } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { type ComputeOptions, computeTransition } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 type Operations = ResourceHistory['operations'];
 

@@ -1,10 +1,10 @@
 import type { Clone, ClusterInformation, Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { clone, group } from './collective-resources.ts';
-import { colocation, location, order } from './constraints.ts';
-import { cluster, operation, primitive, started, stopped, up } from './small-cluster.ts';
-import { decided } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { clone, group } from '../collective-resources.ts';
+import { colocation, location, order } from '../constraints.ts';
+import { cluster, operation, primitive, started, stopped, up } from '../small-cluster.ts';
+import { decided } from '../transition-queries.ts';
 
 const cloned = (id: string, meta: Record<string, string> = {}): Clone =>
   clone(`${id}-clone`, primitive(id), meta);

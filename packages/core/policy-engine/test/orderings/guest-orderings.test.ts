@@ -1,8 +1,8 @@
 import type { Clone, Constraint, NodeState, OperationRecord } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { inputsOf } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { inputsOf } from '../transition-queries.ts';
 
 // Guards against a cycle: the VM's stop must not wait for a stop that only stopping the VM can imply.
 test('stops the failed VM of a guest node without waiting for the resources inside it', () => {

@@ -1,10 +1,10 @@
 import type { Clone, OrderConstraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { group } from './collective-resources.ts';
-import { order } from './constraints.ts';
-import { attributes, cluster, operation, primitive, started, stopped, up } from './small-cluster.ts';
-import { inputsOf } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { group } from '../collective-resources.ts';
+import { order } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, started, stopped, up } from '../small-cluster.ts';
+import { inputsOf } from '../transition-queries.ts';
 
 test('a mandatory ordering still applies alongside a Serialize ordering of the same resources', () => {
   const order = (id: string, orderKind: string): OrderConstraint => ({

@@ -1,10 +1,10 @@
 import type { Bundle, Clone, Constraint, NodeState } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { Role } from '../src/state/role.ts';
-import { bundle } from './collective-resources.ts';
-import { attributes, cluster, primitive, type SmallNode, started } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { Role } from '../../src/state/role.ts';
+import { bundle } from '../collective-resources.ts';
+import { attributes, cluster, primitive, type SmallNode, started } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 type Input = ReturnType<typeof cluster>;
 

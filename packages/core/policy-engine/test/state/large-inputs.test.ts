@@ -2,9 +2,9 @@
 
 import { parseCib } from '@holdfast/formats';
 import { describe, expect, it } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import type { ClusterState } from '../src/state/cluster-state.ts';
-import { numbers, primitive } from './cib-xml.ts';
+import { computeTransition } from '../../src/index.ts';
+import type { ClusterState } from '../../src/state/cluster-state.ts';
+import { numbers, primitive } from '../cib-xml.ts';
 
 /*
  * These tests use unrealistically large inputs of one shape each, and check that the cost grows linearly with their

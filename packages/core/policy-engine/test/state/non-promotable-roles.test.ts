@@ -1,8 +1,8 @@
 import type { Clone } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { Role } from '../src/state/role.ts';
-import { attributes, cluster, primitive, started } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { Role } from '../../src/state/role.ts';
+import { attributes, cluster, primitive, started } from '../small-cluster.ts';
 
 /**
  * Returns the nodes of `a` and `b` when `b` is colocated with `a` in `role` and has the opposite location preference.

@@ -1,10 +1,10 @@
 import type { OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { parameterDigest } from '../src/steps/parameter-digest.ts';
-import { sortOperations } from '../src/unpack/sort-operations.ts';
-import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { parameterDigest } from '../../src/steps/parameter-digest.ts';
+import { sortOperations } from '../../src/unpack/sort-operations.ts';
+import { attributes, cluster, operation, primitive, started } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 test('does not order a result with malformed transition magic against one without a call ID', () => {
   const malformed = { transitionMagic: '0:0:uuid' };

@@ -1,10 +1,10 @@
 import type { Bundle, Clone, Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
-import { mergeSort } from '../src/steps/merge-sort.ts';
-import { bundle } from './collective-resources.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, inputsOf, PACEMAKER } from './transition-queries.ts';
+import { type ComputeOptions, computeTransition } from '../../src/index.ts';
+import { mergeSort } from '../../src/steps/merge-sort.ts';
+import { bundle } from '../collective-resources.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, inputsOf, PACEMAKER } from '../transition-queries.ts';
 
 const webs = (replicas: number): Bundle =>
   bundle('web', primitive('web-app'), { replicas: String(replicas) });

@@ -1,8 +1,8 @@
 import type { Constraint, OperationRecord } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, primitive, stopped, up } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, primitive, stopped, up } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const BAN_FROM_N1: Constraint = {
   kind: 'location',

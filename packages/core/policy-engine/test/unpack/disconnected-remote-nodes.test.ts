@@ -1,8 +1,8 @@
 import type { ClusterInformation, OperationRecord, Resource } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle, clone } from './collective-resources.ts';
-import { cluster, operation, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle, clone } from '../collective-resources.ts';
+import { cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
 
 /**
  * Builds a cluster with one node that runs `z`, one offline node, and a disconnected remote node that has the given

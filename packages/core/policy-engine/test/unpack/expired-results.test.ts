@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { computeTransition, unpackCluster } from '../src/index.ts';
-import { location } from './constraints.ts';
-import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { computeTransition, unpackCluster } from '../../src/index.ts';
+import { location } from '../constraints.ts';
+import { attributes, cluster, operation, primitive, started, stopped } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 type Result = ReturnType<typeof operation>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
+import { computeTransition } from '../../src/index.ts';
 import {
   attributes,
   cluster,
@@ -8,8 +8,8 @@ import {
   type SmallNode,
   started,
   stopped,
-} from './small-cluster.ts';
-import { decided } from './transition-queries.ts';
+} from '../small-cluster.ts';
+import { decided } from '../transition-queries.ts';
 
 test.each(['never', '', '2', 'Started'])('treats is-managed="%s" as false', (isManaged) => {
   const resources = [primitive('a', { 'is-managed': isManaged })];

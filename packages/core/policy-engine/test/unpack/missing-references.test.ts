@@ -1,7 +1,7 @@
 import type { Resource, ResourceSet } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started } from '../small-cluster.ts';
 
 const NODES = [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }];
 const RESOURCES = ['a', 'b', 'c', 'd'].map((id) => primitive(id));

@@ -1,8 +1,8 @@
 import type { Group } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { clone } from './collective-resources.ts';
-import { cluster, primitive, started, stopped } from './small-cluster.ts';
-import { PACEMAKER, scheduledActions } from './transition-queries.ts';
+import { clone } from '../collective-resources.ts';
+import { cluster, primitive, started, stopped } from '../small-cluster.ts';
+import { PACEMAKER, scheduledActions } from '../transition-queries.ts';
 
 test('a unique member of a mixed-agent clone keeps its ID on a node where another instance was probed', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];

@@ -1,8 +1,8 @@
 import type { Constraint, Rule } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { location } from './constraints.ts';
-import { cluster, primitive } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { location } from '../constraints.ts';
+import { cluster, primitive } from '../small-cluster.ts';
 
 /** Returns the node on which the only resource starts. */
 function startsOn(names: readonly string[], ...constraints: Constraint[]): string | undefined {

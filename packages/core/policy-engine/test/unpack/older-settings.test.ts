@@ -1,7 +1,7 @@
 import type { Rule } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { cluster, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { cluster, primitive, started, stopped } from '../small-cluster.ts';
 
 /** Pacemaker 3 dropped these settings, but the configurations of older clusters still contain them. */
 

@@ -1,8 +1,8 @@
 import type { NodeState, ResourceHistory } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { bundle } from './collective-resources.ts';
-import { cluster, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { bundle } from '../collective-resources.ts';
+import { cluster, primitive, started, stopped } from '../small-cluster.ts';
 
 function history(id: string, provider: string, type: string, container?: string): ResourceHistory {
   const operations = started(id);

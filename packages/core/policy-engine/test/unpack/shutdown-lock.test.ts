@@ -1,8 +1,8 @@
 import type { Clone, ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { type ComputeOptions, computeTransition } from '../src/index.ts';
-import { allStopped, cluster, operation, primitive, started, stopped, up } from './small-cluster.ts';
-import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
+import { type ComputeOptions, computeTransition } from '../../src/index.ts';
+import { allStopped, cluster, operation, primitive, started, stopped, up } from '../small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from '../transition-queries.ts';
 
 const placed = (input: ClusterInformation): string | undefined =>
   computeTransition(input).state.allResources.find(({ id }) => id === 'a')?.assignedTo?.name;

@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, primitive, started, stopped } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, primitive, started, stopped } from '../small-cluster.ts';
 
 /** These tests cover behavior that was found by comparing generated clusters with Pacemaker. */
 

@@ -1,7 +1,7 @@
 import type { Clone, ClusterInformation, Resource, TicketConstraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
-import { attributes, cluster, operation, primitive, started } from './small-cluster.ts';
+import { computeTransition } from '../../src/index.ts';
+import { attributes, cluster, operation, primitive, started } from '../small-cluster.ts';
 
 const ticket = (more: Partial<TicketConstraint>): TicketConstraint => ({
   kind: 'ticket',

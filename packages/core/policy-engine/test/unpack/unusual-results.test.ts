@@ -1,6 +1,6 @@
 import type { AttributeBlock, RuleExpression } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { computeTransition } from '../src/index.ts';
+import { computeTransition } from '../../src/index.ts';
 import {
   attributes,
   cluster,
@@ -9,7 +9,7 @@ import {
   type SmallNode,
   started,
   stopped,
-} from './small-cluster.ts';
+} from '../small-cluster.ts';
 
 const NODE_2: SmallNode = { name: 'n2', histories: { a: stopped('a') } };
 

@@ -1,12 +1,13 @@
-import { type Drain, type DrainEvent, dueEvent, nextDrain, refusal } from '@holdfast/cluster-state';
+import type { DrainSources } from '@holdfast/node';
+import { type Drain, type DrainEvent } from '@holdfast/protocol/log';
+import { dueEvent, nextDrain } from '@holdfast/operator-state';
+import { refusal } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
 import {
   type DrainView,
   drainView,
-  type ForecastSources,
   heldGuest,
-  type LeaderView,
   LeaveForecast,
   obstacleToBegin,
   obstacleToComplete,
@@ -15,9 +16,10 @@ import {
   servicesOn,
   statusReport,
 } from '@holdfast/status';
-import { commitResponse, type Respond } from '../api/commit-response.ts';
-import { authorshipOf } from '../api/request-author.ts';
-import { type NodeContext, readOnly } from '../node-context.ts';
+import { commitResponse } from '../commit-response.ts';
+import type { Respond } from '@holdfast/node';
+import { authorshipOf } from '@holdfast/node';
+import { type NodeContext, readOnly } from '@holdfast/node';
 
 /** Lowest feature level that supports drains. */
 const DRAIN_LEVEL = 7;
@@ -30,13 +32,6 @@ const CHECK_MS = 500;
 const STATUS_MS = 200;
 /** A client that has been silent for this long is gone. Milliseconds. */
 const WAITER_MS = 5000;
-
-/** The leader components that the coordinator uses. */
-export interface DrainSources {
-  readonly leader: LeaderView;
-  readonly forecast: ForecastSources;
-  readonly replan: (reason: string) => void;
-}
 
 /**
  * Serves the clients of `holdfast node drain`, and continues a drain whose client has died with its host. Waiting

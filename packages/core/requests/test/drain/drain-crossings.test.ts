@@ -1,7 +1,7 @@
 import type { DrainAnswer, DrainRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
-import { forecastLoss } from './forecast-loss.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 function clusterOf(text: string): CrmCluster {
   const cluster = new CrmCluster(`${FENCING}\n${text}`);

@@ -4,9 +4,9 @@ import { ConfigurationDraft, readStatements, setClusterMaintenance } from '@hold
 import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { forecastLoss } from './forecast-loss.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster in which `web` runs, and the node that runs it. */
 function running(names = ['n1', 'n2', 'n3'], isFenced = true, featureLevel?: number) {

@@ -1,4 +1,4 @@
-import type { Drain } from '@holdfast/cluster-state';
+import type { Drain } from '@holdfast/protocol/log';
 import { assessResource, isService } from '@holdfast/health';
 import {
   isStoppedOnPurpose,

@@ -1,4 +1,4 @@
-import type { Drain } from '@holdfast/cluster-state';
+import type { Drain } from '@holdfast/protocol/log';
 import { assessResource } from '@holdfast/health';
 import { INFINITY_SCORE, resourceIdOf } from '@holdfast/model';
 import type { FailureReport, ResourceReport, StatusReport } from '@holdfast/protocol';

@@ -1,6 +1,6 @@
 import type { ControlClient, PreviewAnswer } from '@holdfast/client';
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
-import type { TransitionPreview } from '@holdfast/simulate';
+import type { TransitionPreview } from '@holdfast/what-if';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 
 /** The cluster state before and after a proposed change. */
@@ -42,6 +42,6 @@ export async function planChange(
 
 /** Returns the actions that lead from one state to the other. Loads the policy engine on demand. */
 export async function planBetween({ now, after }: Preview): Promise<TransitionPreview> {
-  const { computePreview: planOf } = await import('@holdfast/simulate');
+  const { computePreview: planOf } = await import('@holdfast/what-if');
   return planOf(now, after);
 }

@@ -21,7 +21,7 @@ import {
   withoutTimers,
   withRecordsRenamed,
 } from '@holdfast/model';
-import type { TransitionPreview } from '@holdfast/simulate';
+import type { TransitionPreview } from '@holdfast/what-if';
 import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';

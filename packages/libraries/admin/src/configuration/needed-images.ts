@@ -37,7 +37,7 @@ export function configuredImages({ templates, resources }: Configuration): Set<s
  * image is also needed on every online node to which its container may fail over.
  */
 export async function neededImages({ now, after }: Preview): Promise<NeededImage[]> {
-  const { computeStableTransition, executionDate } = await import('@holdfast/simulate');
+  const { computeStableTransition, executionDate } = await import('@holdfast/what-if');
   const options = { explain: true, scores: false, nowSeconds: executionDate(now) ?? 0 };
   const planned = computeStableTransition(after, options);
   const unrelated = new Set(actionsOf(computeStableTransition(now, options), 'start').map(startKey));

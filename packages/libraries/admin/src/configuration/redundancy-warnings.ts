@@ -24,7 +24,7 @@ export async function redundancyWarnings(
   const { now, after } = (survivable.length > 0 || hasReplicas ? await preview() : undefined) ?? {};
   if (now === undefined || after === undefined) return [];
   const online = new Set(after.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
-  const { nodeLossForecast: lossesIn } = await import('@holdfast/simulate');
+  const { nodeLossForecast: lossesIn } = await import('@holdfast/what-if');
   const losses = lossesIn(after);
   const found = [...standbyRisks(now, after, Date.now()), ...drbdStandbyRisks(resources, { now, after })];
   for (const loss of survivable) {

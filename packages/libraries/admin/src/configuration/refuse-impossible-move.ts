@@ -28,7 +28,7 @@ export async function refuseImpossibleMove(
   const after = draft.configuration();
   const preview = await previewChange(client, changeToJson(diffConfigurations(configuration, after)));
   if (preview === undefined) return;
-  const { whyNotPlaced } = await import('@holdfast/simulate');
+  const { whyNotPlaced } = await import('@holdfast/what-if');
   const problem = whyNotPlaced(preview.after, {
     resources: primitivesIn(after, id),
     ...(node === undefined ? {} : { node }),

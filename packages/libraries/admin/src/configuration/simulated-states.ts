@@ -3,7 +3,7 @@ import { primitivesIn } from './primitives-in.ts';
 
 /** Returns the simulated cluster state after a node has left or was powered off. */
 export async function withoutNode(now: ClusterInformation, node: string): Promise<ClusterInformation> {
-  const { executionDate, injectEvents } = await import('@holdfast/simulate');
+  const { executionDate, injectEvents } = await import('@holdfast/what-if');
   return injectEvents(now, { nodesDown: [node] }, executionDate(now) ?? 0).information;
 }
 
@@ -24,7 +24,7 @@ export async function withoutFailures(
   resource: string | undefined,
   node: string | undefined,
 ): Promise<ClusterInformation> {
-  const { simulateCleanup: forgetFailures } = await import('@holdfast/simulate');
+  const { simulateCleanup: forgetFailures } = await import('@holdfast/what-if');
   return forgetFailures(now, {
     ...(resource === undefined ? {} : { resources: primitivesIn(now.configuration, resource) }),
     ...(node === undefined ? {} : { node }),
@@ -33,7 +33,7 @@ export async function withoutFailures(
 
 /** Like `withoutNode` for a clean shutdown, which locks the node's resources to it if `shutdown-lock` is set. */
 export async function afterShutdown(now: ClusterInformation, node: string): Promise<ClusterInformation> {
-  const { executionDate } = await import('@holdfast/simulate');
+  const { executionDate } = await import('@holdfast/what-if');
   const extra = { 'shutdown-lock': String(executionDate(now) ?? 0) };
   const after = await withoutNode(now, node);
   const facts = new ConfigurationFacts(now.configuration);

@@ -54,7 +54,7 @@ export async function restartPrimary(
   procedure: DatabaseProcedure,
   before: DatabaseState,
 ): Promise<DatabaseState> {
-  const { pendingAction } = await import('@holdfast/simulate');
+  const { pendingAction } = await import('@holdfast/what-if');
   const node = before.primary ?? '';
   const operation = `the restart of the primary on ${node}`;
   const failure = (now: DatabaseState) => now.failureSince(before, node);

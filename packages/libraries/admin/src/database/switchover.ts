@@ -58,7 +58,7 @@ export async function switchOver(
   before: DatabaseState,
   { from, to, dependents }: Switchover,
 ): Promise<DatabaseState> {
-  const { eventualAction, pendingAction } = await import('@holdfast/simulate');
+  const { eventualAction, pendingAction } = await import('@holdfast/what-if');
   const { clone, hold } = procedure;
   const operation = `the switchover from ${from} to ${to}`;
   const failure = (now: DatabaseState) => {
@@ -110,7 +110,7 @@ async function predict(
   state: DatabaseState,
   to: string,
 ): Promise<Switchover | string> {
-  const { executionDate, settle } = await import('@holdfast/simulate');
+  const { executionDate, settle } = await import('@holdfast/what-if');
   const { information, record } = state;
   const from = record?.primary ?? '';
   const nowSeconds = executionDate(information) ?? 0;

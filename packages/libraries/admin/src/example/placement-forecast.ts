@@ -5,7 +5,7 @@ import {
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
-import { type Activity, containersOf, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
+import { type Activity, containersOf, type InjectedEvents, injectEvents, settle } from '@holdfast/what-if';
 import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/initial-defaults.ts';
 
 /** The forecast resource placement after an event. */

@@ -1,6 +1,6 @@
 import { realpathSync, statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 import {
   decodeText,
   formatCib,

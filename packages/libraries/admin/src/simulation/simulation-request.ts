@@ -1,4 +1,4 @@
-import type { SimulateEventsOptions } from '@holdfast/simulate';
+import type { SimulateEventsOptions } from '@holdfast/what-if';
 
 /** The parameters of one simulator run. */
 export interface SimulationRequest extends SimulateEventsOptions {

@@ -7,7 +7,7 @@ export async function liveScores(client: ControlClient): Promise<string> {
   if (!preview) return 'scores are not available from the cluster';
   const [{ computeTransition }, { formatScores }] = await Promise.all([
     import('@holdfast/policy-engine'),
-    import('@holdfast/simulate'),
+    import('@holdfast/what-if'),
   ]);
   return formatScores(computeTransition(preview.now).scores).trimEnd();
 }

@@ -63,7 +63,7 @@ async function describePendingAction(client: ControlClient, resource: string): P
   try {
     const preview = await previewChange(client);
     if (preview === undefined) return undefined;
-    const { pendingAction } = await import('@holdfast/simulate');
+    const { pendingAction } = await import('@holdfast/what-if');
     const action = pendingAction(preview.now, resource);
     return action && `the cluster has yet to ${action}`;
   } catch (error) {

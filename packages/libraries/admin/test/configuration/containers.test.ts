@@ -8,16 +8,16 @@ import {
 import { readConfiguration } from '@holdfast/formats';
 import { type ClusterInformation, ConfigurationFacts } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
-import { nodeLossForecast, settle, whyNotPlaced } from '@holdfast/simulate';
+import { nodeLossForecast, settle, whyNotPlaced } from '@holdfast/what-if';
 import { expect, test } from 'vitest';
-import { policyAnswer } from '../../planning/src/answer/policy-answer.ts';
-import { partOf } from '../../planning/src/engine-input/own-view.ts';
-import { reportResources } from '../../status/src/resource-reports.ts';
-import { byResource } from '../../status/src/resource-state-cache.ts';
-import { type NeededImage, neededImages } from '../src/configuration/needed-images.ts';
-import { pullImages } from '../src/configuration/pull-images.ts';
-import { newCluster } from '../src/example/placement-forecast.ts';
-import { isRunning, isStopped, nodesOf } from '../src/status/resource-state.ts';
+import { policyAnswer } from '../../../../core/planning/src/answer/policy-answer.ts';
+import { partOf } from '../../../../core/planning/src/engine-input/own-view.ts';
+import { reportResources } from '../../../../core/status/src/resource-reports.ts';
+import { byResource } from '../../../../core/status/src/resource-state-cache.ts';
+import { type NeededImage, neededImages } from '../../src/configuration/needed-images.ts';
+import { pullImages } from '../../src/configuration/pull-images.ts';
+import { newCluster } from '../../src/example/placement-forecast.ts';
+import { isRunning, isStopped, nodesOf } from '../../src/status/resource-state.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const NOWHERE = 'location only-ssd web rule -inf: not_defined ssd';

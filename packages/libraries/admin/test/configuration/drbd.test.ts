@@ -3,9 +3,9 @@ import { readConfiguration } from '@holdfast/formats';
 import { type ClusterInformation, drbdStateAttribute } from '@holdfast/model';
 import { statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { drbdStandbyRisks } from '../src/configuration/drbd-standby-risks.ts';
-import { checkExit, oneLineStatus } from '../src/status/one-line-status.ts';
-import { resource, status } from './status-fixtures.ts';
+import { drbdStandbyRisks } from '../../src/configuration/drbd-standby-risks.ts';
+import { checkExit, oneLineStatus } from '../../src/status/one-line-status.ts';
+import { resource, status } from '../status-fixtures.ts';
 
 const DISK = resource('disk', {
   copies: [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { optionOrDefault } from '../src/configuration/option-defaults.ts';
+import { optionOrDefault } from '../../src/configuration/option-defaults.ts';
 
 it('an option is found under both its legacy and its current name', () => {
   const options = [{ rules: [], pairs: [{ name: 'fencing-enabled', value: 'false' }] }];

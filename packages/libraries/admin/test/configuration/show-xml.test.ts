@@ -1,6 +1,6 @@
 import { readConfiguration, readXml } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { showXml } from '../src/configuration/show-configuration.ts';
+import { showXml } from '../../src/configuration/show-configuration.ts';
 
 const WHOLE = readConfiguration(
   [

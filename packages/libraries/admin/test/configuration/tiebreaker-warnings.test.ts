@@ -1,8 +1,8 @@
 import { readConfiguration } from '@holdfast/formats';
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { tiebreakerWarnings } from '../src/configuration/tiebreaker-warnings.ts';
-import { status } from './status-fixtures.ts';
+import { tiebreakerWarnings } from '../../src/configuration/tiebreaker-warnings.ts';
+import { status } from '../status-fixtures.ts';
 
 test.each([
   [2, '', 1],

@@ -1,6 +1,6 @@
 import type { MachinesReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { checkDatabase, formatDatabaseCheck } from '../src/index.ts';
+import { checkDatabase, formatDatabaseCheck } from '../../src/index.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const data = (role: string, position: string, more = '') =>

@@ -2,7 +2,7 @@ import type { ControlClient } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { HoldfastError, revisionedConfiguration, revisionedConfigurationToJson } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { collectSupportBundle } from '../src/history/support-bundle.ts';
+import { collectSupportBundle } from '../../src/history/support-bundle.ts';
 
 test('a support bundle contains neither passwords nor the full URL of a webhook', async () => {
   const configuration = readConfiguration(`primitive db ocf:acme:db params password=SECRET1

@@ -1,12 +1,12 @@
 import { lossOf, type StatusReport } from '@holdfast/client';
 import { reasonsByNode, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { formatBrief } from '../src/status/format-brief.ts';
-import { checkExit, oneLineStatus } from '../src/status/one-line-status.ts';
-import { paint } from '../src/status/terminal-colours.ts';
-import { readCondition } from '../src/status/wait-condition.ts';
-import { wrapText } from '../src/status/wrap-text.ts';
-import { node, resource, status } from './status-fixtures.ts';
+import { formatBrief } from '../../src/status/format-brief.ts';
+import { checkExit, oneLineStatus } from '../../src/status/one-line-status.ts';
+import { paint } from '../../src/status/terminal-colours.ts';
+import { readCondition } from '../../src/status/wait-condition.ts';
+import { wrapText } from '../../src/status/wrap-text.ts';
+import { node, resource, status } from '../status-fixtures.ts';
 
 const NOW_MS = new Date(2026, 4, 3, 14, 10, 0).getTime();
 const format = { paint: paint(false), nowMs: NOW_MS, width: 60 };

@@ -2,8 +2,8 @@ import type { ResourceReport, StatusReport } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
 import { type StatusWarning, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { reportsOfDocument } from '../../../test/conformance/status/resource-reports.ts';
-import { explainPlacement } from '../src/status/explain-placement.ts';
+import { reportsOfDocument } from '../../../../../test/conformance/status/resource-reports.ts';
+import { explainPlacement } from '../../src/status/explain-placement.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const EMPTY = { quorate: true, cluster: {}, failures: [], fencing: { pending: [], history: [] } };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { showStatus } from '../src/status/show-status.ts';
-import { node, resource, status } from './status-fixtures.ts';
+import { showStatus } from '../../src/status/show-status.ts';
+import { node, resource, status } from '../status-fixtures.ts';
 
 const names = Array.from({ length: 200 }, (_, at) => `n${at + 1}`);
 const healthy = names.map((name, at) => node(name, { voter: at < 3 }));

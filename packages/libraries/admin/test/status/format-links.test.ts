@@ -1,7 +1,7 @@
 import type { LinkQuality } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { formatLinks } from '../src/status/format-links.ts';
-import { paint } from '../src/status/terminal-colours.ts';
+import { formatLinks } from '../../src/status/format-links.ts';
+import { paint } from '../../src/status/terminal-colours.ts';
 
 test('the links of a voter with 199 peers fit on a screen, with the worst first', () => {
   const figures = {

@@ -1,7 +1,7 @@
 import type { PoolServerState } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { formatPool, type PoolView } from '../src/status/format-pool.ts';
-import { paint } from '../src/status/terminal-colours.ts';
+import { formatPool, type PoolView } from '../../src/status/format-pool.ts';
+import { paint } from '../../src/status/terminal-colours.ts';
 
 const POOL: PoolView = {
   id: 'balancer',

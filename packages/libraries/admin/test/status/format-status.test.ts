@@ -1,8 +1,8 @@
 import type { StatusReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { formatByNode } from '../src/status/format-by-node.ts';
-import { formatAge, formatStatus } from '../src/status/format-status.ts';
-import { paint } from '../src/status/terminal-colours.ts';
+import { formatByNode } from '../../src/status/format-by-node.ts';
+import { formatAge, formatStatus } from '../../src/status/format-status.ts';
+import { paint } from '../../src/status/terminal-colours.ts';
 
 const node = { peerId: 'p', voter: true, witness: false, incarnation: 1, standby: false, maintenance: false };
 const resource = { managed: true, disabled: false, failed: false, blocked: false, reason: null };

@@ -1,7 +1,7 @@
 import type { StatusReport } from '@holdfast/client';
 import { describe, expect, test } from 'vitest';
-import { type StatusView, showStatus } from '../src/status/show-status.ts';
-import { node, resource, status } from './status-fixtures.ts';
+import { type StatusView, showStatus } from '../../src/status/show-status.ts';
+import { node, resource, status } from '../status-fixtures.ts';
 
 const show = (changes: Partial<StatusReport>, view: StatusView = {}): string =>
   showStatus(status(changes), view).join('\n');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { readCondition } from '../src/status/wait-condition.ts';
-import { resource, status } from './status-fixtures.ts';
+import { readCondition } from '../../src/status/wait-condition.ts';
+import { resource, status } from '../status-fixtures.ts';
 
 describe('a wait condition', () => {
   const present = status({ resources: [resource('web'), resource('db', { role: 'Stopped', nodes: [] })] });

@@ -1,8 +1,8 @@
 import type { ResourceReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { isStopped, mayStartAgain } from '../src/status/resource-state.ts';
-import { obstacleTo } from '../src/status/wait-obstacle.ts';
-import { resource, status } from './status-fixtures.ts';
+import { isStopped, mayStartAgain } from '../../src/status/resource-state.ts';
+import { obstacleTo } from '../../src/status/wait-obstacle.ts';
+import { resource, status } from '../status-fixtures.ts';
 
 /** A disabled resource that runs on no known node, but may run on a lost one. */
 function unconfirmed(guarantee: NonNullable<ResourceReport['guarantee']>) {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, statSync, unlinkSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname } from 'node:path';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 import { unlessAbsent } from '../absence.ts';
 import { AgentError } from '../exit-code.ts';
 import { asIdentity } from './identity.ts';

@@ -1,7 +1,7 @@
 import { acknowledgementKey, type LedgerEntry, PROGRESS } from '@holdfast/health';
-import type { AlertDispatcher } from '../alerts/alert-dispatcher.ts';
-import { type IncidentPhase, incidentAlert } from '../alerts/alert-event.ts';
-import type { AlertTarget } from '../alerts/alert-targets.ts';
+import type { AlertDispatcher } from '../alert-dispatcher.ts';
+import { type IncidentPhase, incidentAlert } from '../alert-event.ts';
+import type { AlertTarget } from '../alert-targets.ts';
 import type { LedgerReplicator } from './ledger-replicator.ts';
 
 /** The part of the alert dispatcher that delivers incidents. */

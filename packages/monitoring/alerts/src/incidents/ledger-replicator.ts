@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { replaceFile } from '@holdfast/files';
+import { replaceFile } from '@holdfast/store/files';
 import { IncidentLedger, type LedgerEntry, parseLedger } from '@holdfast/health';
 import { type StatusWarning, warningKey } from '@holdfast/protocol';
 

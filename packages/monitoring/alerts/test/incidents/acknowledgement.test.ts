@@ -1,7 +1,7 @@
 import { IncidentLedger, parseLedger } from '@holdfast/health';
 import { statusWarning, warningFields } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { resource } from '../metrics/cluster-fixtures.ts';
+import { resource } from '../../../metrics/test/cluster-fixtures.ts';
 import { IncidentWorld, NAMES } from './incident-world.ts';
 
 let world: IncidentWorld;

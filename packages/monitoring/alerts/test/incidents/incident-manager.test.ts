@@ -12,7 +12,7 @@ import {
 } from '@holdfast/protocol';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { node, resource } from '../metrics/cluster-fixtures.ts';
+import { node, resource } from '../../../metrics/test/cluster-fixtures.ts';
 import { IncidentWorld, NAMES } from './incident-world.ts';
 
 let world: IncidentWorld;

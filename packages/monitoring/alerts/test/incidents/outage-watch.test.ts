@@ -11,14 +11,14 @@ import {
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ClusterOutage } from '../../src/incidents/outage-detector.ts';
 import { OutageWatch } from '../../src/incidents/outage-watch.ts';
-import { node, resource, statusOf } from '../metrics/cluster-fixtures.ts';
+import { node, resource, statusOf } from '../../../metrics/test/cluster-fixtures.ts';
 
 const disk = vi.hoisted(() => ({ writes: 0 }));
 vi.mock('node:fs/promises', () => ({
   mkdir: async () => undefined,
   rm: async (file: string) => rmSync(file, { force: true }),
 }));
-vi.mock('@holdfast/files', () => ({
+vi.mock('@holdfast/store/files', () => ({
   replaceFile: async (file: string, text: string) => {
     disk.writes += 1;
     writeFileSync(file, text);

@@ -1,7 +1,7 @@
 import { type StatusWarning, statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { conditionsOf } from '../../../health/src/incidents/incident-conditions.ts';
-import { node, statusOf } from '../metrics/cluster-fixtures.ts';
+import { conditionsOf } from '../../../../core/health/src/incidents/incident-conditions.ts';
+import { node, statusOf } from '../../../metrics/test/cluster-fixtures.ts';
 
 /** Returns the conditions that can open an incident while n2 is fenced and n3 is in maintenance. */
 function opening(...warnings: readonly StatusWarning[]): string[] {

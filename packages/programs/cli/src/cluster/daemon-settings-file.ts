@@ -3,7 +3,7 @@ import { isIP, SocketAddress } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
-import { replaceFileSync } from '@holdfast/files';
+import { replaceFileSync } from '@holdfast/store/files';
 import { HoldfastError, isMemberName, withoutPort } from '@holdfast/model';
 
 /** Path of the installed daemon's node-local configuration. */

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { CommitOptions } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import type { PreviewStep, TransitionPreview } from '@holdfast/simulate';
+import type { PreviewStep, TransitionPreview } from '@holdfast/what-if';
 
 export interface ConsentOptions {
   /** Whether `--ask` was given, which requires confirmation even without a terminal. */
@@ -44,7 +44,7 @@ export function consentFor({
     if (plan === undefined && !ask) return;
     const hurts = plan?.steps.filter((step) => step.hurts && (ask || !isIntended(step))) ?? [];
     if (plan !== undefined && hurts.length === 0) return;
-    const { previewLines: planLines } = await import('@holdfast/simulate');
+    const { previewLines: planLines } = await import('@holdfast/what-if');
     // If a node will be fenced, show all steps, including those that only move its services.
     const isFencing = hurts.some(({ kind }) => kind === 'fence');
     const lines = plan ? planLines({ steps: hurts }) : ['the effects of this change cannot be predicted'];
@@ -62,7 +62,7 @@ export function deletionConsent(
   if (isGiven || !isTerminal()) return { allowDeletion: isGiven };
   return {
     confirmDeletion: async (harm, plan) => {
-      const { previewLines } = await import('@holdfast/simulate');
+      const { previewLines } = await import('@holdfast/what-if');
       const problem = `it deletes ${harm}`;
       const lines = [...(plan ? previewLines(plan) : []), `The change deletes ${harm}.`];
       if (!(await prompt(`${lines.join('\n')}\nContinue?`)))

@@ -7,7 +7,7 @@ import {
 } from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import type { PreviewStep } from '@holdfast/simulate';
+import type { PreviewStep } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
 import { consentFor, deletionConsent } from './confirmation.ts';
 import { waitFlag } from './duration-flag.ts';

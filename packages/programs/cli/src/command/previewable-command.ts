@@ -1,7 +1,7 @@
 import { planBetween, previewChange, redundancyWarnings, withoutNode } from '@holdfast/admin';
 import { listed } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
-import { previewLines, type TransitionPreview } from '@holdfast/simulate';
+import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
 import { consentFor } from './confirmation.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';

@@ -29,7 +29,7 @@ import {
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { nodeNumber } from '@holdfast/pacemaker-tools';
-import type { PreviewStep } from '@holdfast/simulate';
+import type { PreviewStep } from '@holdfast/what-if';
 import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
 import { typedCommand } from '../command/command-line.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';

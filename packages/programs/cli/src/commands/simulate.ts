@@ -1,7 +1,7 @@
 import { readSimulationInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { formatExplanation } from '@holdfast/policy-engine';
-import { computePreview, previewLines, simulationToJson } from '@holdfast/simulate';
+import { computePreview, previewLines, simulationToJson } from '@holdfast/what-if';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { runBatch } from '../simulate/run-batch.ts';

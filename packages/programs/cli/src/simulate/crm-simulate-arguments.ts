@@ -1,6 +1,6 @@
 import type { SimulationRequest } from '@holdfast/admin';
 import { CommandFailure, EXIT, HelpRequested, type OptionRule, readOptions } from '@holdfast/pacemaker-tools';
-import { parseOperationSpec } from '@holdfast/simulate';
+import { parseOperationSpec } from '@holdfast/what-if';
 import { CRM_SIMULATE_OPTIONS, crmSimulateHelp, HELP_OPTIONS } from './crm-simulate-options.ts';
 
 /** An unknown output format, which Pacemaker reports without the program name. */

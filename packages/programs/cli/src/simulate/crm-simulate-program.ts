@@ -4,7 +4,7 @@ import type { ControlClient } from '@holdfast/client';
 import { formatCib } from '@holdfast/formats';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { CommandFailure } from '@holdfast/pacemaker-tools';
-import type { SimulationOutcome } from '@holdfast/simulate';
+import type { SimulationOutcome } from '@holdfast/what-if';
 import { type CrmSimulateCall, OutputFormatFailure, parseCrmSimulate } from './crm-simulate-arguments.ts';
 import { formatProfile, profileDirectory } from './profile-directory.ts';
 import { runSimulation } from './run-simulation.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { basename, join } from 'node:path';
 import { readTextFile } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { simulateDocument } from '@holdfast/simulate';
+import { simulateDocument } from '@holdfast/what-if';
 import { parseCrmSimulate } from './crm-simulate-arguments.ts';
 
 export interface BatchOptions {

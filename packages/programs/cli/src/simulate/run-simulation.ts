@@ -9,7 +9,7 @@ import {
   type Simulation,
   type SimulationOutcome,
   simulateEvents,
-} from '@holdfast/simulate';
+} from '@holdfast/what-if';
 
 /** Runs a simulation and writes the requested files. `nowSeconds` is the current time. @throws HoldfastError */
 export function runSimulation(

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { runById } from './run-by-id.ts';
-import type { Outcome } from './run-command.ts';
+import { runById } from '../run-by-id.ts';
+import type { Outcome } from '../run-command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'agent-authors-'));
 const flag = join(directory, 'flag');

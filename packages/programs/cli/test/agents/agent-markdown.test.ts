@@ -1,6 +1,6 @@
 import { parseAgentMetadata } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { agentMarkdown } from '../src/agents/agent-markdown.ts';
+import { agentMarkdown } from '../../src/agents/agent-markdown.ts';
 
 /** Returns the configuration example in the Markdown documentation of an agent with these actions. */
 function exampleFor(...actions: string[]): string {

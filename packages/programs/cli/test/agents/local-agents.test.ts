@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { runById } from './run-by-id.ts';
+import { runById } from '../run-by-id.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-agents-'));
 const file = join(directory, 'cib.xml');

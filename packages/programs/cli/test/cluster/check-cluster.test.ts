@@ -1,7 +1,7 @@
 import type { MachineReport, StatusReport } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
-import { checkCluster, type Finding } from '../src/cluster/check-cluster.ts';
+import { checkCluster, type Finding } from '../../src/cluster/check-cluster.ts';
 
 const LINK = { link: 0, up: true, lastHeardMs: 10 };
 const machine = (node: string, other: Partial<MachineReport> = {}): MachineReport => ({

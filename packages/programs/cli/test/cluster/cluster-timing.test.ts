@@ -1,8 +1,8 @@
 import { type ControlClient, type DaemonReport, DEFAULT_SOCKET, type MemberTiming } from '@holdfast/client';
 import { DEFAULT_TIMING, HoldfastError, timingFor } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { prepareMachine } from '../src/cluster/prepare-machine.ts';
-import { readTiming } from '../src/cluster/read-timing.ts';
+import { prepareMachine } from '../../src/cluster/prepare-machine.ts';
+import { readTiming } from '../../src/cluster/read-timing.ts';
 
 interface FakeHost {
   /** The timing in the settings file; undefined if there is no file. */
@@ -17,7 +17,7 @@ interface FakeHost {
 /** The settings file, systemd and the daemon are all simulated, so no test touches the real ones. */
 const host = vi.hoisted(() => ({}) as FakeHost);
 
-vi.mock('../src/cluster/daemon-settings-file.ts', () => ({
+vi.mock('../../src/cluster/daemon-settings-file.ts', () => ({
   LOCAL_CONFIGURATION: 'holdfast.json',
   isConfigured: () => host.file !== undefined,
   shortHostname: () => 'a',

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { LocalAddress } from '../src/cluster/local-addresses.ts';
-import { firstOwnAddress, ownAddressTowards } from '../src/cluster/own-address.ts';
+import type { LocalAddress } from '../../src/cluster/local-addresses.ts';
+import { firstOwnAddress, ownAddressTowards } from '../../src/cluster/own-address.ts';
 
 /** Parses addresses of the form `ADDRESS/LENGTH [INTERFACE [PROPERTY]]`, separated by commas. */
 function host(text: string): LocalAddress[] {
@@ -80,7 +80,7 @@ const hasNamespaces = spawnSync('unshare', ['--net', 'ip', 'link']).status === 0
 if (!hasNamespaces) console.log('skipped: addresses in a network namespace need root, unshare and ip');
 
 describe.skipIf(!hasNamespaces)("the kernel's addresses", () => {
-  const source = join(import.meta.dirname, '../src/cluster');
+  const source = join(import.meta.dirname, '../../src/cluster');
   const program = `
     import { defaultRoute, localAddresses, routeTowards } from '${source}/local-addresses.ts';
     const [all, route, towards] = [localAddresses(), defaultRoute(), await routeTowards('[fd00::2]:7420')];

@@ -1,8 +1,8 @@
 import { networkInterfaces } from 'node:os';
 import type { DaemonReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { requireLocalAddress } from '../src/cluster/daemon-settings-file.ts';
-import { isSettled } from '../src/cluster/prepare-machine.ts';
+import { requireLocalAddress } from '../../src/cluster/daemon-settings-file.ts';
+import { isSettled } from '../../src/cluster/prepare-machine.ts';
 
 const report = (state: DaemonReport['state'], addresses = ['10.0.0.1:7420']): DaemonReport =>
   ({ name: 'a', state, addresses }) as unknown as DaemonReport;

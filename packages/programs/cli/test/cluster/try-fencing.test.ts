@@ -3,8 +3,8 @@
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { followFencing } from '../src/cluster/follow-fencing.ts';
-import { testFencing } from '../src/cluster/try-fencing.ts';
+import { followFencing } from '../../src/cluster/follow-fencing.ts';
+import { testFencing } from '../../src/cluster/try-fencing.ts';
 
 interface StatusOptions {
   readonly leader?: string | null;

@@ -1,7 +1,7 @@
 import { ControlClient } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { waitUntilOnline } from '../src/cluster/wait-until-online.ts';
-import { FakeControlServer } from './fake-control-server.ts';
+import { waitUntilOnline } from '../../src/cluster/wait-until-online.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
 
 test('waits for a joined node to come online and reports why it does not', async () => {
   const server = new FakeControlServer();

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { awaitStart } from '../src/command/await-start.ts';
+import { awaitStart } from '../../src/command/await-start.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-start-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

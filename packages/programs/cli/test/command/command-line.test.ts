@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { commandLine, recordedAs, typedCommand } from '../src/command/command-line.ts';
-import { ShellTranscript } from '../src/command/shell-transcript.ts';
+import { commandLine, recordedAs, typedCommand } from '../../src/command/command-line.ts';
+import { ShellTranscript } from '../../src/command/shell-transcript.ts';
 
 afterEach(() => {
   vi.unstubAllEnvs();

@@ -2,15 +2,15 @@ import { PassThrough, Writable } from 'node:stream';
 import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { validateConfiguration } from '@holdfast/model';
 import { afterEach, expect, test, vi } from 'vitest';
-import { collectValues } from '../../admin/src/example/collect-values.ts';
-import { loadExample } from '../../admin/src/example/example-files.ts';
-import { fillExample } from '../../admin/src/example/fill-example.ts';
-import { forecastPlacement } from '../../admin/src/example/placement-forecast.ts';
-import { TerminalPrompter } from '../../admin/src/example/terminal-prompter.ts';
-import { commandLine } from '../src/command/command-line.ts';
-import { Example } from '../src/commands/example.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { type Outcome, runAt, runCommand } from './run-command.ts';
+import { collectValues } from '../../../../libraries/admin/src/example/collect-values.ts';
+import { loadExample } from '../../../../libraries/admin/src/example/example-files.ts';
+import { fillExample } from '../../../../libraries/admin/src/example/fill-example.ts';
+import { forecastPlacement } from '../../../../libraries/admin/src/example/placement-forecast.ts';
+import { TerminalPrompter } from '../../../../libraries/admin/src/example/terminal-prompter.ts';
+import { commandLine } from '../../src/command/command-line.ts';
+import { Example } from '../../src/commands/example.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { type Outcome, runAt, runCommand } from '../run-command.ts';
 
 afterEach(() => {
   process.exitCode = 0;

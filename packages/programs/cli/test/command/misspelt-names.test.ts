@@ -1,7 +1,7 @@
 import { ConfigurationDraft, readStatements, setTargetRole } from '@holdfast/formats';
 import type { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { explainError } from '../src/command/explain-error.ts';
+import { explainError } from '../../src/command/explain-error.ts';
 
 /** Returns the error message that `work` produces on a configuration with `web` and `database`. */
 function errorMessage(work: (draft: ConfigurationDraft) => void): string {

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { createClient } from '../src/command/create-client.ts';
-import { openSession } from '../src/shell/open-session.ts';
-import { runById } from './run-by-id.ts';
+import { createClient } from '../../src/command/create-client.ts';
+import { openSession } from '../../src/shell/open-session.ts';
+import { runById } from '../run-by-id.ts';
 
 let directory: string;
 let cluster: string;

@@ -1,8 +1,8 @@
 import { readConfiguration } from '@holdfast/formats';
 import type { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { explainError } from '../src/command/explain-error.ts';
-import { maskError } from '../src/command/source-secrets.ts';
+import { explainError } from '../../src/command/explain-error.ts';
+import { maskError } from '../../src/command/source-secrets.ts';
 
 function errorIn(text: string, source?: string): HoldfastError {
   try {

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { AgentTest } from '../src/commands/agent/test.ts';
-import { runAt } from './run-command.ts';
+import { AgentTest } from '../../src/commands/agent/test.ts';
+import { runAt } from '../run-command.ts';
 
 let root = '';
 beforeEach(() => {

@@ -2,11 +2,11 @@
 
 import { parseCib } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Configure } from '../src/commands/configure/index.ts';
-import { Drill } from '../src/commands/drill/index.ts';
-import { NodeStandby } from '../src/commands/node/standby.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { Drill } from '../../src/commands/drill/index.ts';
+import { NodeStandby } from '../../src/commands/node/standby.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 beforeEach(async () => {

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ClusterStop } from '../src/commands/cluster/stop.ts';
-import { NodeFence } from '../src/commands/node/fence.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { ClusterStop } from '../../src/commands/cluster/stop.ts';
+import { NodeFence } from '../../src/commands/node/fence.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 beforeEach(async () => {

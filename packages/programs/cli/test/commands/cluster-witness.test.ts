@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findInBlocks } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { ClusterWitness } from '../src/commands/cluster/witness.ts';
-import { Configure } from '../src/commands/configure/index.ts';
-import { parseAccessKey } from '../src/witness/read-access-key.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { ClusterWitness } from '../../src/commands/cluster/witness.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { parseAccessKey } from '../../src/witness/read-access-key.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 const STORE = 'https://store.example/shop/ha?region=here';
 let server: FakeControlServer;

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Crm } from '../src/commands/crm.ts';
-import { type Outcome, runCommand } from './run-command.ts';
+import { Crm } from '../../src/commands/crm.ts';
+import { type Outcome, runCommand } from '../run-command.ts';
 
 let directory: string;
 let file: string;

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { Crm } from '../src/commands/crm.ts';
-import { Pcs } from '../src/commands/pcs.ts';
-import { runPacemakerCommand } from '../src/tool/run-pacemaker-command.ts';
-import { runCommand } from './run-command.ts';
+import { Crm } from '../../src/commands/crm.ts';
+import { Pcs } from '../../src/commands/pcs.ts';
+import { runPacemakerCommand } from '../../src/tool/run-pacemaker-command.ts';
+import { runCommand } from '../run-command.ts';
 
 const dummy = (id: string): string => `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"/>`;
 /** A CIB in which `web` has failed on n1 and an ACL user is also named `web`. */

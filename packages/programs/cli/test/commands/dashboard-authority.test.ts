@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { makeCertificate } from '../../dashboard/src/server/make-certificate.ts';
-import { DashboardAuthority } from '../src/commands/dashboard/authority.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { makeCertificate } from '../../../dashboard/src/server/make-certificate.ts';
+import { DashboardAuthority } from '../../src/commands/dashboard/authority.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 /** A CA certificate that a cluster of an older version generated, without its key. */
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----

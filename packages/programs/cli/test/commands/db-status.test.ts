@@ -1,10 +1,10 @@
 import { ConfigurationDraft, parseCib, setResourceValue } from '@holdfast/formats';
 import { replicaReportToText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { withForecast } from '../../admin/src/database/read-databases.ts';
-import { DbStatus } from '../src/commands/db/status.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { withForecast } from '../../../../libraries/admin/src/database/read-databases.ts';
+import { DbStatus } from '../../src/commands/db/status.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 beforeEach(() => {

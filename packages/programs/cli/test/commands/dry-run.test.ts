@@ -4,11 +4,11 @@ import { ControlClient } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
 import { applyChange, changeFromJson, HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Configure } from '../src/commands/configure/index.ts';
-import { Drill } from '../src/commands/drill/index.ts';
-import { Pcs } from '../src/commands/pcs.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { Drill } from '../../src/commands/drill/index.ts';
+import { Pcs } from '../../src/commands/pcs.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 beforeEach(async () => {

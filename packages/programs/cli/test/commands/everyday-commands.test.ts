@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { withFlags } from '../../crmsh-pcs/src/crm/crm-arguments.ts';
-import { shadowFile } from '../../crmsh-pcs/src/crm/shadow-cibs.ts';
-import { translateCrm } from '../../crmsh-pcs/src/crm/translate-crm.ts';
-import { translateTool } from '../../crmsh-pcs/src/crm/translate-tool.ts';
-import { translatePcs } from '../../crmsh-pcs/src/pcs/translate-pcs.ts';
-import { Configure } from '../src/commands/configure/index.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runById } from './run-by-id.ts';
-import { type Outcome, runAt } from './run-command.ts';
+import { withFlags } from '../../../../compat/crmsh-pcs/src/crm/crm-arguments.ts';
+import { shadowFile } from '../../../../compat/crmsh-pcs/src/crm/shadow-cibs.ts';
+import { translateCrm } from '../../../../compat/crmsh-pcs/src/crm/translate-crm.ts';
+import { translateTool } from '../../../../compat/crmsh-pcs/src/crm/translate-tool.ts';
+import { translatePcs } from '../../../../compat/crmsh-pcs/src/pcs/translate-pcs.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runById } from '../run-by-id.ts';
+import { type Outcome, runAt } from '../run-command.ts';
 
 const KEY = '1:1:0:11111111-2222-3333-4444-555555555555';
 const CIB = `<?xml version="1.0"?>

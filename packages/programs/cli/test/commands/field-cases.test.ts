@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { printConfiguration } from '@holdfast/formats';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ConfigureDelete } from '../src/commands/configure/delete.ts';
-import { ConfigureLoad } from '../src/commands/configure/load.ts';
-import { Simulate } from '../src/commands/simulate.ts';
-import { Verify } from '../src/commands/verify.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { type Outcome, type Runnable, runAt } from './run-command.ts';
+import { ConfigureDelete } from '../../src/commands/configure/delete.ts';
+import { ConfigureLoad } from '../../src/commands/configure/load.ts';
+import { Simulate } from '../../src/commands/simulate.ts';
+import { Verify } from '../../src/commands/verify.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { type Outcome, type Runnable, runAt } from '../run-command.ts';
 
-const CASES = join(import.meta.dirname, 'testdata/field-cases');
+const CASES = join(import.meta.dirname, '../testdata/field-cases');
 
 /** Configuration files with the mistakes and encodings of hand-written input, with the expected results. */
 describe('field cases', () => {

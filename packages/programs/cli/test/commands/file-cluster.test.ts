@@ -2,22 +2,22 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { cibFileOf, takeLeadingFile } from '../src/command/cib-selection.ts';
-import { ClusterStop } from '../src/commands/cluster/stop.ts';
-import { Configure } from '../src/commands/configure/index.ts';
-import { ConfigureShow } from '../src/commands/configure/show.ts';
-import { Crm } from '../src/commands/crm.ts';
-import { NodeStandby } from '../src/commands/node/standby.ts';
-import { Pcs } from '../src/commands/pcs.ts';
-import { ResourceCleanup } from '../src/commands/resource/cleanup.ts';
-import { ResourceList } from '../src/commands/resource/list.ts';
-import { ResourceLocate } from '../src/commands/resource/locate.ts';
-import { ResourceParam } from '../src/commands/resource/param.ts';
-import { ResourceRestart } from '../src/commands/resource/restart.ts';
-import { ResourceStart } from '../src/commands/resource/start.ts';
-import { ResourceWhy } from '../src/commands/resource/why.ts';
-import { Status } from '../src/commands/status.ts';
-import { type Outcome, type Runnable, runCommand } from './run-command.ts';
+import { cibFileOf, takeLeadingFile } from '../../src/command/cib-selection.ts';
+import { ClusterStop } from '../../src/commands/cluster/stop.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { ConfigureShow } from '../../src/commands/configure/show.ts';
+import { Crm } from '../../src/commands/crm.ts';
+import { NodeStandby } from '../../src/commands/node/standby.ts';
+import { Pcs } from '../../src/commands/pcs.ts';
+import { ResourceCleanup } from '../../src/commands/resource/cleanup.ts';
+import { ResourceList } from '../../src/commands/resource/list.ts';
+import { ResourceLocate } from '../../src/commands/resource/locate.ts';
+import { ResourceParam } from '../../src/commands/resource/param.ts';
+import { ResourceRestart } from '../../src/commands/resource/restart.ts';
+import { ResourceStart } from '../../src/commands/resource/start.ts';
+import { ResourceWhy } from '../../src/commands/resource/why.ts';
+import { Status } from '../../src/commands/status.ts';
+import { type Outcome, type Runnable, runCommand } from '../run-command.ts';
 
 const KEY = '1:1:0:11111111-2222-3333-4444-555555555555';
 /** A CIB with a web server on n1 whose last monitor failed. */

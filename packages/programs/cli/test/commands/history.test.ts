@@ -1,13 +1,13 @@
 import type { HistoryEvent } from '@holdfast/client';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readTime } from '../../admin/src/history/read-time.ts';
-import { ConfigureDiff } from '../src/commands/configure/diff.ts';
-import { Configure } from '../src/commands/configure/index.ts';
-import { ConfigureRestore } from '../src/commands/configure/restore.ts';
-import { History } from '../src/commands/history/index.ts';
-import { HistoryShow } from '../src/commands/history/show.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { type Outcome, type Runnable, runAt } from './run-command.ts';
+import { readTime } from '../../../../libraries/admin/src/history/read-time.ts';
+import { ConfigureDiff } from '../../src/commands/configure/diff.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { ConfigureRestore } from '../../src/commands/configure/restore.ts';
+import { History } from '../../src/commands/history/index.ts';
+import { HistoryShow } from '../../src/commands/history/show.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { type Outcome, type Runnable, runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 

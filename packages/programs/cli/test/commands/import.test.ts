@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ImportKeepalived } from '../src/commands/import/keepalived.ts';
-import { ImportPacemaker } from '../src/commands/import/pacemaker.ts';
-import { runCommand } from './run-command.ts';
+import { ImportKeepalived } from '../../src/commands/import/keepalived.ts';
+import { ImportPacemaker } from '../../src/commands/import/pacemaker.ts';
+import { runCommand } from '../run-command.ts';
 
 const CIB = `<cib validate-with="pacemaker-3.9"><configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes><resources>
 <primitive id="power" class="stonith" type="fence_ipmilan"><instance_attributes id="p">

@@ -5,10 +5,10 @@ import { MOVED_OPTIONS } from '@holdfast/formats';
 import { importPacemaker } from '@holdfast/importers';
 import { CLUSTER_OPTIONS, OPERATION_META, RESOURCE_META, SETTINGS, type SettingKind } from '@holdfast/model';
 import { afterAll, expect, test } from 'vitest';
-import { ConfigureLoad } from '../src/commands/configure/load.ts';
-import { Pcs } from '../src/commands/pcs.ts';
-import { Verify } from '../src/commands/verify.ts';
-import { runCommand } from './run-command.ts';
+import { ConfigureLoad } from '../../src/commands/configure/load.ts';
+import { Pcs } from '../../src/commands/pcs.ts';
+import { Verify } from '../../src/commands/verify.ts';
+import { runCommand } from '../run-command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-ineffective-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatCib } from '@holdfast/formats';
 import { afterAll, describe, expect, test } from 'vitest';
-import { order } from '../../policy-engine/test/constraints.ts';
-import { cluster, operation, primitive, stopped } from '../../policy-engine/test/small-cluster.ts';
-import { CrmSimulate } from '../src/commands/crm-simulate.ts';
-import { Simulate } from '../src/commands/simulate.ts';
-import { runAt, runCommand } from './run-command.ts';
+import { order } from '../../../../core/policy-engine/test/constraints.ts';
+import { cluster, operation, primitive, stopped } from '../../../../core/policy-engine/test/small-cluster.ts';
+import { CrmSimulate } from '../../src/commands/crm-simulate.ts';
+import { Simulate } from '../../src/commands/simulate.ts';
+import { runAt, runCommand } from '../run-command.ts';
 
 describe('a resource that is ordered after a failed, unmanaged one', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));

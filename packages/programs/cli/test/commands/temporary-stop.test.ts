@@ -2,11 +2,11 @@ import { ControlClient } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { TemporaryStop } from '../../admin/src/configuration/temporary-stop.ts';
-import { Configure } from '../src/commands/configure/index.ts';
-import { ResourceStart } from '../src/commands/resource/start.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { TemporaryStop } from '../../../../libraries/admin/src/configuration/temporary-stop.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { ResourceStart } from '../../src/commands/resource/start.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 beforeEach(async () => {

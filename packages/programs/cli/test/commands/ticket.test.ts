@@ -1,10 +1,10 @@
 import { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Configure } from '../src/commands/configure/index.ts';
-import { Ticket } from '../src/commands/ticket.ts';
-import { FakeControlServer } from './fake-control-server.ts';
-import { runAt } from './run-command.ts';
+import { Configure } from '../../src/commands/configure/index.ts';
+import { Ticket } from '../../src/commands/ticket.ts';
+import { FakeControlServer } from '../fake-control-server.ts';
+import { runAt } from '../run-command.ts';
 
 let server: FakeControlServer;
 beforeEach(async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { PCS_COMMANDS } from '../../crmsh-pcs/src/pcs/pcs-commands.ts';
-import { translatePcs } from '../../crmsh-pcs/src/pcs/translate-pcs.ts';
-import { completeWords, type KnownNames } from '../src/complete/complete-words.ts';
+import { PCS_COMMANDS } from '../../../../compat/crmsh-pcs/src/pcs/pcs-commands.ts';
+import { translatePcs } from '../../../../compat/crmsh-pcs/src/pcs/translate-pcs.ts';
+import { completeWords, type KnownNames } from '../../src/complete/complete-words.ts';
 
 const parameter = { required: false, reloadable: false, private: false, deprecated: false, options: [] };
 const NAMES: KnownNames = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outcomeOf } from '../src/drain/command-outcome.ts';
+import { outcomeOf } from '../../src/drain/command-outcome.ts';
 
 test.each([
   [0, null, false, false, 'exited'],

@@ -2,7 +2,7 @@
 
 import type { ControlClient, DrillReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { followDrill } from '../src/drill/follow-drill.ts';
+import { followDrill } from '../../src/drill/follow-drill.ts';
 
 test('Ctrl-C stops a drill even if the first stop request fails', async () => {
   const report = { id: 'web-move-1', outcome: 'stopped' } as DrillReport;

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { PLACES, placeOf, runnerOnNode } from '../src/remote/command-place.ts';
-import { takeHost } from '../src/remote/host-arguments.ts';
-import { runPacemakerCommand } from '../src/tool/run-pacemaker-command.ts';
+import { PLACES, placeOf, runnerOnNode } from '../../src/remote/command-place.ts';
+import { takeHost } from '../../src/remote/host-arguments.ts';
+import { runPacemakerCommand } from '../../src/tool/run-pacemaker-command.ts';
 
 describe('--host', () => {
   afterEach(() => vi.unstubAllEnvs());

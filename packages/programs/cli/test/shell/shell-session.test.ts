@@ -8,8 +8,8 @@ import {
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import { beforeEach, expect, test } from 'vitest';
-import type { ShellHost } from '../src/shell/shell-host.ts';
-import { ShellSession } from '../src/shell/shell-session.ts';
+import type { ShellHost } from '../../src/shell/shell-host.ts';
+import { ShellSession } from '../../src/shell/shell-session.ts';
 
 let state: RevisionedConfiguration;
 let printed: string[];

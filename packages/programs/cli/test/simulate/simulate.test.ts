@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CommandFailure } from '@holdfast/pacemaker-tools';
 import { describe, expect, test } from 'vitest';
-import { readSimulationInput } from '../../admin/src/simulation/read-input.ts';
-import type { SimulationRequest } from '../../admin/src/simulation/simulation-request.ts';
-import { OutputFormatFailure, parseCrmSimulate } from '../src/simulate/crm-simulate-arguments.ts';
-import { runBatch } from '../src/simulate/run-batch.ts';
-import { runSimulation } from '../src/simulate/run-simulation.ts';
+import { readSimulationInput } from '../../../../libraries/admin/src/simulation/read-input.ts';
+import type { SimulationRequest } from '../../../../libraries/admin/src/simulation/simulation-request.ts';
+import { OutputFormatFailure, parseCrmSimulate } from '../../src/simulate/crm-simulate-arguments.ts';
+import { runBatch } from '../../src/simulate/run-batch.ts';
+import { runSimulation } from '../../src/simulate/run-simulation.ts';
 
 const node = (name: string): string =>
   `<node_state id="${name}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="${name}"><lrm_resources/></lrm></node_state>`;

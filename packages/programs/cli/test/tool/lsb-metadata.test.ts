@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lsbMetadata } from '../src/tool/lsb-metadata.ts';
+import { lsbMetadata } from '../../src/tool/lsb-metadata.ts';
 
 const HEADER = `### BEGIN INIT INFO
 # Provides:          shop

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runPacemakerCommand } from '../src/tool/run-pacemaker-command.ts';
+import { runPacemakerCommand } from '../../src/tool/run-pacemaker-command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-programs-'));
 const file = join(directory, 'cib.xml');

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { runPacemakerCommand } from '../src/tool/run-pacemaker-command.ts';
+import { runPacemakerCommand } from '../../src/tool/run-pacemaker-command.ts';
 
 let directory: string;
 let socket: string;

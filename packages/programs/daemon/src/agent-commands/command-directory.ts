@@ -1,3 +1,4 @@
+import { builtProgram } from '../lifecycle/built-program.ts';
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -24,9 +25,9 @@ export const REPLY_DESCRIPTOR = 3;
 export const CALLS_DESCRIPTOR = 4;
 
 /** A separate Node program, which agents call only when their cloud announces an event, never in monitors. */
-const SIMULATOR = fileURLToPath(new URL('../../../cli/dist/bundle/crm_simulate', import.meta.url));
+const SIMULATOR = builtProgram('cli', 'crm_simulate');
 /** The CLI. Commands that the daemon does not serve are run through it, in a separate process. */
-const COMMAND_LINE = fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url));
+const COMMAND_LINE = builtProgram('cli', 'holdfast');
 
 /** Sent instead of an exit code to make the caller run the command through the CLI. */
 export const DELEGATE_TO_CLI = 'apart';

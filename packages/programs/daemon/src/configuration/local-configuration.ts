@@ -11,7 +11,7 @@ import {
   SILENCE_TOLERANCE_MS,
   timingFor,
 } from '@holdfast/model';
-import type { ListenAddress } from '@holdfast/observe';
+import type { ListenAddress } from '@holdfast/transport/http';
 import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
 

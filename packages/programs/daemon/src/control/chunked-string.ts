@@ -1,4 +1,4 @@
-import { JsonText } from '@holdfast/observe';
+import { JsonText } from '@holdfast/history';
 
 const PIECE_CHARS = 64 * 1024;
 

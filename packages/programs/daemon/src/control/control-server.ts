@@ -5,7 +5,8 @@ import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
-import { JsonText, paceRequests, socketOf } from '@holdfast/observe';
+import { JsonText } from '@holdfast/history';
+import { paceRequests, socketOf } from '@holdfast/transport/http';
 import type { Logger } from '@holdfast/ports';
 import {
   type ApiResponse,

@@ -1,4 +1,4 @@
-import { type DrillCoordinator, parseDrillSpec } from '@holdfast/observe';
+import { type DrillCoordinator, parseDrillSpec } from '@holdfast/drills';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
 import type { ControlHandler } from './control-server.ts';
 import type { PeerIdentity } from './peer-identity.ts';

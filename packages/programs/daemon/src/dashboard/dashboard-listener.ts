@@ -1,8 +1,8 @@
+import { builtProgram } from '../lifecycle/built-program.ts';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer, type Server, type Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { dropOomProtection, restorePriority } from '@holdfast/executor';
-import { RetryingListener } from '@holdfast/observe';
+import { RetryingListener } from '@holdfast/transport/http';
 import type { Logger } from '@holdfast/ports';
 import type { DashboardSettings, LocalConfiguration } from '../configuration/local-configuration.ts';
 
@@ -18,7 +18,7 @@ export interface DashboardListenerOptions {
 }
 
 /** The dashboard server. The relative path is the same from this file and from the daemon's bundle. */
-const PROGRAM = fileURLToPath(new URL('../../../dashboard/dist/bundle/network.mjs', import.meta.url));
+const PROGRAM = builtProgram('dashboard', 'network.mjs');
 
 /** Time allowed for the dashboard server to start and take over a connection. */
 const HANDOVER_MS = 20_000;

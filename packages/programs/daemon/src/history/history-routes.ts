@@ -1,4 +1,4 @@
-import { type History, type JsonText, readHistoryQuery } from '@holdfast/observe';
+import { type History, type JsonText, readHistoryQuery } from '@holdfast/history';
 import { CONTROL_PATHS } from '@holdfast/protocol';
 import type { ControlHandler } from '../control/control-server.ts';
 import { RequestFields } from '../control/request-fields.ts';

@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { availableParallelism, freemem, loadavg, release, totalmem, uptime, version } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { type Configuration, secretsToSearchFor, textRedactor, withoutSecrets } from '@holdfast/model';
-import type { FactsRequest } from '@holdfast/observe';
+import type { FactsRequest } from '@holdfast/history';
 import type { MemberFacts } from '@holdfast/protocol';
 import { SerialQueue } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';

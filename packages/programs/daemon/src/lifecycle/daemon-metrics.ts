@@ -1,20 +1,6 @@
 import { ConfigurationFacts } from '@holdfast/model';
-import {
-  AgentMeter,
-  type ClusterView,
-  Counter,
-  DowntimeMeter,
-  FailoverMeter,
-  Histogram,
-  haClusterExporterMetrics,
-  holdfastMetrics,
-  linkMetrics,
-  logOutages,
-  type MetricFamily,
-  measuredStore,
-  type Sample,
-  writeMetrics,
-} from '@holdfast/observe';
+import { AgentMeter, type ClusterView, Counter, DowntimeMeter, FailoverMeter, Histogram, haClusterExporterMetrics, holdfastMetrics, linkMetrics, type MetricFamily, measuredStore, type Sample, writeMetrics } from '@holdfast/metrics';
+import { logOutages } from '@holdfast/alerts';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, LogRecord, Store } from '@holdfast/ports';
 import type { AuditRecord, StatusReport, TypedEvent } from '@holdfast/protocol';

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { EventSource, History } from '@holdfast/observe';
+import { EventSource, History } from '@holdfast/history';
 import type { LogRecord } from '@holdfast/ports';
 import {
   type ApiRequest,

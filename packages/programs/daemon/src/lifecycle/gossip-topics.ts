@@ -1,5 +1,6 @@
 import { STATUS_TOPIC } from '@holdfast/node';
-import { ALERTS_TOPIC, INCIDENTS_TOPIC, WARNINGS_TOPIC } from '@holdfast/observe';
+import { ALERTS_TOPIC, INCIDENTS_TOPIC } from '@holdfast/alerts';
+import { WARNINGS_TOPIC } from '@holdfast/early-warning';
 import { FAULTS_TOPIC } from './node-faults.ts';
 
 /** The gossip topics that nodes subscribe to. Messages on any other topic are not delivered. */

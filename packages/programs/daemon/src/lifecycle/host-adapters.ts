@@ -43,7 +43,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
     accessWorker: programs.accessWorker,
     alertProgram:
       programs.alertProgram ??
-      fileURLToPath(new URL('../../../observe/src/alerts/program/main.ts', import.meta.url)),
+      fileURLToPath(new URL('../../../../monitoring/alerts/src/program/main.ts', import.meta.url)),
     openStore,
     createRunners: ({ configuration, paths, logger, applied }) => {
       adoptRunFiles(paths.root, paths, (message) =>

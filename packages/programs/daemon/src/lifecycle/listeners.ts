@@ -1,4 +1,5 @@
-import { BalancerListener, MetricsListener, viewOfServices } from '@holdfast/observe';
+import { BalancerListener, viewOfServices } from '@holdfast/health-checks';
+import { MetricsListener } from '@holdfast/metrics';
 import type { Logger } from '@holdfast/ports';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';

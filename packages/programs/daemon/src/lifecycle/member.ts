@@ -1,6 +1,9 @@
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import { type FirstRecord, hasBootedSince, secretReferenceError } from '@holdfast/node';
-import { EarlyWarningMonitor, type EventSource, type History, OutOfBandRunner } from '@holdfast/observe';
+import { type FirstRecord, hasBootedSince } from '@holdfast/node';
+import { secretReferenceError } from '@holdfast/requests';
+import { EarlyWarningMonitor } from '@holdfast/early-warning';
+import { type EventSource, type History } from '@holdfast/history';
+import { OutOfBandRunner } from '@holdfast/drills';
 import { type Cluster, FenceQueryRunner } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
 import {

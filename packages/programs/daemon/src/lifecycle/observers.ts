@@ -1,15 +1,9 @@
 import { join } from 'node:path';
 import { SPARSE_MESH_LEVEL } from '@holdfast/node';
-import {
-  AlertDispatcher,
-  DrillCoordinator,
-  type EarlyWarningMonitor,
-  IncidentManager,
-  LeaderlessWatch,
-  type Observer,
-  OutageWatch,
-  type OutOfBandRunner,
-} from '@holdfast/observe';
+import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '@holdfast/alerts';
+import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
+import { type EarlyWarningMonitor } from '@holdfast/early-warning';
+import { type Observer } from './observer.ts';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
 import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';

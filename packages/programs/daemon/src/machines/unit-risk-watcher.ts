@@ -1,5 +1,5 @@
 import { type Configuration, describeUnitRisk, namedAgents, type UnitRisk } from '@holdfast/model';
-import type { Observer } from '@holdfast/observe';
+import type { Observer } from '../lifecycle/observer.ts';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { restorePriority } from '@holdfast/executor';
 import type { ClusterInformation } from '@holdfast/model';
 import { failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/node';
-import { packText, writeInput } from '@holdfast/observe';
+import { packText, writeInput } from '@holdfast/history';
 import { assert } from '@holdfast/ports';
 import {
   computePreview,
@@ -13,7 +13,7 @@ import {
   inactiveAfterLoss,
   injectEvents,
   previewLines,
-} from '@holdfast/simulate';
+} from '@holdfast/what-if';
 import { ConfigurationReceiver } from './configuration-transfer.ts';
 import type { PolicyReply, PolicyRequest } from './policy-messages.ts';
 import { type ComputedTransition, isPreparedFor } from './prepared-transition.ts';

@@ -1,6 +1,6 @@
 import { privateParameterNames } from '@holdfast/formats';
 import { agentsIn, type Configuration, isSecretName, namedAgents, objectsIn } from '@holdfast/model';
-import { operationsOf } from '@holdfast/node';
+import { operationsOf } from '@holdfast/requests';
 import type { AgentsReport, AgentsRequest, ApiRequest } from '@holdfast/protocol';
 
 /** How long a request waits for agent metadata. The command line has usually had it read just before. */

@@ -1,6 +1,6 @@
 import { resolveSecrets } from '@holdfast/executor';
 import { redactOutput, secretValuesOf } from '@holdfast/model';
-import { AlertSender } from '@holdfast/observe';
+import { AlertSender } from '@holdfast/alerts';
 
 type Delivery = Parameters<AlertSender['deliver']>;
 

@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import type { HoldfastError } from '@holdfast/model';
 import type { PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { restrictDashboardUser } from '../../../access/src/dashboard-permissions.ts';
+import { restrictDashboardUser } from '../../../../compat/access/src/dashboard-permissions.ts';
 import { authenticateToken, validateUserAndRoles } from '../../src/dashboard/dashboard-auth-routes.ts';
 
 const configuration = readConfiguration(`

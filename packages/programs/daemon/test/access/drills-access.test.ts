@@ -1,9 +1,9 @@
 import { readConfiguration } from '@holdfast/formats';
 import { diffConfigurations } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { permissionsOf } from '../../../access/src/access-rules.ts';
-import { evaluateAccess } from '../../../access/src/evaluate-access.ts';
-import { withCalendar } from '../../../observe/src/drills/drill-records.ts';
+import { permissionsOf } from '../../../../compat/access/src/access-rules.ts';
+import { evaluateAccess } from '../../../../compat/access/src/evaluate-access.ts';
+import { withCalendar } from '../../../../monitoring/drills/src/drill-records.ts';
 
 const configuration = readConfiguration(`
 role options write xpath:"//crm_config"

@@ -1,8 +1,8 @@
 import { readConfiguration } from '@holdfast/formats';
 import { diffConfigurations } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import type { Permission } from '../../../access/src/access-rules.ts';
-import { permittedOperations } from '../../../access/src/permitted-change.ts';
+import type { Permission } from '../../../../compat/access/src/access-rules.ts';
+import { permittedOperations } from '../../../../compat/access/src/permitted-change.ts';
 
 const BASE = `
 primitive a Dummy meta $id=m1 priority=1

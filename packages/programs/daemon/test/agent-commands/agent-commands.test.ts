@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AgentCommandServer } from '../src/agent-commands/agent-command-server.ts';
+import { AgentCommandServer } from '../../src/agent-commands/agent-command-server.ts';
 
 describe('a command that an agent calls', () => {
   let directory = '';
@@ -115,7 +115,7 @@ describe('a command that an agent calls', () => {
 
   test("exits if the daemon's process dies without cleaning up", async () => {
     port.stop();
-    const source = new URL('../src/agent-commands/agent-command-server.ts', import.meta.url).href;
+    const source = new URL('../../src/agent-commands/agent-command-server.ts', import.meta.url).href;
     const program = `
       const { AgentCommandServer } = await import(${JSON.stringify(source)});
       const configuration = { nodes: [], options: [] };

@@ -8,7 +8,7 @@ import { createHostExecutor, type HostExecutor } from '@holdfast/executor';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import type { FenceResult, FenceRun } from '@holdfast/ports';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AgentCommandServer } from '../src/agent-commands/agent-command-server.ts';
+import { AgentCommandServer } from '../../src/agent-commands/agent-command-server.ts';
 
 /** Runs the unchanged agent with the /run of the node in the file `host`, where the agent keeps that node's key. */
 const AGENT = `#!/bin/sh

@@ -1,8 +1,8 @@
 import type { AgentsReport, AgentsRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { AgentDirectory } from '../src/agents/agent-directory.ts';
-import { decodeAgentsReport, decodeAgentsRequest } from '../src/agents/agents-messages.ts';
-import { encodeJson } from '../src/join/join-requests.ts';
+import { AgentDirectory } from '../../src/agents/agent-directory.ts';
+import { decodeAgentsReport, decodeAgentsRequest } from '../../src/agents/agents-messages.ts';
+import { encodeJson } from '../../src/join/join-requests.ts';
 
 const INSTALLED: Readonly<Record<string, readonly string[]>> = {
   n1: ['ocf:a:one'],

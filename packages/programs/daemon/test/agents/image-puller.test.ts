@@ -1,6 +1,6 @@
 import type { ImageRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { ImagePuller } from '../src/agents/image-puller.ts';
+import { ImagePuller } from '../../src/agents/image-puller.ts';
 
 const REQUEST: ImageRequest = { node: 'n2', runtime: 'podman', image: 'web:2', pull: true };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseLocalConfiguration, SETTINGS } from '../src/configuration/local-configuration.ts';
+import { parseLocalConfiguration, SETTINGS } from '../../src/configuration/local-configuration.ts';
 
 const parse = (value: unknown) =>
   parseLocalConfiguration(JSON.stringify(value), '/etc/holdfast/holdfast.json');
@@ -91,7 +91,7 @@ describe('local configuration', () => {
 
 test('docs/reference/daemon.md names every setting', async () => {
   const { readFileSync } = await import('node:fs');
-  const guide = readFileSync(new URL('../../../docs/reference/daemon.md', import.meta.url), 'utf8');
+  const guide = readFileSync(new URL('../../../../../docs/reference/daemon.md', import.meta.url), 'utf8');
   const listed = [...guide.matchAll(/^\| `(\w+)` \|/gm)].map((match) => match[1]).sort();
   expect(listed).toEqual([...SETTINGS].sort());
 });

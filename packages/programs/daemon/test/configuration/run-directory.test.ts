@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { adoptRunFiles, retireEarlierDirectory, runPaths } from '../src/configuration/run-directory.ts';
+import { adoptRunFiles, retireEarlierDirectory, runPaths } from '../../src/configuration/run-directory.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
 const [state, run] = [join(directory, 'state'), join(directory, 'run')];

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync, symlin
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { prepareDirectories, statePaths, writePidFile } from '../src/configuration/state-directory.ts';
+import { prepareDirectories, statePaths, writePidFile } from '../../src/configuration/state-directory.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
 const paths = statePaths(join(directory, 'state'), join(directory, 'run/control.sock'));

@@ -13,12 +13,12 @@ import {
 } from '@holdfast/model';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ControlClient } from '../../client/src/index.ts';
-import { API_REQUESTS } from '../src/control/api-requests.ts';
-import { BODY_LIMIT_BYTES } from '../src/control/body-reader.ts';
-import { ControlServer } from '../src/control/control-server.ts';
-import { RequestFields } from '../src/control/request-fields.ts';
-import { WatchStreams } from '../src/control/watch-streams.ts';
+import { ControlClient } from '@holdfast/client';
+import { API_REQUESTS } from '../../src/control/api-requests.ts';
+import { BODY_LIMIT_BYTES } from '../../src/control/body-reader.ts';
+import { ControlServer } from '../../src/control/control-server.ts';
+import { RequestFields } from '../../src/control/request-fields.ts';
+import { WatchStreams } from '../../src/control/watch-streams.ts';
 
 let directory: string;
 let socketPath: string;

@@ -1,7 +1,7 @@
 import type { DrillAuthor } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { DrillCoordinator } from '../../observe/src/drills/drill-coordinator.ts';
-import { drillRoutes } from '../src/control/drill-routes.ts';
+import type { DrillCoordinator } from '../../../../monitoring/drills/src/drill-coordinator.ts';
+import { drillRoutes } from '../../src/control/drill-routes.ts';
 
 const body = { resource: 'web', kind: 'move', probe: 'monitor', origin: 'drill web' };
 

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ControlClient } from '../../client/src/index.ts';
-import { BalancerListener } from '../../observe/src/balancers/balancer-listener.ts';
-import { MetricsListener } from '../../observe/src/metrics/metrics-listener.ts';
-import { ControlServer, type ControlServerOptions } from '../src/control/control-server.ts';
-import { WatchStreams } from '../src/control/watch-streams.ts';
+import { ControlClient } from '@holdfast/client';
+import { BalancerListener } from '../../../../monitoring/health-checks/src/balancer-listener.ts';
+import { MetricsListener } from '../../../../monitoring/metrics/src/metrics-listener.ts';
+import { ControlServer, type ControlServerOptions } from '../../src/control/control-server.ts';
+import { WatchStreams } from '../../src/control/watch-streams.ts';
 
 const host = '127.0.0.1';
 const cleanups: (() => unknown)[] = [];

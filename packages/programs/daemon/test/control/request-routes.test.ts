@@ -1,7 +1,7 @@
 import { type ApiRequest, CONTROL_PATHS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { API_REQUESTS, readRequest } from '../src/control/api-requests.ts';
-import { RequestFields } from '../src/control/request-fields.ts';
+import { API_REQUESTS, readRequest } from '../../src/control/api-requests.ts';
+import { RequestFields } from '../../src/control/request-fields.ts';
 
 /** Request kinds whose routes have their own parser, or that only nodes send to each other. */
 const UNROUTED = [

@@ -4,9 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { authorOf } from '../src/control/request-author.ts';
-import { SystemUsers } from '../src/control/system-users.ts';
-import { shareNameLookups } from '../src/lifecycle/shared-name-lookups.ts';
+import { authorOf } from '../../src/control/request-author.ts';
+import { SystemUsers } from '../../src/control/system-users.ts';
+import { shareNameLookups } from '../../src/lifecycle/shared-name-lookups.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-lookups-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { ApiResponse } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { WatchStreams } from '../src/control/watch-streams.ts';
+import { WatchStreams } from '../../src/control/watch-streams.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

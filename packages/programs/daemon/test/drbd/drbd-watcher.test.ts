@@ -1,7 +1,7 @@
 import { readConfiguration } from '@holdfast/formats';
 import { drbdStateAttribute, EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { DrbdWatcher } from '../src/drbd/drbd-watcher.ts';
+import { DrbdWatcher } from '../../src/drbd/drbd-watcher.ts';
 
 const DRBD = 'primitive disk ocf:linbit:drbd params drbd_resource=r0';
 const OTHER = 'primitive web ocf:test:Dummy';

@@ -17,12 +17,12 @@ import {
 import type { EventFields, EventName, HistoryReport, SupportReport, VersionReport } from '@holdfast/protocol';
 import { Journal } from '@holdfast/store';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { EventSource } from '../../observe/src/event-source.ts';
-import { History } from '../../observe/src/history/history.ts';
-import { replicaNodesOf } from '../../observe/src/history/history-replicator.ts';
-import { packText, writeInput } from '../../observe/src/history/pack-input.ts';
-import { readEvents } from '../../observe/src/history/read-events.ts';
-import type { JsonText } from '../../observe/src/json-text.ts';
+import { EventSource } from '../../../../monitoring/history/src/event-source.ts';
+import { History } from '../../../../monitoring/history/src/history.ts';
+import { replicaNodesOf } from '../../../../monitoring/history/src/history-replicator.ts';
+import { packText, writeInput } from '../../../../monitoring/history/src/pack-input.ts';
+import { readEvents } from '../../../../monitoring/history/src/read-events.ts';
+import type { JsonText } from '../../../../monitoring/history/src/json-text.ts';
 
 /** The nodes and their histories. A node that is not in this map does not respond. */
 const members = new Map<string, Member>();
@@ -300,7 +300,7 @@ test('a replacement node fetches the earlier history from its peers', async () =
   await n2.history.stop();
   members.delete('n3');
   const source = new EventSource({ onError: (error) => expect.fail(String(error)), wallMs: Date.now });
-  const { CatchUp } = await import('../../observe/src/history/catch-up.ts');
+  const { CatchUp } = await import('../../../../monitoring/history/src/catch-up.ts');
   const taken: unknown[] = [];
   const catchUp = new CatchUp({
     self: 'n3',

@@ -1,6 +1,6 @@
 import type { JoinRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { encodeJson, handleJoinRequest } from '../src/join/join-requests.ts';
+import { encodeJson, handleJoinRequest } from '../../src/join/join-requests.ts';
 
 test('a joining node of version 0.1.0 sends no feature level, and level 2 is assumed', async () => {
   const levels: unknown[] = [];

@@ -1,6 +1,6 @@
 import type { JoinToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { decodeJoinToken, encodeJoinToken } from '../src/join/join-token.ts';
+import { decodeJoinToken, encodeJoinToken } from '../../src/join/join-token.ts';
 
 const TOKEN: JoinToken = {
   clusterUuid: '6b1e',

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { awaitAddress, requireAddress } from '../src/lifecycle/await-address.ts';
+import { awaitAddress, requireAddress } from '../../src/lifecycle/await-address.ts';
 
 const link = (listen: string) => ({ listen, advertise: listen });
 /** An address reserved for documentation (RFC 5737), which no host has. */

@@ -8,14 +8,14 @@ import { HoldfastError } from '@holdfast/model';
 import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from '@holdfast/node';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { afterEach, describe, expect, test } from 'vitest';
-import { ControlClient } from '../../client/src/index.ts';
-import { errorResponse } from '../../protocol/src/api-error.ts';
-import { parseLocalConfiguration } from '../src/configuration/local-configuration.ts';
-import { decodeJoinToken, encodeJoinToken } from '../src/join/join-token.ts';
-import { Daemon } from '../src/lifecycle/daemon.ts';
-import { hostAdapters } from '../src/lifecycle/host-adapters.ts';
-import { networkAdapters } from '../src/lifecycle/network-adapters.ts';
-import type { NodeCore } from '../src/member/node-core.ts';
+import { ControlClient } from '@holdfast/client';
+import { errorResponse } from '../../../../shared/protocol/src/api-error.ts';
+import { parseLocalConfiguration } from '../../src/configuration/local-configuration.ts';
+import { decodeJoinToken, encodeJoinToken } from '../../src/join/join-token.ts';
+import { Daemon } from '../../src/lifecycle/daemon.ts';
+import { hostAdapters } from '../../src/lifecycle/host-adapters.ts';
+import { networkAdapters } from '../../src/lifecycle/network-adapters.ts';
+import type { NodeCore } from '../../src/member/node-core.ts';
 
 /** A stub core that handles only invitations and joins, for testing the daemon with a real disk and network. */
 class JoinOnlyCore implements NodeCore {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { asDiskError } from '../src/lifecycle/disk-error.ts';
+import { asDiskError } from '../../src/lifecycle/disk-error.ts';
 
 function errorOf(path: string): unknown {
   try {

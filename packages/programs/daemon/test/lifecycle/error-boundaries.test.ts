@@ -1,26 +1,24 @@
 // @module-tag system
 
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterNode } from '@holdfast/node';
-import {
-  AlertDispatcher,
-  DowntimeMeter,
-  EarlyWarningMonitor,
-  History,
-  IncidentManager,
-} from '@holdfast/observe';
+import { AlertDispatcher, IncidentManager } from '@holdfast/alerts';
+import { DowntimeMeter } from '@holdfast/metrics';
+import { EarlyWarningMonitor } from '@holdfast/early-warning';
+import { History } from '@holdfast/history';
 import { warningsOf } from '@holdfast/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ControlClient } from '../../client/src/index.ts';
-import { parseLocalConfiguration } from '../src/configuration/local-configuration.ts';
-import { WatchStreams } from '../src/control/watch-streams.ts';
-import { DrbdWatcher } from '../src/drbd/drbd-watcher.ts';
-import { Daemon } from '../src/lifecycle/daemon.ts';
-import { GOSSIP_TOPICS } from '../src/lifecycle/gossip-topics.ts';
-import { hostAdapters } from '../src/lifecycle/host-adapters.ts';
-import { networkAdapters } from '../src/lifecycle/network-adapters.ts';
+import { ControlClient } from '@holdfast/client';
+import { parseLocalConfiguration } from '../../src/configuration/local-configuration.ts';
+import { WatchStreams } from '../../src/control/watch-streams.ts';
+import { DrbdWatcher } from '../../src/drbd/drbd-watcher.ts';
+import { Daemon } from '../../src/lifecycle/daemon.ts';
+import { GOSSIP_TOPICS } from '../../src/lifecycle/gossip-topics.ts';
+import { hostAdapters } from '../../src/lifecycle/host-adapters.ts';
+import { networkAdapters } from '../../src/lifecycle/network-adapters.ts';
 
 function fail(): never {
   throw new TypeError('injected');
@@ -40,7 +38,7 @@ async function startCluster(): Promise<{ client: ControlClient; fatal: unknown[]
     adapters: {
       ...networkAdapters(GOSSIP_TOPICS),
       ...hostAdapters({ policyWorker: none, accessWorker: none }),
-      createCore: (options) => new ClusterNode(options),
+      createCore: (options) => new ClusterNode(options, REQUEST_HANDLERS),
     },
     logger: { log: () => undefined, flush: () => undefined, reopen: () => undefined, problem: undefined },
     onStopped: stopped.resolve,

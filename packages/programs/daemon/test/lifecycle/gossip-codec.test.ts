@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
 import { TRANSPORT_LIMITS } from '@holdfast/transport';
 import { describe, expect, test } from 'vitest';
-import { decodeGossip, encodeGossip } from '../src/lifecycle/gossip-codec.ts';
+import { decodeGossip, encodeGossip } from '../../src/lifecycle/gossip-codec.ts';
 
 /** Returns a status report with the given number of resources. */
 const report = (resources: number) => ({

@@ -2,9 +2,9 @@ import { closeSync, fstatSync, mkdtempSync, openSync, readFileSync, rmSync } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
-import { takeJournalStream } from '../src/logging/journal-priority.ts';
-import { LogFile } from '../src/logging/log-file.ts';
-import { createDaemonLogger } from '../src/logging/pino-logger.ts';
+import { takeJournalStream } from '../../src/logging/journal-priority.ts';
+import { LogFile } from '../../src/logging/log-file.ts';
+import { createDaemonLogger } from '../../src/logging/pino-logger.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-priority-'));
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { LogFile } from '../src/logging/log-file.ts';
+import { LogFile } from '../../src/logging/log-file.ts';
 
 test('a record that is flushed during a write is logged once', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-log-'));

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readLog, readProgram } from '../src/logging/log-reading.ts';
+import { readLog, readProgram } from '../../src/logging/log-reading.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-log-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,6 +1,6 @@
 import type { MachineFacts } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { MachineDirectory } from '../src/machines/machine-directory.ts';
+import { MachineDirectory } from '../../src/machines/machine-directory.ts';
 
 const factsOf =
   (node: string, aheadMs = 0) =>

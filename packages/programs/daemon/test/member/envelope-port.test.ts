@@ -1,8 +1,8 @@
 import { HoldfastError } from '@holdfast/model';
 import type { LogRecord, Transport, TransportPeer } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { EnvelopePort } from '../src/member/envelope-port.ts';
-import { EpochGuard } from '../src/member/epoch-guard.ts';
+import { EnvelopePort } from '../../src/member/envelope-port.ts';
+import { EpochGuard } from '../../src/member/epoch-guard.ts';
 
 const member: TransportPeer = { name: 'n2', peerId: 'P2', addresses: ['10.0.0.2:7420'], role: 'member' };
 const joiner: TransportPeer = { name: 'joiner-T', peerId: 'T', addresses: [], role: 'joiner' };

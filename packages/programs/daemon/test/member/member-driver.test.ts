@@ -1,8 +1,8 @@
 import type { NodeInput, NodeInspection, NodeOutput } from '@holdfast/node';
 import { AssertionFailure, type StoredState, type StoreOperation } from '@holdfast/ports';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { MemberDriver } from '../src/member/member-driver.ts';
-import type { NodeCore } from '../src/member/node-core.ts';
+import { MemberDriver } from '../../src/member/member-driver.ts';
+import type { NodeCore } from '../../src/member/node-core.ts';
 
 const EMPTY: StoredState = { records: new Map(), entries: [] };
 const log = (event: string): NodeOutput => ({

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SYSTEM_CLOCK, suspendAwareClock } from '../src/member/monotonic-clock.ts';
+import { SYSTEM_CLOCK, suspendAwareClock } from '../../src/member/monotonic-clock.ts';
 
 /** Returns fake clocks. `run` advances all of them, and `suspend` all but the monotonic clock. */
 function machine() {

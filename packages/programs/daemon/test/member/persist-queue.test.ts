@@ -1,6 +1,6 @@
 import type { Store } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { PersistQueue } from '../src/member/persist-queue.ts';
+import { PersistQueue } from '../../src/member/persist-queue.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();

@@ -1,6 +1,6 @@
 import { type Configuration, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { ConfigurationReceiver, ConfigurationSender } from '../src/policy/configuration-transfer.ts';
+import { ConfigurationReceiver, ConfigurationSender } from '../../src/policy/configuration-transfer.ts';
 
 const tags = Array.from({ length: 1000 }, (_, at) => ({ id: `t${at}`, members: [`r${at}`] }));
 const nodes = ['n1', 'n2'].map((name) => ({ id: name, name, attributes: [], utilization: [] }));

@@ -3,13 +3,13 @@
 import { type ClusterInformation, EMPTY_CONFIGURATION } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
 import { afterEach, expect, test } from 'vitest';
-import { PolicyThread } from '../src/policy/policy-thread.ts';
+import { PolicyThread } from '../../src/policy/policy-thread.ts';
 
 const answers = new Map<number, PolicyAnswer>();
 const events: string[] = [];
 const thread = new PolicyThread({
   privateNames: async () => [],
-  entry: new URL('./workers/scripted-worker.mjs', import.meta.url),
+  entry: new URL('../workers/scripted-worker.mjs', import.meta.url),
   // Filling the heap takes seconds on a busy host. The timeout cannot be much longer, because one test waits for it.
   timeoutMs: 5_000,
   memoryMb: 32,

@@ -2,7 +2,7 @@ import { type ClusterInformation, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { emptyPolicyAnswer, policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
-import { isPreparedFor } from '../src/policy/prepared-transition.ts';
+import { isPreparedFor } from '../../src/policy/prepared-transition.ts';
 
 function inputAt(date: number, header: Record<string, string> = {}): ClusterInformation {
   return {

@@ -1,6 +1,6 @@
 import type { ClusterStatus, NodeState, ResourceHistory } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { type SentStatus, StatusReceiver, StatusSender } from '../src/policy/status-transfer.ts';
+import { type SentStatus, StatusReceiver, StatusSender } from '../../src/policy/status-transfer.ts';
 
 const history = (id: string, callId = 1): ResourceHistory => ({
   id,

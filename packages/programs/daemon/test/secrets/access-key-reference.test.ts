@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { withResolvedKey } from '../src/secrets/resolve-access-key.ts';
-import { ObjectStore } from '../src/witness/object-store.ts';
+import { withResolvedKey } from '../../src/secrets/resolve-access-key.ts';
+import { ObjectStore } from '../../src/witness/object-store.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-key-'));
 const file = join(directory, 'key');

@@ -5,9 +5,9 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { WitnessRequest } from '@holdfast/node';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ObjectStore } from '../src/witness/object-store.ts';
-import { readStoreAddress } from '../src/witness/object-store-address.ts';
-import { SelfSignedCertificate } from './self-signed-certificate.ts';
+import { ObjectStore } from '../../src/witness/object-store.ts';
+import { readStoreAddress } from '../../src/witness/object-store-address.ts';
+import { SelfSignedCertificate } from '../self-signed-certificate.ts';
 
 type StoreBehaviour =
   | 'honest'

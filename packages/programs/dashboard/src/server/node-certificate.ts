@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { ControlClient, PageAuthority } from '@holdfast/client';
-import { replaceFile } from '@holdfast/files';
+import { replaceFile } from '@holdfast/store/files';
 import { hasKeyIdentifier } from '@holdfast/model';
 import { confinableHosts, mayServe } from './certificate-scope.ts';
 import { makeCertificate, type ServerCertificate } from './make-certificate.ts';

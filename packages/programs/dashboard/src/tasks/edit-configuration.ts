@@ -26,7 +26,7 @@ import {
   textRedactor,
   withoutRecords,
 } from '@holdfast/model';
-import { previewLines, type TransitionPreview } from '@holdfast/simulate';
+import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import type { EditPreview } from '../view/configuration-edit.ts';
 import { SecretPlaceholders, stringsIn } from './secret-placeholders.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { type FreshnessInput, freshnessOf } from '../src/page/data-freshness.ts';
+import { type FreshnessInput, freshnessOf } from '../../src/page/data-freshness.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -30,7 +30,7 @@ it('messages from the dashboard server itself do not count as updates from a hun
   vi.stubGlobal('fetch', async (path: string) => answers[path]?.());
   const states: FreshnessInput[] = [];
   // The module is imported dynamically because it needs browser types.
-  const file = new URL('../src/page/live-cluster.ts', import.meta.url).href;
+  const file = new URL('../../src/page/live-cluster.ts', import.meta.url).href;
   const { LiveCluster } = (await import(file)) as {
     LiveCluster: new (onChange: (state: FreshnessInput) => void) => { start(): Promise<void> };
   };

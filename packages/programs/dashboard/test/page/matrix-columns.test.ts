@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { matrixColumns } from '../src/page/matrix-columns.ts';
-import type { MemberView, ResourceView } from '../src/view/cluster-view.ts';
+import { matrixColumns } from '../../src/page/matrix-columns.ts';
+import type { MemberView, ResourceView } from '../../src/view/cluster-view.ts';
 
 const members = Array.from({ length: 200 }, (_, at): MemberView => {
   const marks = at === 0 ? ['leader'] : at < 3 ? [] : ['non-voting'];

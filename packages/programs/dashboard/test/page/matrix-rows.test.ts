@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type MatrixChoices, markOn, matrixSections, troubledIn } from '../src/page/matrix-rows.ts';
-import type { ResourceView } from '../src/view/cluster-view.ts';
+import { type MatrixChoices, markOn, matrixSections, troubledIn } from '../../src/page/matrix-rows.ts';
+import type { ResourceView } from '../../src/view/cluster-view.ts';
 
 const resource = (id: string, changes: Partial<ResourceView> = {}): ResourceView => ({
   id,

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ClusterFeed, type FeedItem } from '../src/server/cluster-feed.ts';
-import { sampleStatus } from './sample-status.ts';
+import { ClusterFeed, type FeedItem } from '../../src/server/cluster-feed.ts';
+import { sampleStatus } from '../sample-status.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-feed-'));
 const sockets = ['n1', 'n2'].map((name) => join(directory, name));

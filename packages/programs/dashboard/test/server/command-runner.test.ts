@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CommandRunner } from '../src/server/command-runner.ts';
+import { CommandRunner } from '../../src/server/command-runner.ts';
 
 it('one dashboard user cannot occupy all request slots', async () => {
   const runner = new CommandRunner({ program: '/bin/sleep' });

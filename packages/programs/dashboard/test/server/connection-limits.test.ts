@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer } from 'node:net';
 import { expect, it } from 'vitest';
-import { limitConnections } from '../src/server/connection-limits.ts';
+import { limitConnections } from '../../src/server/connection-limits.ts';
 
 it('disconnects a client that never completes its request, even if connections are handed to the server', async () => {
   const server = createServer({ connectionsCheckingInterval: 100 });

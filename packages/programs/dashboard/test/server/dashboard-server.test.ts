@@ -4,12 +4,12 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { OneTimeUrlAuthenticator } from '../src/server/authenticator.ts';
-import { ClusterFeed } from '../src/server/cluster-feed.ts';
-import { CommandRunner } from '../src/server/command-runner.ts';
-import { limitConnections } from '../src/server/connection-limits.ts';
-import { DashboardServer } from '../src/server/dashboard-server.ts';
-import { TaskRunner } from '../src/server/task-runner.ts';
+import { OneTimeUrlAuthenticator } from '../../src/server/authenticator.ts';
+import { ClusterFeed } from '../../src/server/cluster-feed.ts';
+import { CommandRunner } from '../../src/server/command-runner.ts';
+import { limitConnections } from '../../src/server/connection-limits.ts';
+import { DashboardServer } from '../../src/server/dashboard-server.ts';
+import { TaskRunner } from '../../src/server/task-runner.ts';
 
 let server: Server;
 let port = 0;

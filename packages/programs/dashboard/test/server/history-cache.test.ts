@@ -1,6 +1,6 @@
 import type { HistoryEvent, HistoryQuery } from '@holdfast/client';
 import { expect, it } from 'vitest';
-import { HistoryCache } from '../src/server/history-cache.ts';
+import { HistoryCache } from '../../src/server/history-cache.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 100 * DAY_MS;

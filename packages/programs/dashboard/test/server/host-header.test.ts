@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hostHeaderMatcher } from '../src/server/host-header.ts';
+import { hostHeaderMatcher } from '../../src/server/host-header.ts';
 
 it.each([
   ['Page.Example.com:7430', 'page.example.com:7430'],

@@ -3,8 +3,8 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { makeCertificate } from '../src/server/make-certificate.ts';
-import { ServedCertificate, TLS } from '../src/server/served-certificate.ts';
+import { makeCertificate } from '../../src/server/make-certificate.ts';
+import { ServedCertificate, TLS } from '../../src/server/served-certificate.ts';
 
 const made = (name: string) =>
   makeCertificate({ names: [name], notBeforeMs: Date.now() - 1000, notAfterMs: Date.now() + 86_400_000 });

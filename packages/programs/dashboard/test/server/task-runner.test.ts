@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TaskRunner } from '../src/server/task-runner.ts';
+import { TaskRunner } from '../../src/server/task-runner.ts';
 
 /** Allocates in large steps. With small ones, V8 may keep collecting just below the limit until the task times out. */
 const PROGRAM = `import { parentPort, workerData } from 'node:worker_threads';

@@ -1,6 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import { expect, it } from 'vitest';
-import { constraintLinks } from '../src/tasks/constraint-links.ts';
+import { constraintLinks } from '../../src/tasks/constraint-links.ts';
 
 const configuration = readConfiguration(`
 ${['a', 'b', 'c', 'd', 'e', 'db'].map((id) => `primitive ${id} Dummy`).join('\n')}

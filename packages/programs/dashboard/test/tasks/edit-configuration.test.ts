@@ -7,11 +7,11 @@ import {
   revisionedConfigurationToJson,
 } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
-import type { Permission } from '../../access/src/access-rules.ts';
-import { permittedOperations } from '../../access/src/permitted-change.ts';
-import { EditSessions } from '../src/server/edit-sessions.ts';
-import { applyEdit, openConfiguration, previewEdit } from '../src/tasks/edit-configuration.ts';
-import { sampleStatus } from './sample-status.ts';
+import type { Permission } from '../../../../compat/access/src/access-rules.ts';
+import { permittedOperations } from '../../../../compat/access/src/permitted-change.ts';
+import { EditSessions } from '../../src/server/edit-sessions.ts';
+import { applyEdit, openConfiguration, previewEdit } from '../../src/tasks/edit-configuration.ts';
+import { sampleStatus } from '../sample-status.ts';
 
 const configuration = readConfiguration(`
 primitive power stonith:fence_x params ip=bmc1 password=first-secret

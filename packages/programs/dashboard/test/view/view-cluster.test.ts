@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { viewCluster } from '../src/view/view-cluster.ts';
-import { sampleStatus } from './sample-status.ts';
+import { viewCluster } from '../../src/view/view-cluster.ts';
+import { sampleStatus } from '../sample-status.ts';
 
 describe('the cluster view of the dashboard', () => {
   it('lists the tickets, whose state is unknown without quorum', () => {

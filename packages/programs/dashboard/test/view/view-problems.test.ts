@@ -1,7 +1,7 @@
 import type { FenceReport, Incident, StatusReport } from '@holdfast/client';
 import { describe, expect, it } from 'vitest';
-import { viewCluster } from '../src/view/view-cluster.ts';
-import { sampleStatus } from './sample-status.ts';
+import { viewCluster } from '../../src/view/view-cluster.ts';
+import { sampleStatus } from '../sample-status.ts';
 
 const { resources, nodes, fencing } = sampleStatus();
 const web = resources[0]!;

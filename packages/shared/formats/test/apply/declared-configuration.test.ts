@@ -14,7 +14,7 @@ import {
   setManaged,
   setTargetRole,
   stopUntil,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const MEMBERS = ['n1', 'n2'];
 

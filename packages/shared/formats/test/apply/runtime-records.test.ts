@@ -5,7 +5,7 @@ import {
   preserveRuntimeRecords,
   printConfiguration,
   readConfiguration,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const state = (revision: number, interval: string): string => `
 node n1 attributes rack=1 pgsql-data-status=state${revision}

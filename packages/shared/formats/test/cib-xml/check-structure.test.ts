@@ -1,6 +1,6 @@
 import { formatPosition, LIMITS } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { parseCib } from '../src/index.ts';
+import { parseCib } from '../../src/index.ts';
 
 /** Returns the structural problems of a CIB with the given sections, each with its position. */
 function structure(sections: string): string[] {

@@ -5,9 +5,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
-import { RECORDED_CASES } from '../../../test/harness/paths.ts';
-import { type CibWarning, formatCib, parseCib } from '../src/index.ts';
-import { cpuMsSince } from './cpu-time.ts';
+import { RECORDED_CASES } from '../../../../../test/harness/paths.ts';
+import { type CibWarning, formatCib, parseCib } from '../../src/index.ts';
+import { cpuMsSince } from '../cpu-time.ts';
 
 const wrap = (configuration: string, version = 'pacemaker-3.10'): string =>
   `<cib validate-with="${version}" epoch="1"><configuration>${configuration}</configuration><status/></cib>`;

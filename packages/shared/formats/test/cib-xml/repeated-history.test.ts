@@ -1,6 +1,6 @@
 import type { NodeState } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { parseCib } from '../src/index.ts';
+import { parseCib } from '../../src/index.ts';
 
 const PROBE =
   '<lrm_resource id="web" class="ocf" provider="heartbeat" type="apache">\n' +

@@ -2,8 +2,8 @@
 
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
-import { readXml, type XmlElement } from '../src/index.ts';
-import { cpuMsSince } from './cpu-time.ts';
+import { readXml, type XmlElement } from '../../src/index.ts';
+import { cpuMsSince } from '../cpu-time.ts';
 
 function errorOf(text: string | Uint8Array): HoldfastError {
   try {

@@ -9,8 +9,8 @@ import {
   parseStatements,
   printConfiguration,
   printStatement,
-} from '../src/index.ts';
-import { cpuMsSince } from './cpu-time.ts';
+} from '../../src/index.ts';
+import { cpuMsSince } from '../cpu-time.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 

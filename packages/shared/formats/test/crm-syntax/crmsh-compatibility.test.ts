@@ -9,7 +9,7 @@ import {
   setManaged,
   setTargetRole,
   statementId,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 /** Applies the statements and returns the resulting objects as `show` prints them, one per line. */
 function showAfter(...lines: readonly string[]): string {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { printConfiguration, readConfiguration } from '../src/index.ts';
+import { printConfiguration, readConfiguration } from '../../src/index.ts';
 
 const DEVICES = 'primitive ipmi stonith:fence_ipmilan\nprimitive pdu stonith:fence_apc\n';
 const level = (id: string, target: string, index: number, devices: string) =>

@@ -9,7 +9,7 @@ import {
   setObjectValue,
   setResourceValue,
   untraceOperations,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 function draftOf(...lines: string[]): ConfigurationDraft {
   const draft = new ConfigurationDraft();

@@ -17,7 +17,7 @@ import {
   setNodeSwitch,
   setResourceMaintenance,
   setResourceValue,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const FILE = 'node n1\nprimitive web ocf:heartbeat:Dummy\ngroup site web';
 const UNTIL = '2030-01-01T00:00:00.000Z';

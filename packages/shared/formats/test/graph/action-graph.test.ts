@@ -4,9 +4,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { RECORDED_CASES } from '../../../test/harness/paths.ts';
-import { formatActionGraph } from '../src/index.ts';
-import { parseActionGraph } from './parse-action-graph.ts';
+import { RECORDED_CASES } from '../../../../../test/harness/paths.ts';
+import { formatActionGraph } from '../../src/index.ts';
+import { parseActionGraph } from '../parse-action-graph.ts';
 
 const directories = ['scheduler-cases', 'scheduler-generated']
   .map((name) => join(RECORDED_CASES, name, 'exp'))

@@ -6,7 +6,7 @@ import {
   printConfiguration,
   readConfiguration,
   readStatements,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const bytes = (text: string, encoding: BufferEncoding = 'utf8'): Uint8Array => Buffer.from(text, encoding);
 const read = (...lines: readonly string[]): Configuration => readConfiguration(lines.join('\n'));

@@ -1,4 +1,3 @@
-import { AUTOMATION_ERRORS } from './automation-errors.ts';
 import { type CatalogueEntry, EXIT } from './catalogue-entry.ts';
 
 /** All errors that can be returned to a user or peer. Codes are stable, and listed in docs/reference/errors.md. */
@@ -101,7 +100,42 @@ export const CATALOGUE = {
     action: 'fix the cause (see holdfast resource why {id}), or use --force to create the constraint anyway',
     exitCode: EXIT.configuration,
   },
-  ...AUTOMATION_ERRORS,
+  DRAIN_FAILED: {
+    what: 'the drain of {node} failed: {problem}',
+    why: 'no node is drained until the failure is cleared',
+    action: 'check holdfast status and repair the node, then run: holdfast node drain --clear',
+    exitCode: EXIT.error,
+  },
+  DRAIN_REFUSED: {
+    what: 'cannot drain {node}: {problem}',
+    why: 'the command was not run',
+    action: '',
+    exitCode: EXIT.unavailable,
+  },
+  DRAIN_ACTIVE: {
+    what: '{node} is in a drain: {problem}',
+    why: '',
+    action: '',
+    exitCode: EXIT.unavailable,
+  },
+  CONFIG_PROTECTED: {
+    what: 'deletion-protection is on, and the change would delete {problem}',
+    why: 'nothing was applied',
+    action: 'if that is intended, confirm it with --yes (crm and pcs: --force; API: "allowDeletion")',
+    exitCode: EXIT.unsafe,
+  },
+  TICKET_FAILED: {
+    what: '{problem}',
+    why: 'the ticket command failed, or left a ticket that constraints use unreleased',
+    action: '',
+    exitCode: EXIT.error,
+  },
+  WAIT_FAILED: {
+    what: '{operation} failed: {problem}',
+    why: 'the cluster cannot carry out the request',
+    action: '',
+    exitCode: EXIT.error,
+  },
   DRILL_REFUSED: {
     what: 'drill refused: {problem}',
     why: 'a drill starts only if everything it disrupts is predicted to recover; nothing was changed',

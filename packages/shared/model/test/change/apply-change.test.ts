@@ -15,7 +15,7 @@ import {
   revisionedConfigurationFromJson,
   revisionedConfigurationToJson,
   validateConfiguration,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 function primitive(id: string, extra: Partial<Primitive> = {}): Primitive {
   return {

@@ -15,7 +15,7 @@ import {
   revisionedConfiguration,
   revisionedConfigurationToJson,
   validateConfiguration,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 

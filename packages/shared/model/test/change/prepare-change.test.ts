@@ -7,7 +7,7 @@ import {
   HoldfastError,
   OPERATIONS_PER_SLICE,
   prepareChange,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const put = (id: string) => ({
   kind: 'put',

@@ -12,7 +12,7 @@ import {
   revisionedConfigurationFromJson,
   revisionedConfigurationText,
   revisionedConfigurationToJson,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const primitive = (id: string) => ({
   kind: 'put',

@@ -6,7 +6,7 @@ import {
   sendsIncidents,
   validateConfiguration,
   withoutSecrets,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const PATHS = ['webhook', 'mail', 'slack', 'alertmanager', 'pagerduty', '/bin/agent'];
 const TO = 'to https://receiver.example.com/T0PSECRET';

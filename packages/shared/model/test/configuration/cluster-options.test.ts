@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { CLUSTER_OPTIONS, currentOptionName, OPTION_DEFAULTS, optionValue } from '../src/index.ts';
-import { valueProblem } from '../src/validate/value-syntax.ts';
+import { CLUSTER_OPTIONS, currentOptionName, OPTION_DEFAULTS, optionValue } from '../../src/index.ts';
+import { valueProblem } from '../../src/validate/value-syntax.ts';
 
 test('every default is a valid value of its option', () => {
   for (const [name, value = ''] of Object.entries(OPTION_DEFAULTS))

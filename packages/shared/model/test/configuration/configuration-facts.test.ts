@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ConfigurationFacts } from '../src/configuration/configuration-facts.ts';
-import { type Configuration, EMPTY_CONFIGURATION, type Resource, type Rule } from '../src/index.ts';
+import { ConfigurationFacts } from '../../src/configuration/configuration-facts.ts';
+import { type Configuration, EMPTY_CONFIGURATION, type Resource, type Rule } from '../../src/index.ts';
 
 function primitive(id: string): Configuration['resources'][number] {
   return {

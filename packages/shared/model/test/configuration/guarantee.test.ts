@@ -1,6 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { ConfigurationFacts, validateConfiguration, withdrawnAvailability } from '../src/index.ts';
+import { ConfigurationFacts, validateConfiguration, withdrawnAvailability } from '../../src/index.ts';
 
 const META = 'meta guarantee=availability';
 const VIP = `primitive vip ocf:holdfast:vip params ip=10.0.0.5 ${META}`;

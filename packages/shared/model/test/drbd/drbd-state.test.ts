@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { drbdStateFingerprint, readDrbdEvents } from '../src/drbd/drbd-output.ts';
+import { drbdStateFingerprint, readDrbdEvents } from '../../src/drbd/drbd-output.ts';
 import {
   type DrbdState,
   drbdStateFromText,
   drbdStateToText,
   drbdSuccessors,
-} from '../src/drbd/drbd-state.ts';
+} from '../../src/drbd/drbd-state.ts';
 
 const SECONDARY = {
   role: 'Secondary',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Pattern } from '../src/index.ts';
+import { Pattern } from '../../src/index.ts';
 
 function match(pattern: string, text: string): string | undefined {
   const parsed = Pattern.parse(pattern);

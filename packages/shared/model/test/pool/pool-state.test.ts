@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type PoolServerState, type PoolState, poolStateFromText, poolStateToText } from '../src/index.ts';
+import { type PoolServerState, type PoolState, poolStateFromText, poolStateToText } from '../../src/index.ts';
 
 const SINCE = 1_798_019_226_927;
 

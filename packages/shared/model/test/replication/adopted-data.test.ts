@@ -13,7 +13,7 @@ import {
   refusalReason,
   replicationRecordFromText,
   replicationRecordToText,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 fc.configureGlobal({ seed: 20_261_229, numRuns: 3000 });
 

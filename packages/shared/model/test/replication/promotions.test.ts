@@ -12,7 +12,7 @@ import {
   type ReplicationRecord,
   type SynchronousMode,
   wantedAcknowledgement,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 fc.configureGlobal({ seed: 20_261_223 });
 

@@ -7,7 +7,7 @@ import {
   runtimeRecords,
   withRecordsOf,
   withRecordsRenamed,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 function database(id: string, pgdata = '/srv/pg'): Primitive {
   const params = [

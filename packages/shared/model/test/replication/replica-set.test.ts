@@ -5,7 +5,7 @@ import {
   replicaReportToText,
   replicaSetState,
   type SetMember,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const NOW_MS = 1_000_000;
 

@@ -19,7 +19,7 @@ import {
   replicationRecordFromText,
   replicationRecordToText,
   wantedAcknowledgement,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 fc.configureGlobal({ seed: 20_261_223 });
 

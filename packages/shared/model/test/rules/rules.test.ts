@@ -9,8 +9,8 @@ import {
   type Rule,
   type RuleContext,
   type RuleExpression,
-} from '../src/index.ts';
-import { compareValues, type ValueType } from '../src/rules/compare-values.ts';
+} from '../../src/index.ts';
+import { compareValues, type ValueType } from '../../src/rules/compare-values.ts';
 
 const NOW = parseTime('2024-02-29 12:30:00Z') as number;
 const rule = (expressions: RuleExpression[], booleanOp: 'and' | 'or' = 'and'): Rule => ({

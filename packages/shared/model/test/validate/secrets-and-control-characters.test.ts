@@ -6,7 +6,7 @@ import {
   redactOutput,
   secretParameterValues,
   unwritableInXml,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 describe('names of secret parameters', () => {
   // These are parameter names of the agents that Debian ships.

@@ -1,6 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { validateConfiguration } from '../src/index.ts';
+import { validateConfiguration } from '../../src/index.ts';
 
 /** Returns the duplicate-address warnings for a configuration in crm syntax. */
 function addressWarnings(...lines: readonly string[]): string[] {

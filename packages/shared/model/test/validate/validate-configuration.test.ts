@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { parseCib, readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { APPLIED_OPTIONS } from '../src/configuration/cluster-options.ts';
-import { validateConfiguration } from '../src/index.ts';
-import { OPERATION_META, RESOURCE_META } from '../src/validate/known-names.ts';
+import { APPLIED_OPTIONS } from '../../src/configuration/cluster-options.ts';
+import { validateConfiguration } from '../../src/index.ts';
+import { OPERATION_META, RESOURCE_META } from '../../src/validate/known-names.ts';
 
 /** Returns the validation errors of a configuration with the given resources and one cluster option. */
 function errors(resources: string, option = ''): string[] {

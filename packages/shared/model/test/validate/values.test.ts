@@ -14,8 +14,8 @@ import {
   parseScore,
   scoreOr,
   stateOfExitCode,
-} from '../src/index.ts';
-import { valueProblem } from '../src/validate/value-syntax.ts';
+} from '../../src/index.ts';
+import { valueProblem } from '../../src/validate/value-syntax.ts';
 
 fc.configureGlobal({ seed: 20_261_219 });
 const amount = fc.nat(1_000_000);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { errorLineIn } from '../src/values/error-line.ts';
+import { errorLineIn } from '../../src/values/error-line.ts';
 
 test.each([
   [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { EventStreamParser } from '../src/values/event-stream.ts';
+import { EventStreamParser } from '../../src/values/event-stream.ts';
 
 const ODD = '\u2028\u2029\u0085\v\f\0\ufeff';
 const STREAM = `: comment\n\nevent: view\ndata: a${ODD}b\n\ndata:one\ndata\ndata:  two\n\n`;

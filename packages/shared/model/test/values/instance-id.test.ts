@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { hasPort, hostOfAddress, instanceSuffixOf, resourceIdOf, withoutPort } from '../src/index.ts';
+import { hasPort, hostOfAddress, instanceSuffixOf, resourceIdOf, withoutPort } from '../../src/index.ts';
 
 it.each([
   ['web:0', 'web', '0'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ipv4Network } from '../src/index.ts';
+import { ipv4Network } from '../../src/index.ts';
 
 test.each([
   ['192.0.2.7/24', '192.0.2.0/24'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type OptionRule, scanArguments } from '../src/index.ts';
+import { type OptionRule, scanArguments } from '../../src/index.ts';
 
 const RULES: readonly OptionRule[] = [
   { names: ['name', 'n'], value: 'text' },

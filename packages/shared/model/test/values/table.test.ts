@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatTable } from '../src/index.ts';
+import { formatTable } from '../../src/index.ts';
 
 const ROWS = [
   ['n1', 'primary', ''],

@@ -1,8 +1,13 @@
 import type { TicketChange } from '@holdfast/model';
-import type { ApiError, Author, DlmBatch, PageAuthority, PageToken } from '@holdfast/protocol';
-import type { DrainChange } from './drain-machine.ts';
-import type { AttributeChanges } from './replicated-attributes.ts';
+import type { Author } from '../author.ts';
+import type { ApiError } from '../control.ts';
+import type { PageAuthority, PageToken } from '../dashboard-auth.ts';
+import type { DlmBatch } from '../dlm.ts';
+import type { DrainChange } from './drain-change.ts';
 import type { StopFencingRecord } from './stop-fencing-record.ts';
+
+/** Changed attributes with their new values; null for a deletion. */
+export type AttributeChanges = Readonly<Record<string, string | null>>;
 
 /** A node incarnation that may be running an instance. */
 export interface Holder {

@@ -1,4 +1,4 @@
-import type { ReplicatedCommand } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { AgentRun, StoredEntry, StoreOperation } from '@holdfast/ports';
 import type { Envelope } from '@holdfast/protocol';
 import type { ClusterDesign } from '../workload/cluster-design.ts';
@@ -20,7 +20,7 @@ import { OrderChecker } from './s7-order.ts';
 import { LosingSideChecker } from './s8-losing-side.ts';
 import { QuorumChecker } from './s8-quorum.ts';
 import { ZeroAuthorityChecker } from './s9-zero-authority.ts';
-import { ProofChecker } from './s10-proof.ts';
+import { ProofChecker } from './s10-confirmation.ts';
 import { DlmChecker } from './s26-dlm.ts';
 
 /** Operations whose success means that the resource is active. */

@@ -1,4 +1,4 @@
-import type { ReplicatedCommand } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { MemberReport } from '@holdfast/protocol';
 
 /** An agent's result for a resource on one host. The agent may have lied. */

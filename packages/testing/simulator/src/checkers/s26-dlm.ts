@@ -1,4 +1,4 @@
-import type { ReplicatedCommand } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { DlmKernel, Lockspace } from '../dlm/dlm-kernel.ts';
 import type { LockCall, LockOwner } from '../dlm/lock-owner.ts';
 import type { Report } from './finding.ts';

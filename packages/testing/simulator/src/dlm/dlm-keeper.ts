@@ -8,7 +8,7 @@ const RETRY_MS = 250;
 /** The process sometimes reads a response this late, so that it skips states and acts on outdated ones. */
 const STALL_MS = 500;
 
-/** The controller process of a host, as in resource-agents/dlm/dlm-keeper.ts. It outlives the host's daemon. */
+/** The controller process of a host, as in resource-agents/ocf/dlm/dlm-keeper.ts. It outlives the host's daemon. */
 export class DlmKeeper {
   readonly kernel: DlmKernel;
   readonly #world: World;

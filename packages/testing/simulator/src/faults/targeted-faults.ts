@@ -1,4 +1,4 @@
-import type { ReplicatedCommand } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { StoredEntry } from '@holdfast/ports';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import type { FaultHooks } from '../world/fault-hooks.ts';

@@ -1,3 +1,4 @@
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { HoldfastError } from '@holdfast/model';
 import { ClusterNode, type NodeInput, type NodeOptions, type NodeOutput } from '@holdfast/node';
 import type { StoreOperation } from '@holdfast/ports';
@@ -134,7 +135,7 @@ export class SimulatedHost {
     this.#writes = new WriteQueue(this.disk, this.#environment.random);
     this.#writing = false;
     this.#timerAtMs = Number.POSITIVE_INFINITY;
-    this.node = new ClusterNode(this.#makeOptions(this));
+    this.node = new ClusterNode(this.#makeOptions(this), REQUEST_HANDLERS);
     const stored = this.disk.load();
     this.input((nowMs) => ({ kind: 'start', nowMs, wallMs: this.wallMs(), stored }));
   }

@@ -1,4 +1,5 @@
-import { isMerelyExpired, type ReplicatedCommand } from '@holdfast/cluster-state';
+import { isMerelyExpired } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import {
   type DeviceLevel,
   FenceLifecycle,

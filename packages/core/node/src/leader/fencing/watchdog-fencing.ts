@@ -1,4 +1,5 @@
-import type { MemberRecord, ReplicatedCommand } from '@holdfast/cluster-state';
+import type { MemberRecord } from '@holdfast/cluster-state';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';

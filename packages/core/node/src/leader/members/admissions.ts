@@ -1,13 +1,5 @@
-import {
-  ALL_OWNERS_LEVEL,
-  awaitsReset,
-  isLimited,
-  type MemberRecord,
-  type ReplicatedCommand,
-  type ReportRegistry,
-  unconfirmedNodes,
-  witnessHasVeto,
-} from '@holdfast/cluster-state';
+import { ALL_OWNERS_LEVEL, awaitsReset, isLimited, type MemberRecord, type ReportRegistry, unconfirmedNodes, witnessHasVeto } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { findVoter } from '@holdfast/consensus';
 import type { TransitionSchedule } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';

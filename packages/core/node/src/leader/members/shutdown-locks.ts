@@ -1,9 +1,5 @@
-import {
-  isLockable,
-  type ReplicatedCommand,
-  SHUTDOWN_LOCK_LEVEL,
-  shutdownLocks,
-} from '@holdfast/cluster-state';
+import { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from '@holdfast/cluster-state';
+import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import type { TransitionSchedule } from '@holdfast/planning';
 import type { NodeContext } from '../../node-context.ts';
 

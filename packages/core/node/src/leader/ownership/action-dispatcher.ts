@@ -1,9 +1,5 @@
-import {
-  type Holding,
-  isDiskStalled,
-  type ReplicatedCommand,
-  type ReportRegistry,
-} from '@holdfast/cluster-state';
+import { type Holding, type ReplicatedCommand } from '@holdfast/protocol/log';
+import { isDiskStalled, type ReportRegistry } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { TransitionSchedule } from '@holdfast/planning';
 import { executingNode, type GraphWalker } from '@holdfast/transition';

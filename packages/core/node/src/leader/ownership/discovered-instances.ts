@@ -1,14 +1,6 @@
-import {
-  assessOwnership,
-  type Holder,
-  type Holding,
-  isFailedProbe,
-  isKnownPromoted,
-  neverRan,
-  type ReportedState,
-  type ReportRegistry,
-  RUNNING_TWICE,
-} from '@holdfast/cluster-state';
+import { assessOwnership, isFailedProbe, isKnownPromoted, neverRan, type ReportedState, type ReportRegistry } from '@holdfast/cluster-state';
+import { type Holder, type Holding } from '@holdfast/protocol/log';
+import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 import { holdingName } from './migration-targets.ts';

@@ -1,27 +1,5 @@
-import {
-  asHandedOver,
-  asStopped,
-  assessOwnership,
-  endsWithProbe,
-  type Holding,
-  hasArrived,
-  hasLeft,
-  isFoundActive,
-  isInterrupted,
-  type MigrationProgress,
-  migrateToOf,
-  migrationCheckOf,
-  newestRecord,
-  predatesMigration,
-  progressOf,
-  provesStopped,
-  type ReportedState,
-  type ReportRegistry,
-  readTransitionKey,
-  withFailedMigration,
-  withoutFailedMigration,
-  withoutTimes,
-} from '@holdfast/cluster-state';
+import { asHandedOver, asStopped, assessOwnership, endsWithProbe, hasArrived, hasLeft, isFoundActive, isInterrupted, type MigrationProgress, migrateToOf, migrationCheckOf, newestRecord, predatesMigration, progressOf, provesStopped, type ReportedState, type ReportRegistry, readTransitionKey, withFailedMigration, withoutFailedMigration, withoutTimes } from '@holdfast/cluster-state';
+import { type Holding } from '@holdfast/protocol/log';
 import type { ResourceHistory } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';

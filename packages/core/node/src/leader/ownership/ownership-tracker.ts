@@ -1,18 +1,5 @@
-import {
-  ALL_OWNERS_LEVEL,
-  assessOwnership,
-  type Holding,
-  hasArrived,
-  hasRecord,
-  isLimited,
-  type MemberRecord,
-  mayBeRenamedTo,
-  type ReplicatedCommand,
-  type ReportedState,
-  type ReportRegistry,
-  serviceKeys,
-  withAgentOf,
-} from '@holdfast/cluster-state';
+import { ALL_OWNERS_LEVEL, assessOwnership, hasArrived, hasRecord, isLimited, type MemberRecord, mayBeRenamedTo, type ReportedState, type ReportRegistry, serviceKeys, withAgentOf } from '@holdfast/cluster-state';
+import { type Holding, type ReplicatedCommand } from '@holdfast/protocol/log';
 import { type GraphAction, holdingSubject, type ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 import { requiredHolding, rivalsOf } from '../../replicated/start-gate.ts';

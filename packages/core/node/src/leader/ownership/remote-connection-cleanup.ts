@@ -1,4 +1,5 @@
-import type { Holding, TimedPart } from '@holdfast/cluster-state';
+import type { Holding } from '@holdfast/protocol/log';
+import type { TimedPart } from '@holdfast/cluster-state';
 import { findUnsupported } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 

@@ -2,10 +2,10 @@
 
 import type { FenceCommand, LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { DeviceHealth } from '../src/leader/fencing/device-health.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { forecastLoss } from './forecast-loss.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { DeviceHealth } from '../../../src/leader/fencing/device-health.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const HOUR_MS = 3_600_000;
 

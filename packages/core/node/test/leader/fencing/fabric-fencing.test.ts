@@ -1,10 +1,10 @@
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, service } from './crm-cluster.ts';
-import { forecastLoss } from './forecast-loss.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
-import { ObservedCluster, PAIR, web } from './settings/observed-cluster.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, service } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { ObservedCluster, PAIR, web } from '../../settings/observed-cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

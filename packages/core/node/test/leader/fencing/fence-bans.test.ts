@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { clusterWith, configure, POWER, service } from './crm-fixtures.ts';
+import { clusterWith, configure, POWER, serviceOn } from '@holdfast/in-memory-cluster';
 
 /** Returns the nodes that run the fence agent after n2 of a pair has crashed, while n1 is unhealthy. */
 function fencingNodes(...statements: string[]): string[] {
-  const world = clusterWith(2, POWER, service('db', 'n2'));
+  const world = clusterWith(2, POWER, serviceOn('db', 'n2'));
   configure(world, 'node n1 attributes "#health-azure"=-1000000', ...statements);
   world.run(4000);
   world.kill('n2', true);

@@ -1,11 +1,11 @@
 import { traitsByName } from '@holdfast/fencing';
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { ConfigurationFacts } from '../../model/src/configuration/configuration-facts.ts';
-import { FenceSetup } from '../src/fence-setup.ts';
-import { FenceCoordinator } from '../src/leader/fencing/fence-coordinator.ts';
-import type { NodeContext } from '../src/node-context.ts';
-import { fenceDevice } from './cluster-fixtures.ts';
+import { ConfigurationFacts } from '../../../../../shared/model/src/configuration/configuration-facts.ts';
+import { FenceSetup } from '../../../src/fence-setup.ts';
+import { FenceCoordinator } from '../../../src/leader/fencing/fence-coordinator.ts';
+import type { NodeContext } from '../../../src/node-context.ts';
+import { fenceDevice } from '@holdfast/in-memory-cluster';
 
 function coordinator(): FenceCoordinator {
   const configuration = { ...EMPTY_CONFIGURATION, resources: [fenceDevice()] };

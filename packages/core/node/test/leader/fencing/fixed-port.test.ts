@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { fenceInput } from '../../executor/src/fencing/fence-input.ts';
-import { clusterWith, configure, service } from './crm-fixtures.ts';
-import { forecastLoss } from './forecast-loss.ts';
+import { fenceInput } from '../../../../../adapters/executor/src/fencing/fence-input.ts';
+import { clusterWith, configure, serviceOn } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const device = (node: string) => `primitive fence-${node} stonith:fence_test params port=${node}`;
 
 test.each([2, 3])('a lost one of %i nodes is fenced only by the device with its port', (size) => {
-  const world = clusterWith(size, service('db', 'n2'), ...['n1', 'n2', 'n3'].map(device));
+  const world = clusterWith(size, serviceOn('db', 'n2'), ...['n1', 'n2', 'n3'].map(device));
   const ports: unknown[] = [];
   world.onFence = (_, { action, parameters }) => void (action === 'reboot' && ports.push(parameters.port));
   world.kill('n2', true);
@@ -15,7 +15,7 @@ test.each([2, 3])('a lost one of %i nodes is fenced only by the device with its 
 });
 
 test('a node without a device of its own is not confirmed as fenced', () => {
-  const world = clusterWith(3, service('db', 'n2'), device('n1'));
+  const world = clusterWith(3, serviceOn('db', 'n2'), device('n1'));
   world.kill('n2', false);
   world.run(20_000);
   expect(world.fenceRuns).toEqual([]);
@@ -28,7 +28,7 @@ test('the status names a device whose port belongs to no node', () => {
 });
 
 test('the forecast counts a device only for the node with its port', () => {
-  const world = clusterWith(3, service('db', 'n2'));
+  const world = clusterWith(3, serviceOn('db', 'n2'));
   world.forecaster = forecastLoss;
   configure(world, device('n1'));
   world.run(10_000);
@@ -40,7 +40,7 @@ test.each([
   ['pcmk_host_list=n2 plug=shop-vm2', 'plug=shop-vm2'],
   ['pcmk_host_map="n2:Shop\\ 2"', 'port=Shop 2'],
 ])('a device with %s names the machine to its agent only as %s', (parameters, line) => {
-  const world = clusterWith(3, service('db', 'n2'), `primitive vm stonith:fence_test params ${parameters}`);
+  const world = clusterWith(3, serviceOn('db', 'n2'), `primitive vm stonith:fence_test params ${parameters}`);
   const inputs: unknown[] = [];
   world.onFence = (_, run) => {
     if (run.target !== undefined) inputs.push(fenceInput(run, [run.targetArgument ?? 'port']));

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { NODES, service } from './crm-cluster.ts';
-import { PowerCluster, powerDevice } from './power-cluster.ts';
+import { NODES, service } from '@holdfast/in-memory-cluster';
+import { PowerCluster, powerDevice } from '@holdfast/in-memory-cluster';
 
 const WEB = `${service('web')}\nlocation home web 50: n2`;
 const warningsOf = (cluster: PowerCluster) => cluster.status().warningDetails?.map(({ code }) => code);

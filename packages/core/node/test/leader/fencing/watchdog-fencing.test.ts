@@ -1,10 +1,10 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { bootCluster } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
-import { clusterWith, configure, resets } from './crm-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { clusterWith, configure, resets } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';
 const on = (id: string, node: string, rest = '') =>

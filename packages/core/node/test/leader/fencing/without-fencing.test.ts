@@ -3,8 +3,8 @@
 import { type AttributeBlock, type Constraint, changeToJson } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const STANDBY = { name: 'standby', value: 'on', lifetime: 'forever', origin: 'test' } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, fenceDevice } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** The duration of the policy run decides whether the stop of a device is sent while the leave is being committed. */
 const POLICY_DURATIONS_MS = Array.from({ length: 12 }, (_, index) => index);

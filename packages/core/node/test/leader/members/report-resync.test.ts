@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const MINUTE_MS = 60_000;
 

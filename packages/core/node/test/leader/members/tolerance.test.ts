@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
-import { resets } from './crm-fixtures.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { resets } from '@holdfast/in-memory-cluster';
 
 const PAIR = ['n1', 'n2'];
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';

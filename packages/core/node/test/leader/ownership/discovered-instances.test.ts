@@ -8,12 +8,12 @@ import {
 } from '@holdfast/model';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { newMember } from '../../cluster-state/src/replicated/member-record.ts';
-import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
-import { guardUnrecordedInstances } from '../../cluster-state/src/replicated/unrecorded-instances.ts';
-import { bootCluster, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { newMember } from '../../../../cluster-state/src/replicated/member-record.ts';
+import { ReplicatedState } from '../../../../cluster-state/src/replicated/replicated-state.ts';
+import { guardUnrecordedInstances } from '../../../../cluster-state/src/replicated/unrecorded-instances.ts';
+import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

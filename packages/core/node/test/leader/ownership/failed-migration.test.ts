@@ -3,8 +3,8 @@
 import { parseStatements } from '@holdfast/formats';
 import { problemsOf } from '@holdfast/health';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { forecastLoss } from './forecast-loss.ts';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const guest = (id: string, meta = '') =>
   `${service(id, `meta allow-migrate=true resource-stickiness=50 ${meta} op monitor interval=1s`)}

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 
 const MONITOR = 'op monitor interval=2s';
 const DB = service('db', MONITOR);

@@ -2,7 +2,7 @@
 
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
 const UNFENCED = 'property fencing-enabled=false';
 const ON_N3 = (id: string) => `location on-n3 ${id} 100: n3`;

@@ -7,10 +7,10 @@ import {
 } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
-import { policyAnswer } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
-import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { InMemoryWorld } from './in-memory-world.ts';
+import { policyAnswer } from '../../../src/index.ts';
+import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns a virtual IP whose agent identifies it by the parameter `at` alone. */
 function address(id: string): Primitive {

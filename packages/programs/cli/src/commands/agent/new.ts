@@ -49,10 +49,15 @@ export class AgentNew extends HoldfastCommand {
   }
 }
 
-/** Finds the SDK package by searching upwards from this file, which works in every installation. */
+/** The SDK's sources in a checkout, which `npm pack` builds, and its path in an installation. */
+const SDK_PATHS = ['packages/libraries/agent-sdk', 'packages/agent-sdk'];
+
+/** Finds the SDK package by searching upwards from this file. */
 function sdkDirectory(): string {
-  let directory = dirname(fileURLToPath(import.meta.url));
-  while (dirname(directory) !== directory && !existsSync(join(directory, 'packages/agent-sdk')))
-    directory = dirname(directory);
-  return join(directory, 'packages/agent-sdk');
+  for (let directory = dirname(fileURLToPath(import.meta.url)); ; directory = dirname(directory)) {
+    const candidates = SDK_PATHS.map((path) => join(directory, path));
+    const found = candidates.find((path) => existsSync(path));
+    if (found !== undefined) return found;
+    if (dirname(directory) === directory) return candidates.at(-1) as string;
+  }
 }

@@ -1,6 +1,6 @@
 import { type CommitOptions, ConfigurationFiles, type EditResult } from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
-import type { TransitionPreview } from '@holdfast/simulate';
+import type { TransitionPreview } from '@holdfast/what-if';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 

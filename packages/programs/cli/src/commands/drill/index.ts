@@ -9,7 +9,7 @@ import {
 import { type ControlClient, DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { banNode, ConfigurationDraft } from '@holdfast/formats';
 import { changeToJson, diffConfigurations, EXIT, HoldfastError } from '@holdfast/model';
-import { previewLines, type TransitionPreview } from '@holdfast/simulate';
+import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Args, Flags } from '@oclif/core';
 import { consentFor } from '../../command/confirmation.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';

@@ -199,7 +199,7 @@ async function whyConstraintStays(client: ControlClient, id: string): Promise<st
     changeToJson(diffConfigurations(configuration, draft.configuration())),
   );
   if (preview === undefined) return `cannot determine whether ${id} would stay without the constraint`;
-  const { eventualAction } = await import('@holdfast/simulate');
+  const { eventualAction } = await import('@holdfast/what-if');
   const action = eventualAction(preview.after, id);
   return action && `without the constraint the cluster would ${action}`;
 }

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/admin';
 import { ConfigurationDraft, commandTarget, setResourceValue } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import type { PreviewStep } from '@holdfast/simulate';
+import type { PreviewStep } from '@holdfast/what-if';
 import { Args } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { exitFor, orInterrupted } from '../../command/interruption.ts';

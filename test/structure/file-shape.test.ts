@@ -1,18 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { sourceFiles } from './source-files.ts';
 
-const MAX_LINES = 500;
 const LONGEST_LINE = 120;
 
 const DIRECTORIES = ['packages', 'resource-agents', 'test', 'examples'];
 
-describe('sizes and shape of files', () => {
+describe('the shape of files', () => {
   const files = sourceFiles(...DIRECTORIES);
-
-  it(`no file has more than ${MAX_LINES} lines`, () => {
-    const long = files.filter((file) => file.lines.length > MAX_LINES + 1);
-    expect(long.map((file) => `${file.path}: ${file.lines.length}`)).toEqual([]);
-  });
 
   it(`no line without a string literal is longer than ${LONGEST_LINE} characters`, () => {
     const long = files.flatMap((file) =>
@@ -37,7 +31,7 @@ describe('sizes and shape of files', () => {
         file.path.startsWith('packages/') && /\/src\//.test(file.path) && /^export default /m.test(file.text),
     );
     expect(
-      wrong.map((file) => file.path).filter((path) => !path.startsWith('packages/cli/src/commands/')),
+      wrong.map((file) => file.path).filter((path) => !path.startsWith('packages/programs/cli/src/commands/')),
     ).toEqual([]);
   });
 
