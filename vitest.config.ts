@@ -27,7 +27,11 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const INCLUDED = ['packages/*/*/test/**/*.test.ts', 'test/*/**/*.test.ts', 'resource-agents/test/**/*.test.ts'];
+const INCLUDED = [
+  'packages/*/*/test/**/*.test.ts',
+  'test/*/**/*.test.ts',
+  'resource-agents/test/**/*.test.ts',
+];
 const MOCKING = listTestFiles(ROOT).flatMap(({ path, hasMocks }) => (hasMocks ? [path] : []));
 
 /**

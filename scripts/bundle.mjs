@@ -29,7 +29,10 @@ const PROGRAMS = [
     entry: 'packages/programs/daemon/src/access/access-worker.ts',
   },
   { file: 'packages/daemon/dist/bundle/alert.mjs', entry: 'packages/monitoring/alerts/src/program/main.ts' },
-  { file: 'packages/daemon/dist/bundle/spawner.mjs', entry: 'packages/adapters/executor/src/spawner/spawner-main.ts' },
+  {
+    file: 'packages/daemon/dist/bundle/spawner.mjs',
+    entry: 'packages/adapters/executor/src/spawner/spawner-main.ts',
+  },
 ];
 
 const built = PROGRAMS.filter(({ entry }) => existsSync(join(ROOT, entry)));

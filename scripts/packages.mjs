@@ -3,7 +3,16 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** The folders in `packages`, from the bottom up. A package imports only from its own folder and earlier ones. */
-export const LAYERS = ['shared', 'core', 'adapters', 'libraries', 'compat', 'monitoring', 'programs', 'testing'];
+export const LAYERS = [
+  'shared',
+  'core',
+  'adapters',
+  'libraries',
+  'compat',
+  'monitoring',
+  'programs',
+  'testing',
+];
 
 /** Each `path` is relative to the root of the repository. */
 export const PACKAGES = LAYERS.flatMap((layer) =>

@@ -19,7 +19,12 @@ const isIn =
   ({ path }) =>
     folders.some((folder) => path.startsWith(folder));
 
-const isPure = isIn(...PURE_PACKAGES.map(({ path }) => `${path}/`), 'test/structure/', 'test/conformance/scheduler/', 'test/simulation/');
+const isPure = isIn(
+  ...PURE_PACKAGES.map(({ path }) => `${path}/`),
+  'test/structure/',
+  'test/conformance/scheduler/',
+  'test/simulation/',
+);
 /**
  * A mock does not reach the modules that an earlier file of the same process has loaded.
  * @type {Phase['takes']}

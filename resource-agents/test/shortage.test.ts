@@ -49,7 +49,10 @@ describe.skipIf(isMissing({ root: isRoot }, 'a limit of processes'))('at the lim
 
   test('an agent that has loaded waits until it can start its service', async () => {
     const started = join(home, 'started-late');
-    const source = new URL('../../packages/libraries/agent-sdk/src/process/supervised-process.ts', import.meta.url);
+    const source = new URL(
+      '../../packages/libraries/agent-sdk/src/process/supervised-process.ts',
+      import.meta.url,
+    );
     const script = `
       const { SupervisedProcess } = await import('${source}');
       process.setgid(${USER});

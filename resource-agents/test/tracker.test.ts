@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readIfPresent, recordHeld, resultFile, writeRunFile } from '../shared/processes/run-files.ts';
 import { parseTracks, readHealth } from '../ocf/tracker/tracks.ts';
+import { readIfPresent, recordHeld, resultFile, writeRunFile } from '../shared/processes/run-files.ts';
 import { BuiltAgents } from './built-agents.ts';
 
 // test/cluster/migration/keepalived.test.ts compares these agents with keepalived. This file covers the rest.

@@ -6,17 +6,17 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { AgentContext, type Parameters, parameter, SupervisedProcess } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { removeStaleLocks } from '../shared/processes/server-processes.ts';
 import { MARIADB } from '../ocf/mariadb/flavor.ts';
 import { PARAMETERS } from '../ocf/mariadb/parameters.ts';
+import { scanWal } from '../ocf/postgres/data-files.ts';
+import { PARAMETERS as POSTGRES } from '../ocf/postgres/parameters.ts';
+import { timelineHistory } from '../ocf/postgres/wal-position.ts';
 import { Addresses } from '../shared/mysql-family/addresses.ts';
 import { withFlavor } from '../shared/mysql-family/flavor.ts';
 import { closeClients } from '../shared/mysql-family/replication-state.ts';
 import { readConfigOptions } from '../shared/mysql-family/server.ts';
 import { Sql } from '../shared/mysql-family/sql.ts';
-import { scanWal } from '../ocf/postgres/data-files.ts';
-import { PARAMETERS as POSTGRES } from '../ocf/postgres/parameters.ts';
-import { timelineHistory } from '../ocf/postgres/wal-position.ts';
+import { removeStaleLocks } from '../shared/processes/server-processes.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
 type Values = Record<string, string>;

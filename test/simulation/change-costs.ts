@@ -1,7 +1,7 @@
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { ClusterNode, type NodeInput } from '@holdfast/node';
 import type { ApiRequest, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { Scenario } from '@holdfast/simulator';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { nodesWith } from './large-cluster.ts';
 
 /** The cost of some work, summed over all nodes. */
@@ -76,7 +76,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
 
 /** Makes each kind of change in a settled cluster, with forecasts on, and returns its cost above the idle cost. */
 export function measureChanges(scenario: Scenario): Map<string, Cost> {
-  scenario.world.foresee = forecastLoss;
+  scenario.world.computeForecast = forecastLoss;
   const costs = new Map<string, Cost>();
   // The first forecast starts only with a change.
   CHANGES['the configuration changes']?.begin(scenario);
@@ -87,7 +87,7 @@ export function measureChanges(scenario: Scenario): Map<string, Cost> {
     const idle = measureWindow(scenario);
     costs.set(name, { bytes: busy.bytes - idle.bytes, cpuMs: busy.cpuMs - idle.cpuMs });
   }
-  scenario.world.foresee = undefined;
+  scenario.world.computeForecast = undefined;
   return costs;
 }
 

@@ -16,7 +16,6 @@ import { ReplicatedState } from '../../packages/core/cluster-state/src/replicate
 import { DlmController } from '../../packages/core/dlm/src/dlm-controller.ts';
 import { PosixLocks } from '../../packages/core/dlm/src/posix-locks.ts';
 import { FenceScheduler } from '../../packages/core/fencing/src/fence-scheduler.ts';
-import { ConfigurationFacts } from '../../packages/shared/model/src/configuration/configuration-facts.ts';
 import { TieBreak } from '../../packages/core/node/src/authority/tie-break.ts';
 import { RollbackDetector } from '../../packages/core/node/src/incarnations/rollback-detector.ts';
 import { LeaderPlacement } from '../../packages/core/node/src/leader/leader-placement.ts';
@@ -31,10 +30,11 @@ import { LocalMember } from '../../packages/core/node/src/member/local-member.ts
 import { MonitorScheduler } from '../../packages/core/node/src/member/monitor-scheduler.ts';
 import { QuorumLoss } from '../../packages/core/node/src/member/quorum-loss.ts';
 import { WatchdogController } from '../../packages/core/node/src/member/watchdog-controller.ts';
+import { StatusPublisher } from '../../packages/core/status/src/status-publisher.ts';
+import { ConfigurationFacts } from '../../packages/shared/model/src/configuration/configuration-facts.ts';
 import { FenceDevice } from '../../packages/testing/simulator/src/world/fence-device.ts';
 import { SimulatedNetwork } from '../../packages/testing/simulator/src/world/network.ts';
 import { SimulatedWatchdog } from '../../packages/testing/simulator/src/world/simulated-watchdog.ts';
-import { StatusPublisher } from '../../packages/core/status/src/status-publisher.ts';
 import { computePolicy } from './compute-policy.ts';
 import { commandsForEarlierIncarnation, overtakenCommands } from './delayed-commands.ts';
 import { electByForgottenVote } from './forgotten-vote.ts';
@@ -171,8 +171,8 @@ describe('the checkers catch a node that breaks a rule', () => {
   });
 
   it('S2: the start gate does not limit promotions', () => {
-    replace(ConfigurationFacts.prototype, 'limitOf', (holding: string) =>
-      holding.startsWith('db') ? Number.POSITIVE_INFINITY : 1,
+    replace(ConfigurationFacts.prototype, 'limitOf', (ownershipRecord: string) =>
+      ownershipRecord.startsWith('db') ? Number.POSITIVE_INFINITY : 1,
     );
     const design = { shape: 'plain', noQuorumPolicy: 'freeze', fencing: false } as const;
     const faults = ['partition', 'isolate', 'killDaemon'] as const;

@@ -81,7 +81,7 @@ export class SimulatedTableCluster implements TableCluster {
         watchdogMs: setup.fencing === 'watchdogs' ? WATCHDOG_MS : 0,
       },
       reshape: (drawn) => designOf(drawn, setup, layoutOf(cell)),
-      foresee: () => [],
+      computeForecast: () => [],
       isCalm: true,
     });
     this.world = world;

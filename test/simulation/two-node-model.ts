@@ -54,10 +54,10 @@ interface Member {
 }
 
 /** An attempt to fence the peer. `proven` is true once the confirmation is in flight. */
-interface Proof {
+interface Confirmation {
   readonly by: number;
   readonly byLife: number;
-  readonly proven: boolean;
+  readonly confirmed: boolean;
   readonly targetLife: number;
 }
 
@@ -66,16 +66,16 @@ interface State {
   linked: boolean;
   /** The writes that have been acknowledged to a client, as a bit mask. */
   acknowledged: number;
-  proofs: Proof[];
+  confirmations: Confirmation[];
   /** A start command in flight to one incarnation of a node. */
   order: { readonly to: number; readonly life: number } | undefined;
 }
 
 const MAX_INCARNATIONS = 3;
-const MAX_PROOFS = 2;
+const MAX_CONFIRMATIONS = 2;
 
 /** Packs a state into a number: 12 bits per node, 3 for link and writes, 7 per fencing, 4 for the command. */
-function pack({ members, linked, acknowledged, proofs, order }: State): number {
+function pack({ members, linked, acknowledged, confirmations, order }: State): number {
   let low = 0;
   for (const { up, life, joined, list, log, active, otherLife } of members) {
     low = low * 2 + Number(up);
@@ -87,11 +87,11 @@ function pack({ members, linked, acknowledged, proofs, order }: State): number {
     low = low * 4 + otherLife;
   }
   let high = Number(linked) * 4 + acknowledged;
-  const packed = proofs.map(
-    ({ by, byLife, proven, targetLife }) => 64 + by * 32 + byLife * 8 + Number(proven) * 4 + targetLife,
+  const packed = confirmations.map(
+    ({ by, byLife, confirmed, targetLife }) => 64 + by * 32 + byLife * 8 + Number(confirmed) * 4 + targetLife,
   );
   packed.sort((left, right) => left - right);
-  for (let at = 0; at < MAX_PROOFS; at++) high = high * 128 + (packed[at] ?? 0);
+  for (let at = 0; at < MAX_CONFIRMATIONS; at++) high = high * 128 + (packed[at] ?? 0);
   high = high * 8 + (order ? order.to * 4 + order.life : 0);
   return high * 2 ** 26 + low;
 }
@@ -121,25 +121,25 @@ function unpack(key: number): State {
   const second = member();
   const first = member();
   const ordered = takeHigh(8);
-  const proofs: Proof[] = [];
-  for (let at = 0; at < MAX_PROOFS; at++) {
+  const confirmations: Confirmation[] = [];
+  for (let at = 0; at < MAX_CONFIRMATIONS; at++) {
     const text = takeHigh(128);
     if (text < 64) continue;
     const rest = text - 64;
-    proofs.push({
+    confirmations.push({
       by: rest >> 5,
       byLife: (rest >> 3) & 3,
-      proven: ((rest >> 2) & 1) === 1,
+      confirmed: ((rest >> 2) & 1) === 1,
       targetLife: rest & 3,
     });
   }
   const acknowledged = takeHigh(4);
   const order = ordered === 0 ? undefined : { to: ordered >> 2, life: ordered & 3 };
-  return { members: [first, second], linked: high === 1, acknowledged, proofs, order };
+  return { members: [first, second], linked: high === 1, acknowledged, confirmations, order };
 }
 
-function copyOf({ members: [a, b], proofs, ...rest }: State): State {
-  return { ...rest, members: [{ ...a }, { ...b }], proofs: [...proofs] };
+function copyOf({ members: [a, b], confirmations, ...rest }: State): State {
+  return { ...rest, members: [{ ...a }, { ...b }], confirmations: [...confirmations] };
 }
 
 type Emit = (step: string, change: (next: State) => void) => void;
@@ -192,37 +192,37 @@ function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): voi
   }
   const yields = rules.leaverYields && list === `only${1 - at}?`;
   const isTied = joined && (list === 'both' || list.endsWith('?')) && !yields;
-  const asked = state.proofs.some(({ by, byLife }) => by === at && byLife === life);
-  if (!isTied || asked || state.proofs.length === MAX_PROOFS) return;
+  const asked = state.confirmations.some(({ by, byLife }) => by === at && byLife === life);
+  if (!isTied || asked || state.confirmations.length === MAX_CONFIRMATIONS) return;
   // The order may come at any time, so this covers every turn and all evidence that shortens one, right or wrong.
   if (!state.linked)
-    emit(`${at} has the other one fenced`, ({ proofs }) => {
-      proofs.push({ by: at, byLife: life, proven: false, targetLife: 0 });
+    emit(`${at} has the other one fenced`, ({ confirmations }) => {
+      confirmations.push({ by: at, byLife: life, confirmed: false, targetLife: 0 });
     });
   const other = state.members[1 - at] as Member;
   if (!state.linked && !rules.silenceProvesNothing)
-    emit(`${at} takes the silence of ${1 - at} for a confirmation`, ({ proofs }) => {
-      proofs.push({ by: at, byLife: life, proven: true, targetLife: member.otherLife });
+    emit(`${at} takes the silence of ${1 - at} for a confirmation`, ({ confirmations }) => {
+      confirmations.push({ by: at, byLife: life, confirmed: true, targetLife: member.otherLife });
     });
   if (!other.up)
-    emit(`a person sees that ${1 - at} is off and tells ${at}`, ({ proofs }) => {
-      proofs.push({ by: at, byLife: life, proven: true, targetLife: other.life });
+    emit(`a person sees that ${1 - at} is off and tells ${at}`, ({ confirmations }) => {
+      confirmations.push({ by: at, byLife: life, confirmed: true, targetLife: other.life });
     });
 }
 
 /** Emits the steps of the fence devices, which may act and respond at any time, or never. */
-function stepsOfProofs(state: State, rules: ModelRules, emit: Emit): void {
-  state.proofs.forEach((proof, index) => {
-    const { by, byLife, proven, targetLife } = proof;
+function stepsOfConfirmations(state: State, rules: ModelRules, emit: Emit): void {
+  state.confirmations.forEach((confirmation, index) => {
+    const { by, byLife, confirmed, targetLife } = confirmation;
     const member = state.members[by] as Member;
-    emit(proven ? `the answer to ${by} is lost` : `the order of ${by} is lost`, ({ proofs }) => {
-      proofs.splice(index, 1);
+    emit(confirmed ? `the answer to ${by} is lost` : `the order of ${by} is lost`, ({ confirmations }) => {
+      confirmations.splice(index, 1);
     });
-    if (!proven) {
-      emit(`the device resets ${1 - by}`, ({ members, proofs }) => {
+    if (!confirmed) {
+      emit(`the device resets ${1 - by}`, ({ members, confirmations }) => {
         const target = members[1 - by] as Member;
         powerOff(target);
-        proofs[index] = { by, byLife, proven: true, targetLife: target.life };
+        confirmations[index] = { by, byLife, confirmed: true, targetLife: target.life };
       });
       return;
     }
@@ -231,9 +231,9 @@ function stepsOfProofs(state: State, rules: ModelRules, emit: Emit): void {
     if (!isTied || yields) return;
     if (member.life !== byLife) return;
     if (rules.targetLife && targetLife < member.otherLife) return;
-    emit(`${by} goes on alone`, ({ members, proofs }) => {
+    emit(`${by} goes on alone`, ({ members, confirmations }) => {
       (members[by] as Member).list = by === 0 ? 'only0' : 'only1';
-      proofs.splice(index, 1);
+      confirmations.splice(index, 1);
     });
   });
 }
@@ -326,7 +326,7 @@ function stepsFrom(state: State, rules: ModelRules, emit: Emit): void {
     stepsOfCleanLeave(state, at, rules, emit);
     if (state.linked) stepsOfRejoin(state, at, emit);
   }
-  stepsOfProofs(state, rules, emit);
+  stepsOfConfirmations(state, rules, emit);
   if (state.linked && state.members[0].up && state.members[1].up) stepsTogether(state, emit);
   const { order } = state;
   if (!order) return;
@@ -369,7 +369,7 @@ export function searchTwoNodeModel(rules: ModelRules = ALL_RULES): ModelResult {
     members: [fresh(), fresh()],
     linked: true,
     acknowledged: 0,
-    proofs: [],
+    confirmations: [],
     order: undefined,
   });
   const seen = new SeenStates();

@@ -31,7 +31,9 @@ describe('the shape of files', () => {
         file.path.startsWith('packages/') && /\/src\//.test(file.path) && /^export default /m.test(file.text),
     );
     expect(
-      wrong.map((file) => file.path).filter((path) => !path.startsWith('packages/programs/cli/src/commands/')),
+      wrong
+        .map((file) => file.path)
+        .filter((path) => !path.startsWith('packages/programs/cli/src/commands/')),
     ).toEqual([]);
   });
 

@@ -12,7 +12,9 @@ const FORBIDDEN: Readonly<Record<string, readonly string[]>> = {
 };
 
 function importsIn(directory: string): { path: string; target: string }[] {
-  return sourceFiles(directory).flatMap(({ path, text }) => importsOf(text).map((target) => ({ path, target })));
+  return sourceFiles(directory).flatMap(({ path, text }) =>
+    importsOf(text).map((target) => ({ path, target })),
+  );
 }
 
 function leaving(directory: string, allowed: readonly string[]) {
@@ -27,7 +29,8 @@ describe.each(PACKAGES)('$layer/$name', ({ name, layer, path }) => {
 
   it('imports nothing from a higher layer', () => {
     const allowed = PACKAGES.filter(
-      (other) => LAYERS.indexOf(other.layer) <= LAYERS.indexOf(layer) && !FORBIDDEN[name]?.includes(other.name),
+      (other) =>
+        LAYERS.indexOf(other.layer) <= LAYERS.indexOf(layer) && !FORBIDDEN[name]?.includes(other.name),
     );
     const wrong = imports.filter(
       ({ target }) =>

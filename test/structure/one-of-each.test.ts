@@ -1,5 +1,5 @@
-import { PACKAGES } from '../../scripts/packages.mjs';
 import { expect, it } from 'vitest';
+import { PACKAGES } from '../../scripts/packages.mjs';
 import { sourceFiles } from './source-files.ts';
 
 interface SharedJob {
@@ -15,7 +15,10 @@ const JOBS: readonly SharedJob[] = [
     use: 'resourceIdOf, instanceSuffixOf or withoutPort',
     pattern: /\/(?:\^\(\.[+*]\))?:\(?(?:\\d|\[0-9\])\+\)?\$\//,
     // Both match the port of an address.
-    allowed: ['packages/shared/model/src/values/ip-address.ts', 'resource-agents/ocf/postgres/cluster-view.ts'],
+    allowed: [
+      'packages/shared/model/src/values/ip-address.ts',
+      'resource-agents/ocf/postgres/cluster-view.ts',
+    ],
   },
   {
     use: 'isFenceAgent',
@@ -43,5 +46,9 @@ const FILES = sourceFiles(...PACKAGES.map(({ path }) => `${path}/src`), 'resourc
 );
 
 it.each(JOBS)('no file repeats the work of $use', ({ pattern, allowed }) => {
-  expect(FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path).sort()).toEqual(allowed.toSorted());
+  expect(
+    FILES.filter(({ text }) => pattern.test(text))
+      .map(({ path }) => path)
+      .sort(),
+  ).toEqual(allowed.toSorted());
 });

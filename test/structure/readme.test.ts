@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationDraft, readStatements } from '@holdfast/formats';
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
 import { showStatus } from '../../packages/libraries/admin/src/status/show-status.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { ROOT } from './source-files.ts';
 
 test('the configuration in the README produces the status that the README shows', () => {

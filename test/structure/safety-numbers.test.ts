@@ -1,7 +1,7 @@
-import { PACKAGES } from '../../scripts/packages.mjs';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { PACKAGES } from '../../scripts/packages.mjs';
 import { manualPages, ROOT, sourceFiles } from './source-files.ts';
 
 const PAGE = 'docs/safety.md';

@@ -1,10 +1,10 @@
-import { pathOfPackage } from '../../scripts/packages.mjs';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FENCE_CHART } from '../../packages/core/fencing/src/fence-machine.ts';
 import { LIFECYCLE_CHART } from '../../packages/core/node/src/lifecycle/lifecycle-machine.ts';
 import { DRILL_CHART } from '../../packages/monitoring/drills/src/drill-machine.ts';
+import { pathOfPackage } from '../../scripts/packages.mjs';
 import { ROOT } from './source-files.ts';
 
 interface Chart {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { PURE_PACKAGES } from '../../scripts/packages.mjs';
 import { ALLOWED_SKIPS, summarize } from '../../scripts/test-results.mjs';
 import { listTestFiles, phasesOf, TIERS, type Tier } from '../../scripts/test-tiers.mjs';
-import { PURE_PACKAGES } from '../../scripts/packages.mjs';
 import { ROOT, sourceFiles } from './source-files.ts';
 
 const files = listTestFiles(ROOT);

@@ -9,10 +9,25 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { directoryState, makeDatabase } from '../../shared/database/new-database.ts';
-import { configurationFile, makeSocketDirectory, socketDirectory } from '../../shared/database/server-paths.ts';
-import { failWhileRunning, postmasterPid, removeStaleLocks, serverProcesses } from '../../shared/processes/server-processes.ts';
-import { allGroups, identityOf, lastLine, programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import {
+  configurationFile,
+  makeSocketDirectory,
+  socketDirectory,
+} from '../../shared/database/server-paths.ts';
+import {
+  allGroups,
+  identityOf,
+  lastLine,
+  programDirectory,
+  runAsServerUser,
+} from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import {
+  failWhileRunning,
+  postmasterPid,
+  removeStaleLocks,
+  serverProcesses,
+} from '../../shared/processes/server-processes.ts';
 
 const PARAMETERS = {
   pgdata: parameter.string({

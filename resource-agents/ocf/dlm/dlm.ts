@@ -8,8 +8,8 @@ import {
   pathExists,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { programOf } from '../../shared/processes/server-processes.ts';
 import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
+import { programOf } from '../../shared/processes/server-processes.ts';
 import { CONFIGFS, listLockspaces } from './kernel-lockspaces.ts';
 
 /** The settings of the controller process. */

@@ -1,11 +1,11 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { AgentError, NotInstalledError } from '@holdfast/agent-sdk';
-import { signalAll } from '../../shared/processes/server-processes.ts';
 import { findProgram, logFile, makeEmptyDatabase } from '../../shared/mysql-family/data-directory.ts';
 import { runFile, type Seeding } from '../../shared/mysql-family/flavor.ts';
 import { finishSeeding, seedProcess } from '../../shared/mysql-family/seed-replica.ts';
 import { killServer, startServer } from '../../shared/mysql-family/server.ts';
 import { Sql } from '../../shared/mysql-family/sql.ts';
+import { signalAll } from '../../shared/processes/server-processes.ts';
 import { locateInHistory, readBackupInfo } from './backup-position.ts';
 import { receiveBackup } from './backup-receiver.ts';
 import { startSenders, stopSenders } from './backup-sender.ts';

@@ -7,8 +7,8 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { formatEndpoint, type PoolServer } from '@holdfast/model';
-import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { isInNetwork, type NetworkInterface } from '../../shared/network/network.ts';
+import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { openConnections } from './open-connections.ts';
 
 const PARAMETERS = {

@@ -55,5 +55,3 @@ export interface Balancer {
   /** Removes all of the backend's state and connections. Idempotent. */
   remove(): Promise<void>;
 }
-
-

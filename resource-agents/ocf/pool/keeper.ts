@@ -3,9 +3,9 @@
 // and rewrites the file.
 import { readFileSync } from 'node:fs';
 import { replaceFileSync } from '@holdfast/store/files';
+import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { makeBalancer } from './make-balancer.ts';
 import { PoolController } from './pool-controller.ts';
-import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import type { PoolSettings } from './pool-settings.ts';
 
 const [settingsFile, readyFile] = process.argv.slice(2);

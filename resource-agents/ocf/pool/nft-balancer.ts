@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { unlessAbsent } from '@holdfast/agent-sdk';
 import { type PoolServer, serverKey } from '@holdfast/model';
 import { runTool } from '../../shared/processes/run-tool.ts';
-import { type Balancer, type DesiredService, type PoolIdentity } from './balancer.ts';
+import type { Balancer, DesiredService, PoolIdentity } from './balancer.ts';
 import { countTrackedConnections, deleteUdpFlows } from './conntrack.ts';
 import {
   familyOf,

@@ -1,8 +1,8 @@
 import type { PoolServerState, PoolState } from '@holdfast/agent-sdk';
 import { formatEndpoint, healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
+import type { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import type { Backend, Balancer, DesiredService } from './balancer.ts';
 import { checkServer } from './check-server.ts';
-import type { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import type { PoolSettings } from './pool-settings.ts';
 import { afterCheck, type ServerHealth } from './server-health.ts';
 import { computeShares, isInSlowStart, type Share, type ShareOptions } from './server-shares.ts';

@@ -11,8 +11,9 @@ import {
   unlessAbsent,
 } from '@holdfast/agent-sdk';
 import { readPoolPorts, resourceIdOf } from '@holdfast/model';
+import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { KILLED_CODE, ToolError } from '../../shared/processes/run-tool.ts';
-import { type Backend, type Balancer, type PoolIdentity } from './balancer.ts';
+import type { Backend, Balancer, PoolIdentity } from './balancer.ts';
 import { deleteUdpFlows } from './conntrack.ts';
 import { withHostLock } from './host-lock.ts';
 import {
@@ -25,7 +26,6 @@ import {
 } from './ip-forwarding.ts';
 import { everyBalancer, makeBalancer } from './make-balancer.ts';
 import { PARAMETERS } from './pool-parameters.ts';
-import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import type { PoolSettings } from './pool-settings.ts';
 import { readSettings } from './read-settings.ts';
 

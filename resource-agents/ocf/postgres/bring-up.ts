@@ -2,9 +2,9 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
 import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
-import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { setAside } from '../../shared/database/set-aside.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import {
   type ClusterView,

@@ -8,9 +8,9 @@ import {
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
 import { directoryState } from '../../shared/database/new-database.ts';
-import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, readClusterView, standbyName } from './cluster-view.ts';

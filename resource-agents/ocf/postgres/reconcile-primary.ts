@@ -1,4 +1,5 @@
 import { replication } from '@holdfast/agent-sdk';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { changeSettings } from './auto-conf.ts';
 import {
   type ClusterView,
@@ -10,7 +11,6 @@ import {
   standbyName,
 } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
-import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { recordLagLimit } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import type { Context } from './parameters.ts';

@@ -1,6 +1,7 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { signalAll } from '../../shared/processes/server-processes.ts';
 import { changeSettings, hasUpstreamInFile } from './auto-conf.ts';
 import {
@@ -13,7 +14,6 @@ import {
 } from './cluster-view.ts';
 import { hasSpaceToTakeOver, pgdataFullReason, readControl, shutdownId } from './data-files.ts';
 import { chooseAmong, hasPendingReports, refusalText } from './election.ts';
-import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { higherValuesNeeded } from './hot-standby-limits.ts';
 import { acceptedLoss } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type replication, unlessAbsent } from '@holdfast/agent-sdk';
-import { serverProcesses } from '../../shared/processes/server-processes.ts';
 import { titleOf } from '../../shared/database/stuck-archiver.ts';
+import { serverProcesses } from '../../shared/processes/server-processes.ts';
 import type { Context } from './parameters.ts';
 
 /** A recovery that reaches no new WAL segment within this time may be waiting for WAL that only a primary has. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { changeSettings } from './auto-conf.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
+import { changeSettings } from './auto-conf.ts';
 import type { Context } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
 

@@ -1,5 +1,5 @@
-import { isServer, signalAll } from '../../shared/processes/server-processes.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { isServer, signalAll } from '../../shared/processes/server-processes.ts';
 import { nodeOfStandby } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
 import { query } from './server-status.ts';

@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
-import { type Script, spawnScript } from '../../shared/scripts/script.ts';
 import { writeRunFile } from '../../shared/processes/run-files.ts';
+import { type Script, spawnScript } from '../../shared/scripts/script.ts';
 import type { TrackerSettings } from './tracker.ts';
 import { type Health, readHealth } from './tracks.ts';
 

@@ -7,10 +7,10 @@ import {
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
 import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
-import { resolveScript, type Script } from '../../shared/scripts/script.ts';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
 import { heldFile } from '../../shared/processes/run-files.ts';
+import { resolveScript, type Script } from '../../shared/scripts/script.ts';
 import { parseTracks, type Track } from './tracks.ts';
 
 const script = (when: string) => parameter.string({ text: `Command to run ${when}` });

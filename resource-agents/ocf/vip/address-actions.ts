@@ -6,7 +6,6 @@ import {
   EXIT_CODE,
   NotConfiguredError,
 } from '@holdfast/agent-sdk';
-import { announceOnce, findOtherHolder } from './neighbours.ts';
 import {
   canonicalAddress,
   isInNetwork,
@@ -14,6 +13,7 @@ import {
   type NetworkInterface,
   parseInterfaces,
 } from '../../shared/network/network.ts';
+import { announceOnce, findOtherHolder } from './neighbours.ts';
 
 /** The action `probe-address`: exits with 0 if another host has the address, and with 7 if none answers. */
 export async function probeAddress(context: AgentContext): Promise<ActionResult> {

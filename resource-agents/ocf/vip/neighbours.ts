@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AgentContext, AgentError, parameter, SupervisedProcess } from '@holdfast/agent-sdk';
-import { hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
 import { addressBytes, type NetworkInterface } from '../../shared/network/network.ts';
+import { hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
 
 /** An address on an interface. */
 export interface AddressOnInterface {

@@ -1,9 +1,9 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentContext, ArgumentError, unlessAbsent } from '@holdfast/agent-sdk';
+import { isInNetwork, type NetworkInterface } from '../../shared/network/network.ts';
 import { writeRunFile } from '../../shared/processes/run-files.ts';
 import { bootId, updateMarker } from './host-address.ts';
-import { isInNetwork, type NetworkInterface } from '../../shared/network/network.ts';
 
 /** Where on this host an address belongs. */
 export interface Place {

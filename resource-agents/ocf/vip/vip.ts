@@ -12,6 +12,14 @@ import {
   PermissionError,
   parameter,
 } from '@holdfast/agent-sdk';
+import {
+  canonicalAddress,
+  type InterfaceAddress,
+  isSameFamily,
+  linkProblem,
+  type NetworkInterface,
+  parseInterfaces,
+} from '../../shared/network/network.ts';
 import { heldFile, recordHeld } from '../../shared/processes/run-files.ts';
 import { announceAddress, probeAddress } from './address-actions.ts';
 import { ADDRESS_OPTIONS, addressArguments } from './address-options.ts';
@@ -30,14 +38,6 @@ import {
   findOtherHolder,
   rejectAddressInUse,
 } from './neighbours.ts';
-import {
-  canonicalAddress,
-  type InterfaceAddress,
-  isSameFamily,
-  linkProblem,
-  type NetworkInterface,
-  parseInterfaces,
-} from '../../shared/network/network.ts';
 import {
   findPlace,
   forgetPlace,

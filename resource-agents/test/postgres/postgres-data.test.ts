@@ -21,13 +21,8 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, parameter } from '@holdfast/agent-sdk';
 import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { directoryState, makeDatabase } from '../../shared/database/new-database.ts';
-import { programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
-import { setAside } from '../../shared/database/set-aside.ts';
-import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { changeSettings, replaceStagingPath } from '../../ocf/postgres/auto-conf.ts';
 import { pgdataFullReason } from '../../ocf/postgres/data-files.ts';
-import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { nextTimeline, prepareTimeline, withReserved } from '../../ocf/postgres/new-timeline.ts';
 import { type Context, PARAMETERS } from '../../ocf/postgres/parameters.ts';
 import { postgres } from '../../ocf/postgres/postgres.ts';
@@ -36,6 +31,11 @@ import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../../ocf/
 import { becomeStandby } from '../../ocf/postgres/server-status.ts';
 import { logOf } from '../../ocf/postgres/start-server.ts';
 import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../../ocf/postgres/wal-position.ts';
+import { directoryState, makeDatabase } from '../../shared/database/new-database.ts';
+import { programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { setAside } from '../../shared/database/set-aside.ts';
+import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { isRoot, sh } from '../built-agents.ts';
 
 let directory = '';

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from '../../ocf/postgres/auto-conf.ts';
 import { PARAMETERS } from '../../ocf/postgres/parameters.ts';
 import { replicationError } from '../../ocf/postgres/remote-primary.ts';
@@ -18,6 +17,7 @@ import {
   parseLsn,
   walPosition,
 } from '../../ocf/postgres/wal-position.ts';
+import { postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 
 test('derives the timelines and their start positions from the files in pg_wal', () => {

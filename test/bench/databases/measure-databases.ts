@@ -71,11 +71,13 @@ class MeasuredSide {
   kill(victim: (typeof VICTIMS)[number]): Promise<void> {
     return this.#attempt(async () => {
       const databases = this.#databases;
-      const { room } = databases;
+      const { cluster } = databases;
       let where = '';
       const view = await databases.underWriteLoad((promoted) => {
         where = promoted;
-        return victim === 'server' ? databases.killServer(promoted) : room.powerOff(room.machine(promoted));
+        return victim === 'server'
+          ? databases.killServer(promoted)
+          : cluster.powerOff(cluster.machine(promoted));
       });
       const load = loadavg()[0] ?? 0;
       this.#lost += view.lost.length;
@@ -103,7 +105,7 @@ class MeasuredSide {
     } catch (error) {
       this.#hasFailed = true;
       process.exitCode = 1;
-      console.error(`${this.#name}: ${(error as Error).message}\n${this.#databases.room.logs(60)}`);
+      console.error(`${this.#name}: ${(error as Error).message}\n${this.#databases.cluster.logs(60)}`);
     }
   }
 }
@@ -111,7 +113,7 @@ class MeasuredSide {
 const rows: string[] = [];
 for (const [name, database] of chosen<ReplicatedDatabase>(DATABASES, values.database)) {
   const sides = chosen(SIDES, values.side).map(
-    ([side, roomFor]) => new MeasuredSide(`${name} on ${side}`, roomFor(database)),
+    ([side, clusterFor]) => new MeasuredSide(`${name} on ${side}`, clusterFor(database)),
   );
   try {
     for (const side of sides) await side.open();

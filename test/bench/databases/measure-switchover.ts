@@ -42,7 +42,7 @@ const { values } = parseArgs({
 async function attachConsumer(cluster: DatabaseCluster, slot: string) {
   const connection = ['-h', VIRTUAL_IP, '-U', 'postgres', '-d', 'postgres'];
   const options = ['-S', slot, '--create-slot', '--start', '--no-loop', '-f', '/dev/null'];
-  const consumer = cluster.room.network.spawnInteractive(
+  const consumer = cluster.cluster.network.spawnInteractive(
     `${PROGRAMS}/pg_recvlogical`,
     ...connection,
     ...options,
@@ -60,14 +60,14 @@ for (const name of values.database.split(',')) {
   const cluster = new DatabaseCluster(database);
   try {
     await cluster.open();
-    await cluster.room.configure(VIP);
+    await cluster.cluster.configure(VIP);
     for (let round = 1; round <= Number(values.rounds); round++) {
       await cluster.ready();
       await pause(SETTLE_MS);
       const consumer =
         name === 'postgres-consumer' ? await attachConsumer(cluster, `round${round}`) : undefined;
       const { awayMs, lost } = await cluster.underWriteLoad(
-        (primary) => cluster.room.machine(primary).holdfast('db switchover', 120_000),
+        (primary) => cluster.cluster.machine(primary).holdfast('db switchover', 120_000),
         CLIENT_TIMEOUT_MS,
       );
       consumer?.kill();

@@ -163,12 +163,12 @@ class PacemakerCluster extends NamespaceCluster {
 
 /** A replicated database on three nodes under Pacemaker. */
 export class PacemakerDatabaseCluster extends DatabaseCluster {
-  declare readonly room: PacemakerCluster;
+  declare readonly cluster: PacemakerCluster;
 
   constructor(database: ReplicatedDatabase, tokenMs: number) {
     super(database);
     // The base class's cluster is never opened, so remove its directory.
-    rmSync(this.room.directory, { recursive: true });
-    this.room = new PacemakerCluster(tokenMs);
+    rmSync(this.cluster.directory, { recursive: true });
+    this.cluster = new PacemakerCluster(tokenMs);
   }
 }

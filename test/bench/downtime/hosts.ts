@@ -1,6 +1,9 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { changeImage, removeContainerCgroup } from '../../../packages/programs/lab/src/machines/systemd-container.ts';
+import {
+  changeImage,
+  removeContainerCgroup,
+} from '../../../packages/programs/lab/src/machines/systemd-container.ts';
 import { SystemdCluster, type SystemdContainer } from '../../harness/containers/systemd-cluster.ts';
 import { freeze } from '../../harness/rack/freeze.ts';
 import { buildSteppedClock } from '../../harness/rack/stepped-clock.ts';

@@ -75,7 +75,7 @@ try {
       ...cluster.status,
       nodes: nodes.map((node) => (node === member ? asFenced(node) : node)),
     };
-    const question = await time(() => thread.foresee(at + 2, { ...cluster, status }, member.name));
+    const question = await time(() => thread.computeForecast(at + 2, { ...cluster, status }, member.name));
     pieces.push(question.mainMs);
     wholeMs += question.wholeMs;
   }

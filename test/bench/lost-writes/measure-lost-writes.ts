@@ -26,20 +26,22 @@ const database = DATABASES[values.database as keyof typeof DATABASES];
 if (!database) throw new Error(`--database is ${Object.keys(DATABASES).join(' or ')}`);
 
 const databases = new DatabaseCluster(database);
-const { room } = databases;
+const { cluster } = databases;
 const awayMs = { server: [] as number[], machine: [] as number[] };
 let acknowledged = 0;
 let lost = 0;
 let observer: WriteObserver | undefined;
 try {
   await databases.open();
-  observer = new WriteObserver(room.machines, database);
+  observer = new WriteObserver(cluster.machines, database);
   for (let kill = 1; kill <= Number(values.kills); kill++) {
     const victim = kill % 2 === 1 ? 'server' : 'machine';
     let where = '';
     const view = await databases.underWriteLoad((promoted) => {
       where = promoted;
-      return victim === 'server' ? databases.killServer(promoted) : room.powerOff(room.machine(promoted));
+      return victim === 'server'
+        ? databases.killServer(promoted)
+        : cluster.powerOff(cluster.machine(promoted));
     });
     acknowledged += view.promised;
     lost += view.lost.length;
@@ -64,7 +66,7 @@ try {
   );
   if (lost > 0 || overlaps.length > 0) process.exitCode = 1;
 } catch (error) {
-  console.error(room.logs(100));
+  console.error(cluster.logs(100));
   throw error;
 } finally {
   observer?.stop();

@@ -6,11 +6,11 @@ import {
   HoldfastError,
   prepareChange,
 } from '@holdfast/model';
-import type { ReplicatedCommand } from '../../../packages/shared/protocol/src/log/command.ts';
 import { writeInSlices } from '../../../packages/core/cluster-state/src/replicated/command-text.ts';
 import { ReplicatedState } from '../../../packages/core/cluster-state/src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../../packages/core/cluster-state/src/replicated/snapshot-data.ts';
 import { ConfigurationFacts } from '../../../packages/shared/model/src/configuration/configuration-facts.ts';
+import type { ReplicatedCommand } from '../../../packages/shared/protocol/src/log/command.ts';
 import { largeChange } from './large-change.ts';
 
 const ROUNDS = 3;

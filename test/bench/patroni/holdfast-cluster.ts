@@ -9,9 +9,9 @@ import type { ManagedCluster } from './managed-cluster.ts';
 export class HoldfastCluster implements ManagedCluster {
   readonly name = 'Holdfast';
   readonly #databases = new DatabaseCluster(holdfastPostgres);
-  readonly #room = this.#databases.room;
-  readonly network = this.#room.network;
-  readonly nodes = this.#room.machines;
+  readonly #cluster = this.#databases.cluster;
+  readonly network = this.#cluster.network;
+  readonly nodes = this.#cluster.machines;
   readonly #detectionTimeoutMs: number;
 
   constructor(detectionTimeoutMs: number) {
@@ -24,16 +24,16 @@ export class HoldfastCluster implements ManagedCluster {
 
   async open(): Promise<void> {
     const detectionTimeoutMs = this.#detectionTimeoutMs;
-    await this.#room.open(3, {
+    await this.#cluster.open(3, {
       ...NO_TOLERANCE,
       detectionTimeoutMs,
       heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5),
     });
-    await holdfastPostgres.prepare(this.#room);
+    await holdfastPostgres.prepare(this.#cluster);
     // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
-    const statements = `${baseConfiguration(this.#room)}${holdfastPostgres.configuration}`.split('\n');
-    await this.#room.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
-    this.#room.observer?.stop();
+    const statements = `${baseConfiguration(this.#cluster)}${holdfastPostgres.configuration}`.split('\n');
+    await this.#cluster.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
+    this.#cluster.observer?.stop();
   }
 
   close(): Promise<void> {
@@ -41,21 +41,21 @@ export class HoldfastCluster implements ManagedCluster {
   }
 
   async readyPrimary(): Promise<Machine | undefined> {
-    await this.#room.settled(2000);
-    const primary = this.#room.machine((await this.#databases.promoted()) ?? '');
+    await this.#cluster.settled(2000);
+    const primary = this.#cluster.machine((await this.#databases.promoted()) ?? '');
     const status = await primary.holdfast('db status');
     const isReady = status.match(/; synchronous$/gm)?.length === 2 && /any one of m\d, m\d, m\d/.test(status);
     return isReady ? primary : undefined;
   }
 
   powerOff(node: Machine): Promise<void> {
-    this.#room.power.keepsOff.add(node.name);
-    return this.#room.powerOff(node);
+    this.#cluster.power.keepsOff.add(node.name);
+    return this.#cluster.powerOff(node);
   }
 
   powerOn(node: Machine): Promise<void> {
-    this.#room.power.keepsOff.delete(node.name);
-    return this.#room.boot(node);
+    this.#cluster.power.keepsOff.delete(node.name);
+    return this.#cluster.boot(node);
   }
 
   async switchover(primary: Machine): Promise<void> {
@@ -63,6 +63,6 @@ export class HoldfastCluster implements ManagedCluster {
   }
 
   logs(): string {
-    return this.#room.logs(40);
+    return this.#cluster.logs(40);
   }
 }

@@ -24,37 +24,37 @@ clone dbs db meta promotable=true notify=true
 `;
 
 describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
 
   beforeAll(async () => {
-    await room.open(3);
-    await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
+    await cluster.open(3);
+    await cluster.configure(`${baseConfiguration(cluster)}${CONFIGURATION}`);
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs());
+    if (context.task.result?.state === 'fail') console.error(cluster.logs());
   });
 
   async function promoted(): Promise<string[]> {
-    const { resources } = await room.status();
+    const { resources } = await cluster.status();
     const copies = resources.filter(({ id }) => id === 'db').flatMap((each) => each.copies ?? []);
     return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
   }
 
   test('ping moves a virtual IP off a node that cannot reach the router', async () => {
-    const before = await until('the address', 60_000, () => room.holderOf('vip'));
-    const machine = room.machine(before);
-    await room.network.cut(machine, ['public']);
+    const before = await until('the address', 60_000, () => cluster.holderOf('vip'));
+    const machine = cluster.machine(before);
+    await cluster.network.cut(machine, ['public']);
     const after = await until('the address elsewhere', 30_000, async () => {
-      const now = await room.holderOf('vip');
+      const now = await cluster.holderOf('vip');
       return now !== undefined && now !== before && now;
     });
     // The virtual IP has no stickiness and may move back as soon as the link is restored.
-    expect(await room.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
-    await room.network.heal(machine, ['public']);
-    expect(room.power.executed).toEqual([]);
+    expect(await cluster.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
+    await cluster.network.heal(machine, ['public']);
+    expect(cluster.power.executed).toEqual([]);
   });
 
   test('Stateful is promoted by its promotion scores, and fails over when the promoted node is lost', async () => {
@@ -62,7 +62,7 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
       const nodes = await promoted();
       return nodes.length === 1 && nodes;
     });
-    await room.powerOff(room.machine(first));
+    await cluster.powerOff(cluster.machine(first));
     const [next] = await until('another promoted copy', 60_000, async () => {
       const nodes = await promoted();
       return nodes.length === 1 && nodes[0] !== first && nodes;
@@ -72,7 +72,7 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
 
   /** Claims the attribute `speaker` for the `router` instance on a node. Returns the claim's holder. */
   async function claimant(name: string): Promise<string | undefined> {
-    const machine = room.machine(name);
+    const machine = cluster.machine(name);
     const program = join(machine.options.directory, 'state/commands/attrd_updater');
     const call = `OCF_RESOURCE_INSTANCE=router ${program} --claim --name speaker`;
     const output = await machine.exec('sh', '-c', `${call} --update ${name} || :; ${call} --query`);
@@ -80,11 +80,11 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
   }
 
   test('clone instances agree on one claim holder, and on another only after its node is fenced', async () => {
-    await room.settled(90_000);
-    const names = room.machines.map(({ name }) => name);
+    await cluster.settled(90_000);
+    const names = cluster.machines.map(({ name }) => name);
     // A claim from a node without a running instance expires quickly.
     await until('a copy on each machine', 60_000, async () => {
-      const { resources } = await room.status();
+      const { resources } = await cluster.status();
       return resources.find(({ id }) => id === 'router')?.nodes.length === names.length;
     });
     const first = await until('one claim', 30_000, async () => {
@@ -93,14 +93,14 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
       return claimants[0];
     });
     const others = names.filter((name) => name !== first);
-    room.power.dead = true;
-    await room.powerOff(room.machine(first));
+    cluster.power.dead = true;
+    await cluster.powerOff(cluster.machine(first));
     await until('its loss', 60_000, async () => {
-      const { nodes } = await room.status();
+      const { nodes } = await cluster.status();
       return nodes.find(({ name }) => name === first)?.state === 'unclean';
     });
     expect(await Promise.all(others.map(claimant))).toEqual([first, first]);
-    room.power.dead = false;
+    cluster.power.dead = false;
     await until('another claim', 60_000, async () => others.includes((await claimant(others[0]!)) ?? ''));
   });
 });

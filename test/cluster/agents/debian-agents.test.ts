@@ -53,20 +53,20 @@ primitive full ocf:pacemaker:SysInfo params min_disk_free=900000T meta allow-unh
 `;
 
 describe.skipIf(reason)("Debian's unmodified agents", () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
 
   beforeAll(async () => {
-    await room.open(2);
+    await cluster.open(2);
     // Some agents look for network interfaces in /sys.
     const prepare = 'mount -t sysfs sysfs /sys && printf "%s" "$0" > /srv/nginx.conf';
-    for (const machine of room.machines) await machine.script(prepare, WEB);
-    await room.configure(`${baseConfiguration(room)}${REPORTERS}${OTHERS}`);
+    for (const machine of cluster.machines) await machine.script(prepare, WEB);
+    await cluster.configure(`${baseConfiguration(cluster)}${REPORTERS}${OTHERS}`);
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs());
+    if (context.task.result?.state === 'fail') console.error(cluster.logs());
   });
 
   function ids(text: string): string[] {
@@ -74,19 +74,19 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
   }
 
   async function attributeOf(resource: string, name: string): Promise<string> {
-    const machine = room.machine((await room.holderOf(resource)) ?? '');
+    const machine = cluster.machine((await cluster.holderOf(resource)) ?? '');
     const command = join(machine.options.directory, 'state/commands/crm_attribute');
     return (await machine.exec(command, '-l', 'reboot', '-q', '-G', '-N', machine.name, '-n', name)).trim();
   }
 
   test('start and publish their node attributes and status pages', async () => {
-    const { resources } = await room.settled();
+    const { resources } = await cluster.settled();
     expect(resources.filter(({ failed }) => failed).map(({ id }) => id)).toEqual([]);
     expect(await attributeOf('marked', 'is-marked')).toBe('yes');
     expect(await attributeOf('about', 'arch')).not.toBe('');
     expect(await attributeOf('cable', 'ethmonitor-eth2')).toBe('1');
     for (const id of ['page', 'new-page']) {
-      const { disk } = room.machine((await room.holderOf(id)) ?? '');
+      const { disk } = cluster.machine((await cluster.holderOf(id)) ?? '');
       // The file is empty for a moment whenever it is rewritten.
       await until('the page', 30_000, () => {
         const text = readFileSync(join(disk, `${id}.html`), 'utf8');
@@ -105,10 +105,10 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
   });
 
   test('move all resources off a node that a health agent marks unhealthy', async () => {
-    await room.configure(UNHEALTHY);
-    const unhealthyNode = await until('the unhealthy machine', 20_000, () => room.holderOf('full'));
+    await cluster.configure(UNHEALTHY);
+    const unhealthyNode = await until('the unhealthy machine', 20_000, () => cluster.holderOf('full'));
     const others = await until('the others to leave', 60_000, async () => {
-      const { resources } = await room.status();
+      const { resources } = await cluster.status();
       const left = resources.filter(({ id, agent }) => id !== 'full' && !agent.startsWith('stonith:'));
       return left.every(({ nodes, role }) => role === 'Started' && !nodes.includes(unhealthyNode)) && left;
     });
@@ -118,10 +118,10 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
 
   test('stop and leave no PID files', async () => {
     const all = [...ids(REPORTERS), ...ids(OTHERS), 'full'];
-    await room.machines[0]?.holdfast(`resource stop ${all.join(' ')}`, 100_000);
-    const { resources } = await room.status();
+    await cluster.machines[0]?.holdfast(`resource stop ${all.join(' ')}`, 100_000);
+    const { resources } = await cluster.status();
     expect(resources.filter(({ id, role }) => all.includes(id) && role !== 'Stopped')).toEqual([]);
-    for (const machine of room.machines)
+    for (const machine of cluster.machines)
       expect(await machine.exec('sh', '-c', 'ls /run/*.pid 2> /dev/null || true')).toBe('');
   });
 });

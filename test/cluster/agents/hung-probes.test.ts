@@ -38,27 +38,27 @@ const reason = namespacesSkipReason();
 if (reason) console.warn(`a returning machine: skipped, ${reason}`);
 
 describe.skipIf(reason)('a node that rejoins with a hanging agent', () => {
-  const room = new NamespaceCluster();
-  const back = () => room.machine('m3');
+  const cluster = new NamespaceCluster();
+  const back = () => cluster.machine('m3');
 
   beforeAll(async () => {
-    const agents = join(room.directory, 'ocf');
+    const agents = join(cluster.directory, 'ocf');
     mkdirSync(join(agents, 'test'), { recursive: true });
     writeFileSync(join(agents, 'test/site'), AGENT);
     chmodSync(join(agents, 'test/site'), 0o755);
-    await room.open(3, { agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), agents] });
-    const socket = room.powerSocket;
+    await cluster.open(3, { agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), agents] });
+    const socket = cluster.powerSocket;
     const monitor = 'op monitor interval=1s timeout=20s';
-    await room.configure(`
+    await cluster.configure(`
 primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list
 primitive web ocf:test:site params port=8080 ${monitor}
 primitive news ocf:test:site params port=8081 ${monitor}
 location web-here web 100: m1
 location news-here news 100: m2`);
-    await room.settled();
+    await cluster.settled();
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   const pidOn = (machine: Machine, service: string) =>
     machine.exec('cat', `/run/site-${service}.pid`).then(
@@ -67,15 +67,15 @@ location news-here news 100: m2`);
     );
 
   test('neither blocks the recovery of services on other nodes nor stops any of them', async () => {
-    expect(await room.holderOf('web')).toBe('m1');
-    const m1 = room.machine('m1');
-    const news = await pidOn(room.machine('m2'), 'news');
-    await room.powerOff(back());
+    expect(await cluster.holderOf('web')).toBe('m1');
+    const m1 = cluster.machine('m1');
+    const news = await pidOn(cluster.machine('m2'), 'news');
+    await cluster.powerOff(back());
     writeFileSync(join(back().disk, 'hangs'), '');
     await until('its loss', 30_000, async () =>
-      (await room.status()).nodes.some(({ state }) => state !== 'online'),
+      (await cluster.status()).nodes.some(({ state }) => state !== 'online'),
     );
-    await room.boot(back());
+    await cluster.boot(back());
     // The fence device may reset the node meanwhile, which this wait tolerates.
     await until('its probes', 60_000, async () =>
       (
@@ -97,9 +97,9 @@ location news-here news 100: m2`);
     expect(awayMs).toBeLessThan(15_000);
     // The probes time out after 20 s.
     await until('the end of the probes', 60_000, async () =>
-      (await room.status()).failures?.some(({ node }) => node === 'm3'),
+      (await cluster.status()).failures?.some(({ node }) => node === 'm3'),
     );
     await pause(3000);
-    expect([await pidOn(m1, 'web'), await pidOn(room.machine('m2'), 'news')]).toEqual([again, news]);
+    expect([await pidOn(m1, 'web'), await pidOn(cluster.machine('m2'), 'news')]).toEqual([again, news]);
   });
 });

@@ -60,10 +60,10 @@ clone dbs db meta promotable=true notify=true
 `;
 
 describe.skipIf(reason)('HAProxy with health checks against the daemons', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   const answers: string[] = [];
   const started: ChildProcess[] = [];
-  const socket = () => join(room.directory, 'haproxy.sock');
+  const socket = () => join(cluster.directory, 'haproxy.sock');
 
   /** Returns one column of HAProxy's statistics for each server of a backend. */
   async function column(backend: string, name: string): Promise<Record<string, string>> {
@@ -86,37 +86,37 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
 
   const promoted = () =>
     until('a promoted copy', 60_000, async () => {
-      const copies = (await room.status()).resources.find(({ id }) => id === 'db')?.copies ?? [];
+      const copies = (await cluster.status()).resources.find(({ id }) => id === 'db')?.copies ?? [];
       return copies.find(({ role }) => role === 'Promoted')?.node;
     });
 
   beforeAll(async () => {
-    await room.open(3, { balancers: '0.0.0.0' });
-    writeFileSync(join(room.directory, 'web.py'), GRACEFUL_SERVER);
-    await room.configure(`${baseConfiguration(room)}${CONFIGURATION(room.directory)}`);
+    await cluster.open(3, { balancers: '0.0.0.0' });
+    writeFileSync(join(cluster.directory, 'web.py'), GRACEFUL_SERVER);
+    await cluster.configure(`${baseConfiguration(cluster)}${CONFIGURATION(cluster.directory)}`);
     // HAProxy shows every server as UP until its first check, even if the server is not running.
-    await room.settled();
-    writeFileSync(join(room.directory, 'haproxy.cfg'), haproxy(socket()));
-    const arguments_ = ['-db', '-f', join(room.directory, 'haproxy.cfg')];
-    started.push(room.network.followClient('haproxy', arguments_, () => undefined));
+    await cluster.settled();
+    writeFileSync(join(cluster.directory, 'haproxy.cfg'), haproxy(socket()));
+    const arguments_ = ['-db', '-f', join(cluster.directory, 'haproxy.cfg')];
+    started.push(cluster.network.followClient('haproxy', arguments_, () => undefined));
     await until('HAProxy', 10_000, () => existsSync(socket()));
   });
 
   afterAll(async () => {
     for (const child of started) child.kill('SIGKILL');
-    await room.close();
+    await cluster.close();
   });
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(answers.slice(-20), room.logs());
+    if (context.task.result?.state === 'fail') console.error(answers.slice(-20), cluster.logs());
   });
 
   test('drains a node in standby without a failed request, and uses it again when it is online', async () => {
     await untilStates('web', { m1: /^UP/, m2: /^UP/, m3: /^UP/ });
-    started.push(startWebClient(room.network, 'http://127.0.0.1:8080/', answers));
-    await until('answers of all', 20_000, () => room.machines.every(({ name }) => answers.includes(name)));
+    started.push(startWebClient(cluster.network, 'http://127.0.0.1:8080/', answers));
+    await until('answers of all', 20_000, () => cluster.machines.every(({ name }) => answers.includes(name)));
     const before = answers.length;
-    const cli = (command: string) => room.machine('m1').holdfast(command);
+    const cli = (command: string) => cluster.machine('m1').holdfast(command);
     await cli('node standby m2');
     await untilStates('web', { m1: /^UP/, m2: /^(DOWN|DRAIN)/, m3: /^UP/ });
     // The response to a request in flight may still come from m2.
@@ -133,7 +133,7 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
     const first = await promoted();
     const others = ['m1', 'm2', 'm3'].filter((name) => name !== first);
     await untilStates('db', { [first]: /^UP/, [others[0]!]: /^DOWN/, [others[1]!]: /^DOWN/ });
-    await room.powerOff(room.machine(first));
+    await cluster.powerOff(cluster.machine(first));
     const next = await until('another one', 60_000, async () => {
       const now = await promoted();
       return now !== first && now;

@@ -38,7 +38,7 @@ clone servers server
 `;
 
 describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   const answers: string[] = [];
   let client: ChildProcess | undefined;
 
@@ -49,14 +49,14 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     return answers.slice(from);
   }
   const failures = (since: number) => answers.slice(since).filter((line) => line.startsWith('failed'));
-  const director = () => until('the address', 30_000, () => room.holderOf('vip'));
+  const director = () => until('the address', 30_000, () => cluster.holderOf('vip'));
 
   beforeAll(async () => {
-    await room.open(3);
-    writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
-    await room.configure(`${baseConfiguration(room)}${CONFIGURATION(room.directory)}`);
-    await room.settled();
-    client = startWebClient(room.network, `http://${VIRTUAL_IP}/`, answers);
+    await cluster.open(3);
+    writeFileSync(join(cluster.directory, 'web.py'), WEB_SERVER);
+    await cluster.configure(`${baseConfiguration(cluster)}${CONFIGURATION(cluster.directory)}`);
+    await cluster.settled();
+    client = startWebClient(cluster.network, `http://${VIRTUAL_IP}/`, answers);
     // Compare the names, because a failure is also a line and must not count as the third server.
     await until(
       'answers of all',
@@ -67,26 +67,26 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
 
   afterAll(async () => {
     client?.kill('SIGKILL');
-    await room.close();
+    await cluster.close();
   });
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(answers.slice(-20), room.logs());
+    if (context.task.result?.state === 'fail') console.error(answers.slice(-20), cluster.logs());
   });
 
   test("no request fails while a server's node goes into standby and comes back", async () => {
     const since = answers.length;
     const front = await director();
-    const other = room.machines.find(({ name }) => name !== front)!.name;
-    await room.machine(front).holdfast(`node standby ${other}`);
+    const other = cluster.machines.find(({ name }) => name !== front)!.name;
+    await cluster.machine(front).holdfast(`node standby ${other}`);
     await until('the others alone', 30_000, async () => !(await next(10)).includes(other));
     // A server stops getting new clients before it has left the pool, so poll the status.
     await expect
-      .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: scaled(60_000) })
+      .poll(() => cluster.machine(front).holdfast('pool status balancers'), { timeout: scaled(60_000) })
       .toContain(`balancer on ${front}: ${VIRTUAL_IP}:80, 2 of 2 servers receiving traffic`);
-    const typo = room.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
+    const typo = cluster.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
     await expect(typo).rejects.toThrow('has no valid IP address');
-    await room.machine(front).holdfast(`node online ${other}`);
+    await cluster.machine(front).holdfast(`node online ${other}`);
     await until(`answers of ${other}`, 30_000, async () => (await next(10)).includes(other));
     expect(await director()).toBe(front);
     expect(failures(since)).toEqual([]);
@@ -97,7 +97,7 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     { tags: 'soak' },
     async () => {
       const since = answers.length;
-      const front = room.machine(await director());
+      const front = cluster.machine(await director());
       for (const backend of ['haproxy', 'nftables']) {
         await front.holdfast(`resource param balancer set backend ${backend}`);
         await until(`${backend} on every machine`, 60_000, async () => {
@@ -113,13 +113,13 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
 
   test('clients are served again after the virtual IP moves and after its node is lost', async () => {
     const before = await director();
-    const target = room.machines.find(({ name }) => name !== before)!.name;
+    const target = cluster.machines.find(({ name }) => name !== before)!.name;
     const since = answers.length;
-    await room.machine(before).holdfast(`resource move vip ${target}`);
+    await cluster.machine(before).holdfast(`resource move vip ${target}`);
     await until('the move', 30_000, async () => (await director()) === target);
     await next(40);
     console.log(`planned move: ${failures(since).length} of ${answers.length - since} requests failed`);
-    await room.powerOff(room.machine(target));
+    await cluster.powerOff(cluster.machine(target));
     await until('another balancer', 60_000, async () => (await director()) !== target);
     // An earlier request may still be waiting for the lost node.
     await until('answers alone', 30_000, async () =>

@@ -59,27 +59,27 @@ function running(place: number): string[] {
 }
 
 describe.skipIf(skipped)('changes to running resources of five different agents', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
 
   beforeAll(async () => {
-    await room.open(3, {
+    await cluster.open(3, {
       agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), TEST_AGENTS],
       // A killed daemon restarts before its node is declared lost.
       heartbeatIntervalMs: 500,
       detectionTimeoutMs: 15_000,
     });
-    await room.configure(baseConfiguration(room).split('primitive vip')[0] ?? '');
+    await cluster.configure(baseConfiguration(cluster).split('primitive vip')[0] ?? '');
     await put(resources(1));
     await expectOnlyRunning(running(1));
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
   });
 
-  const client = () => room.machines[0]!.client;
+  const client = () => cluster.machines[0]!.client;
 
   async function put(text: string): Promise<void> {
     const statements = parseStatements(text, { source: 'test' });
@@ -90,7 +90,9 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
 
   /** Returns the test services that are running on all hosts. */
   async function runningServices(): Promise<string[]> {
-    const found = await Promise.all(room.machines.map((machine) => machine.exec('sh', '-c', LIST_SERVICES)));
+    const found = await Promise.all(
+      cluster.machines.map((machine) => machine.exec('sh', '-c', LIST_SERVICES)),
+    );
     return found
       .flatMap((text) => text.trim().split('\n'))
       .filter(Boolean)
@@ -102,14 +104,14 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
     await until(`only ${wanted.join(', ') || 'nothing'} to run`, 90_000, async () => {
       const now = await runningServices();
       if (now.join() !== [...wanted].sort().join()) throw new Error(`it is ${now.join(', ')}`);
-      const status = await room.status();
+      const status = await cluster.status();
       if (status.transition?.state !== 'idle') throw new Error(JSON.stringify(status.transition));
       return true;
     });
-    const { resources: reported, failures } = await room.status();
+    const { resources: reported, failures } = await cluster.status();
     expect(reported.filter(({ removed }) => removed)).toEqual([]);
     expect(failures).toEqual([]);
-    expect(room.power.executed).toEqual([]);
+    expect(cluster.power.executed).toEqual([]);
   }
 
   async function restart(machine: Machine): Promise<void> {
@@ -123,8 +125,10 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
 
   /** Kills and restarts every daemon in the middle of the transition, starting with the leader. */
   async function restartAll(): Promise<void> {
-    const { leader } = await room.status();
-    const machines = [...room.machines].sort((a, b) => Number(b.name === leader) - Number(a.name === leader));
+    const { leader } = await cluster.status();
+    const machines = [...cluster.machines].sort(
+      (a, b) => Number(b.name === leader) - Number(a.name === leader),
+    );
     for (const machine of machines) await restart(machine);
   }
 
@@ -150,7 +154,7 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
       for (const id of ids) draft.rename(id, `new-${id}`);
     });
     await expectOnlyRunning(running(4));
-    const reported = (await room.status()).resources.map(({ id }) => id);
+    const reported = (await cluster.status()).resources.map(({ id }) => id);
     expect(reported.sort()).toEqual([
       'fence',
       'new-address',
@@ -183,20 +187,20 @@ clone deaf-clone deaf meta notify=true clone-max=1
     const states = async () => {
       const list =
         'find /run /var/run -maxdepth 2 -name "*.state" 2> /dev/null | xargs -r -n 1 basename | sort -u';
-      const found = await Promise.all(room.machines.map((machine) => machine.exec('sh', '-c', list)));
+      const found = await Promise.all(cluster.machines.map((machine) => machine.exec('sh', '-c', list)));
       return found.flatMap((text) => text.trim().split('\n').filter(Boolean)).sort();
     };
     await until('the clones', 60_000, async () => (await states()).length === ids.length);
     // A wrongly handled notification would become visible after the next monitors.
     await pause(8000);
-    const status = await room.status();
+    const status = await cluster.status();
     for (const id of ids)
       expect(status.resources.find((each) => each.id === id)).toMatchObject({
         role: 'Started',
         failed: false,
       });
     expect(status.failures).toEqual([]);
-    const transitions = room
+    const transitions = cluster
       .logs(100_000)
       .split('\n')
       .filter((line) => line.includes('"transition-ended"'));
@@ -223,7 +227,7 @@ clone deaf-clone deaf meta notify=true clone-max=1
     );
     // The nodes report their probe results at different times.
     await until('its failure', 30_000, async () => {
-      const report = (await room.status()).resources.find(({ id }) => id === 'typo');
+      const report = (await cluster.status()).resources.find(({ id }) => id === 'typo');
       expect(report).toMatchObject({ role: 'Stopped', failed: true, blocked: true, nodes: [] });
       expect(report?.reason).toContain('parameter place is required');
       return true;

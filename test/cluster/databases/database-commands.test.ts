@@ -48,7 +48,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     { tags: database === holdfastPostgres ? [] : 'soak' },
     () => {
       const databases = new DatabaseCluster(database);
-      const { room } = databases;
+      const { cluster } = databases;
       const id = database.resource;
       let observer: WriteObserver;
 
@@ -56,15 +56,15 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
       const run = (machine: Machine, command: string) =>
         machine.holdfast(`${command} 2>&1; echo "exit $?"`, LONGEST_MS);
       const limitOn = async (machine: Machine) => Number(await machine.exec(limit[0], ...limit.slice(1)));
-      const configure = (line: string, machines: readonly Machine[] = room.machines) => {
+      const configure = (line: string, machines: readonly Machine[] = cluster.machines) => {
         for (const { disk } of machines) appendFileSync(join(disk, settings), `${line}\n`);
       };
       const awaitHealthy = () =>
         until('a primary with two synchronous replicas', 180_000, async () => {
-          const primary = room.machine(await databases.ready());
+          const primary = cluster.machine(await databases.ready());
           const text = await primary.holdfast('db status');
           if (text.match(/synchronous/g)?.length !== 2 || !text.includes('any one of')) throw new Error(text);
-          const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+          const [replica, other] = cluster.machines.filter((each) => each !== primary) as [Machine, Machine];
           return { primary, replica, other };
         });
       /** Runs a command while clients write, and checks that no commit is lost and no constraint is left. */
@@ -82,21 +82,21 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
 
       beforeAll(async () => {
         await databases.open();
-        observer = new WriteObserver(room.machines, database);
+        observer = new WriteObserver(cluster.machines, database);
       });
       afterAll(async () => {
         observer.stop();
         await databases.close();
       });
       afterEach((context) => {
-        if (context.task.result?.state === 'fail') console.error(room.logs(40));
+        if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
       });
 
       test('a switchover promotes the named replica, and the virtual IP follows', async () => {
         const { primary, other } = await awaitHealthy();
         expect(await underLoad(primary, `db switchover --to ${other.name}`)).toContain('exit 0');
         expect(await databases.promoted()).toBe(other.name);
-        expect(await room.holderOf('vip')).toBe(other.name);
+        expect(await cluster.holderOf('vip')).toBe(other.name);
         expect(await run(primary, `db switchover ${clone} --to ${other.name}`)).toMatch(
           /already the primary.*exit 0/s,
         );
@@ -108,7 +108,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         tags: 'soak',
       }, async () => {
         const { primary, replica } = await awaitHealthy();
-        await room.configure(`location briefly ${clone} role=Promoted 5000: ${replica.name}`);
+        await cluster.configure(`location briefly ${clone} role=Promoted 5000: ${replica.name}`);
         await until(
           'the promotion',
           60_000,
@@ -129,7 +129,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           expect(output).toContain('exit 0');
           expect(output).not.toContain('no downtime');
           expect((await awaitHealthy()).primary.name).toBe(primary.name);
-          expect((await room.status()).failures).toEqual([]);
+          expect((await cluster.status()).failures).toEqual([]);
         },
       );
 
@@ -139,10 +139,10 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           expect((await run(primary, `${command} --wait 2`)).replace(/\s+/g, ' ')).toMatch(
             new RegExp(`${problem}.*exit 1 $`),
           );
-        await room.configure(`location never ${clone} role=Promoted -inf: ${replica.name}`);
+        await cluster.configure(`location never ${clone} role=Promoted -inf: ${replica.name}`);
         await refuses(`db switchover --to ${replica.name}`, 'constraints prevent promotion');
         expect(await run(primary, 'db switchover --dry-run')).toContain(`to ${other.name}`);
-        await room.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
+        await cluster.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
         await refuses('db switchover', 'would move the primary back');
         await primary.holdfast('configure delete never rather');
         for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
@@ -190,7 +190,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           ]) {
             await primary.holdfast(`configure rename ${from} ${to} --force --yes`, LONGEST_MS);
             await until(`a primary of ${to}`, 180_000, async () => {
-              const { resources } = await room.status();
+              const { resources } = await cluster.status();
               const isPromoted = resources
                 .find((each) => each.id === to)
                 ?.copies?.some(({ role }) => role === 'Promoted');
@@ -213,7 +213,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           await primary.holdfast('maintenance on');
           const pid = String(await databases.serverPid(primary.name));
           // A change that is larger than the state causes a snapshot, from which the daemon then starts.
-          for (const letter of 'xy') await room.configure(`rsc_defaults filler=${letter.repeat(60_000)}`);
+          for (const letter of 'xy') await cluster.configure(`rsc_defaults filler=${letter.repeat(60_000)}`);
           await primary.signalDaemon('TERM');
           await until('the exit of the daemon', 60_000, () => !primary.daemonRuns());
           await primary.exec('kill', '-KILL', pid);
@@ -241,20 +241,20 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
         const shows = (pattern: RegExp) =>
           until(`${pattern}`, 180_000, async () => pattern.test(await primary.holdfast('db status')));
-        room.power.keepsOff.add(replica.name);
-        await room.powerOff(replica);
+        cluster.power.keepsOff.add(replica.name);
+        await cluster.powerOff(replica);
         await until('the fencing', 60_000, async () =>
-          (await room.status()).nodes.some(({ state }) => state === 'fenced'),
+          (await cluster.status()).nodes.some(({ state }) => state === 'fenced'),
         );
         await primary.holdfast(`configure rename ${id} orders --force --yes`, LONGEST_MS);
         await until('the new promotion', 180_000, async () => {
-          const instances = (await room.status()).resources.find((each) => each.id === 'orders')?.copies;
+          const instances = (await cluster.status()).resources.find((each) => each.id === 'orders')?.copies;
           return instances?.some(({ role }) => role === 'Promoted');
         });
         await shows(/^orders:.*replicating from m\d; synchronous/s);
         const before = await pids();
-        room.power.keepsOff.delete(replica.name);
-        await room.boot(replica);
+        cluster.power.keepsOff.delete(replica.name);
+        await cluster.boot(replica);
         await shows(/any one of m\d, m\d, m\d/);
         expect(await pids()).toEqual(before);
         await primary.holdfast(`configure rename orders ${id} --force --yes`, LONGEST_MS);
@@ -288,7 +288,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         const output = await underLoad(primary, 'db restart');
         expect(output).toContain('exit 0');
         expect(output.match(/switching over/g)).toHaveLength(1);
-        expect(await Promise.all(room.machines.map(limitOn))).toEqual([170, 170, 170]);
+        expect(await Promise.all(cluster.machines.map(limitOn))).toEqual([170, 170, 170]);
         expect(await primary.holdfast('db status')).not.toContain('pending');
         expect(await primary.holdfast('db status')).not.toContain('do not wait for any replica');
       });
@@ -297,7 +297,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         const { primary } = await awaitHealthy();
         configure('max_connections = 60');
         expect(await underLoad(primary, 'db restart')).toContain('exit 0');
-        expect(await Promise.all(room.machines.map(limitOn))).toEqual([60, 60, 60]);
+        expect(await Promise.all(cluster.machines.map(limitOn))).toEqual([60, 60, 60]);
         expect((await databases.promoted()) === primary.name).toBe(lowersPrimaryFirst);
       });
 
@@ -343,7 +343,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         writeFileSync(join(replica.disk, data.parent, data.name, data.vital), 'damaged');
         await primary.holdfast(`node online ${replica.name}`);
         await until('the failure', 120_000, async () =>
-          (await room.status()).failures.some(({ node }) => node === replica.name),
+          (await cluster.status()).failures.some(({ node }) => node === replica.name),
         );
         expect(await run(primary, `db reinit ${replica.name}`)).toContain('exit 0');
         const aside = readdirSync(join(replica.disk, data.parent)).filter((each) => each.includes('.aside-'));
@@ -363,7 +363,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
             30_000,
             async () => (await databases.roles()).get(primary.name) !== 'Promoted',
           );
-          await room.powerOff(replica);
+          await cluster.powerOff(replica);
           await command;
         });
         expect(lost).toEqual([]);

@@ -16,14 +16,16 @@ describe.each(ENGINES)('a $name primary that has committed without replicas', (e
 
   test.skipIf(reason)('is not promoted with an earlier snapshot, but is with its own data', async () => {
     const cluster = new TestedCluster(engine);
-    const { room } = cluster;
+    const { cluster: namespaceCluster } = cluster;
     onTestFinished(() => {
       cluster.stopClients();
       return cluster.close();
     });
     await cluster.open();
     const primary = await cluster.awaitHealthy();
-    const replicas = room.machines.flatMap((each) => (each === primary ? [] : each.name)).join(' ');
+    const replicas = namespaceCluster.machines
+      .flatMap((each) => (each === primary ? [] : each.name))
+      .join(' ');
     const data = join(primary.disk, engine.dataDirectory);
     const [snapshot, volume] = [join(primary.disk, 'snapshot'), join(primary.disk, 'volume')];
     const signal = (name: string) => primary.exec('pkill', `-${name}`, '-x', basename(engine.server));
@@ -34,10 +36,10 @@ describe.each(ENGINES)('a $name primary that has committed without replicas', (e
     await cluster.awaitCommit(RECOVERY_MS);
     // The primary's next monitor ends within this time.
     await pause(5000);
-    await room.losePower(primary);
+    await namespaceCluster.losePower(primary);
     renameSync(data, volume);
     renameSync(snapshot, data);
-    await room.restorePower(primary);
+    await namespaceCluster.restorePower(primary);
     await until('the refusal', 60_000, async () => {
       const status = await primary.holdfast('db status || true');
       expect(status, status).toContain(`the data on ${primary.name} is behind`);
@@ -45,15 +47,15 @@ describe.each(ENGINES)('a $name primary that has committed without replicas', (e
     });
     expect(await cluster.promoted()).toBeUndefined();
 
-    await room.losePower(primary);
+    await namespaceCluster.losePower(primary);
     rmSync(data, { recursive: true });
     renameSync(volume, data);
-    await room.restorePower(primary);
+    await namespaceCluster.restorePower(primary);
     await cluster.awaitCommit(RECOVERY_MS);
     await cluster.command(primary, `node online ${replicas}`);
     await cluster.awaitHealthy();
     const count = cluster.replicatedCommits;
-    for (const node of room.machines)
+    for (const node of namespaceCluster.machines)
       expect(cluster.missingFrom(await cluster.query(node, engine.readValues), count)).toEqual([]);
     expect(cluster.removeSetAside()).toBe(0);
   });

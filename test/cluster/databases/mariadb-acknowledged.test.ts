@@ -37,11 +37,11 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       '=replicates',
       "='repli\\cates' tls_ca=/srv/server.pem",
     ),
-    prepare: async (room) => {
-      await holdfastMariadb.prepare(room);
-      const first = room.machine('m1');
+    prepare: async (cluster) => {
+      await holdfastMariadb.prepare(cluster);
+      const first = cluster.machine('m1');
       await first.script(CERTIFICATE);
-      for (const { disk } of room.machines) {
+      for (const { disk } of cluster.machines) {
         appendFileSync(join(disk, 'my.cnf'), SETTINGS);
         for (const name of ['server.pem', 'server.key']) {
           writeFileSync(join(disk, name), readFileSync(join(first.disk, name)));
@@ -50,9 +50,9 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       }
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   let observer: WriteObserver;
-  const replicasOf = (primary: string) => room.machines.filter(({ name }) => name !== primary);
+  const replicasOf = (primary: string) => cluster.machines.filter(({ name }) => name !== primary);
   const sql = async (machine: Machine, statement: string) =>
     (
       await machine.exec('timeout', '15', 'mariadb', '-sN', '-S/run/mysqld/mysqld.sock', '-e', statement)
@@ -64,7 +64,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       return true;
     });
   const awaitHealthy = async () => {
-    const primary = room.machine(await databases.ready());
+    const primary = cluster.machine(await databases.ready());
     await prints(primary, 'db status', 'commits wait for 1 of');
     await until('every node to be safe to lose', 60_000, async () =>
       /safe to lose: any one of m\d, m\d, m\d/.test(await primary.holdfast('db status')),
@@ -86,14 +86,14 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
 
   beforeAll(async () => {
     await databases.open();
-    observer = new WriteObserver(room.machines, databases.database);
+    observer = new WriteObserver(cluster.machines, databases.database);
   });
   afterAll(async () => {
     observer.stop();
     await databases.close();
   });
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
     expect(observer.overlaps()).toEqual([]);
   });
 
@@ -101,7 +101,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     const before = await awaitHealthy();
     const { lost, awayMs } = await databases.underWriteLoad(async (primary) => {
       const unblock = await blockReplicas(primary);
-      await room.machine(primary).exec('kill', '-STOP', await databases.serverPid(primary));
+      await cluster.machine(primary).exec('kill', '-STOP', await databases.serverPid(primary));
       await pause(15_000);
       unblock();
     });
@@ -126,10 +126,10 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await awaitHealthy();
     const { lost } = await databases.underWriteLoad(async (primary) => {
       await blockReplicas(primary);
-      await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
+      await Promise.all(cluster.machines.map((machine) => cluster.powerOff(machine)));
       // The fence device would switch the primary on again.
-      room.power.keepsOff.add(primary);
-      for (const machine of replicasOf(primary)) await room.boot(machine);
+      cluster.power.keepsOff.add(primary);
+      for (const machine of replicasOf(primary)) await cluster.boot(machine);
       await pause(20_000);
       await prints(
         replicasOf(primary)[0]!,
@@ -137,8 +137,8 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
         new RegExp(`the reachable instances may be missing the latest commits; waiting for ${primary}(?!,)`),
       );
       await expect(databases.queryPrimary(databases.database.write.statement(0))).rejects.toThrow();
-      room.power.keepsOff.clear();
-      await room.boot(room.machine(primary));
+      cluster.power.keepsOff.clear();
+      await cluster.boot(cluster.machine(primary));
     });
     expect(lost).toEqual([]);
   });
@@ -146,7 +146,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   test('when the replicas have stopped with an error, which the status reports', async () => {
     await awaitHealthy();
     const { lost } = await databases.underWriteLoad(async (name) => {
-      const primary = room.machine(name);
+      const primary = cluster.machine(name);
       const create = 'set sql_log_bin=0; create table app.scratch (a int)';
       await sql(primary, `${create}; set sql_log_bin=1; insert into app.scratch values (1)`);
       await prints(
@@ -157,13 +157,13 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       await prints(primary, 'status', "Table 'app.scratch' doesn't exist");
       await prints(primary, `node standby ${name} --dry-run 2>&1`, 'no replica of db can take over');
       await pause(5000);
-      await room.powerOff(primary);
+      await cluster.powerOff(primary);
       await until('the primary to be promoted again', 120_000, async () => {
         const promoted = await databases.promoted();
         return (
           primary.poweredOn &&
           promoted !== undefined &&
-          (await sql(room.machine(promoted), 'select 1')) === '1'
+          (await sql(cluster.machine(promoted), 'select 1')) === '1'
         );
       });
       for (const replica of replicasOf(name)) await sql(replica, create);
@@ -177,7 +177,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await primary.holdfast(`node standby ${primary.name}`);
     const next = await until('another primary', 60_000, async () => {
       const promoted = await databases.promoted();
-      return promoted !== undefined && promoted !== primary.name && room.machine(promoted);
+      return promoted !== undefined && promoted !== primary.name && cluster.machine(promoted);
     });
     await prints(next, 'db status', 'safe to lose: any one of');
     await next.holdfast('resource stop db');
@@ -312,7 +312,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   });
 
   test("and switches over when the primary's disk is nearly full", async () => {
-    const [small = room.machine('m1')] = replicasOf((await awaitHealthy()).name);
+    const [small = cluster.machine('m1')] = replicasOf((await awaitHealthy()).name);
     await small.holdfast(`node standby ${small.name}`);
     await until('its server to stop', 60_000, async () => !(await databases.roles()).has(small.name));
     await small.script(SMALL_DISK);

@@ -37,21 +37,21 @@ const isSetAside = ({ disk }: Machine) => readdirSync(disk).some((name) => name.
 describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID domain 1', () => {
   const databases = new DatabaseCluster({
     ...holdfastMariadb,
-    prepare: async (room) => {
-      await holdfastMariadb.prepare(room);
-      const [m1, m2, m3] = room.machines as [Machine, Machine, Machine];
-      for (const { disk } of room.machines)
+    prepare: async (cluster) => {
+      await holdfastMariadb.prepare(cluster);
+      const [m1, m2, m3] = cluster.machines as [Machine, Machine, Machine];
+      for (const { disk } of cluster.machines)
         appendFileSync(join(disk, 'my.cnf'), 'log_bin = binlog\ngtid_domain_id = 1\n');
-      await Promise.all(room.machines.map((each) => each.script(PLAIN_SERVER, each === m2 ? '2' : '1')));
+      await Promise.all(cluster.machines.map((each) => each.script(PLAIN_SERVER, each === m2 ? '2' : '1')));
       await sql(m1, OLD_DATA);
       await sql(m2, FOLLOW);
       // This new installation has the primary's server ID, and a higher sequence number.
       await sql(m3, 'drop database if exists test;'.repeat(9));
-      await Promise.all(room.machines.map((each) => each.script(SHUT_DOWN)));
+      await Promise.all(cluster.machines.map((each) => each.script(SHUT_DOWN)));
     },
   });
-  const { room } = databases;
-  const holdfast = (command: string) => room.machine('m1').holdfast(command, 180_000);
+  const { cluster } = databases;
+  const holdfast = (command: string) => cluster.machine('m1').holdfast(command, 180_000);
   const prints = (command: string, text: string | RegExp) =>
     until(`"${text}" in ${command}`, 90_000, async () => {
       const output = await holdfast(`${command} 2>&1 || true`);
@@ -59,9 +59,9 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       return true;
     });
   const awaitHealthy = async () => {
-    const primary = room.machine(await databases.ready());
+    const primary = cluster.machine(await databases.ready());
     await prints('db status', /safe to lose: any one of m\d, m\d, m\d/);
-    const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+    const [replica, other] = cluster.machines.filter((each) => each !== primary) as [Machine, Machine];
     return { primary, replica, other };
   };
   const stopped = (...machines: readonly Machine[]) =>
@@ -70,7 +70,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
     );
   const whileStopped = async (work: () => unknown) => {
     await holdfast('resource stop db');
-    await stopped(...room.machines);
+    await stopped(...cluster.machines);
     await work();
     await holdfast('resource start db --wait 0');
   };
@@ -84,23 +84,23 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach(async (context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40), await holdfast('db status'));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40), await holdfast('db status'));
   });
 
   test('is adopted, but not beside a new installation', async () => {
     await prints('db status', 'the data on m1, m3 does not belong to one and the same database');
     await holdfast('node standby m3');
-    await stopped(room.machine('m3'));
+    await stopped(cluster.machine('m3'));
     await prints(
       'db check',
       /m3 present \S+ unrelated to m1.* no instance would be promoted: the data on m1, m3/,
     );
     await prints('db status', /waiting for m3 .*lower clone-max/);
-    await room.machine('m3').script('mv /srv/mysql /srv/mysql.new');
+    await cluster.machine('m3').script('mv /srv/mysql /srv/mysql.new');
     await holdfast('node online m3');
     expect((await awaitHealthy()).primary.name).toBe('m1');
-    for (const each of room.machines) expect(await sql(each, 'select value from old.kept')).toBe('7');
-    expect(room.machines.filter(isSetAside)).toEqual([]);
+    for (const each of cluster.machines) expect(await sql(each, 'select value from old.kept')).toBe('7');
+    expect(cluster.machines.filter(isSetAside)).toEqual([]);
   });
 
   describe('once adopted', { tags: 'soak' }, () => {
@@ -114,8 +114,8 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
         console.log(`no writes for ${awayMs} ms`);
         expect(lost).toEqual([]);
         const status = "show status like 'rpl_semi_sync_master_no_tx'";
-        expect(await sql(room.machine(target), status)).toMatch(/\s0$/);
-        expect(room.machines.filter(isSetAside)).toEqual([]);
+        expect(await sql(cluster.machine(target), status)).toMatch(/\s0$/);
+        expect(cluster.machines.filter(isSetAside)).toEqual([]);
       },
     );
 
@@ -135,13 +135,13 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await holdfast('resource stop db');
       await stopped(primary);
       await holdfast('configure delete address-with-primary primary-first dbs db');
-      await room.configure(holdfastMariadb.configuration.replace(/\bdb\b/g, 'renamed'));
+      await cluster.configure(holdfastMariadb.configuration.replace(/\bdb\b/g, 'renamed'));
       await prints('db status', new RegExp(`renamed.*the data on ${primary.name} is behind the position`));
       await holdfast('resource stop renamed');
       await stopped(primary);
       await holdfast('configure delete address-with-primary primary-first dbs renamed');
       await primary.script('rm -r /srv/mysql; mv /srv/mysql.real /srv/mysql');
-      await room.configure(holdfastMariadb.configuration);
+      await cluster.configure(holdfastMariadb.configuration);
       await until(
         'the real data to be promoted',
         90_000,
@@ -150,7 +150,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await holdfast(`node online ${replica.name} ${other.name}`);
       await awaitHealthy();
       expect(await sql(replica, 'select max(value) from old.kept')).toBe('8');
-      expect(room.machines.filter(isSetAside)).toEqual([]);
+      expect(cluster.machines.filter(isSetAside)).toEqual([]);
     });
 
     test('keeps a replica that has commits which a lossless promotion lacks, until it is reinitialized', async () => {
@@ -220,7 +220,10 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await holdfast('resource param db set synchronous strict');
       await prints('db status', /commits wait for 1 of .*(because of a binary log filter.*){2}/);
       await until('a commit', 60_000, async () => {
-        await sql(room.machine((await databases.promoted()) ?? ''), 'replace into app.written values (-1)');
+        await sql(
+          cluster.machine((await databases.promoted()) ?? ''),
+          'replace into app.written values (-1)',
+        );
         return true;
       });
       await prints('db status', /safe to lose: any one of m\d, m\d(?!,)/);
@@ -232,12 +235,12 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
     test.skipIf(!existsSync('/usr/bin/mariadb-backup'))(
       'is restored from a backup as the manual says',
       async () => {
-        const primary = room.machine((await databases.promoted()) ?? '');
+        const primary = cluster.machine((await databases.promoted()) ?? '');
         await primary.script(BACK_UP);
         await sql(primary, 'drop database old');
         await holdfast('resource stop db');
-        await stopped(...room.machines);
-        for (const each of room.machines) await each.script('mv /srv/mysql /srv/mysql.damaged');
+        await stopped(...cluster.machines);
+        for (const each of cluster.machines) await each.script('mv /srv/mysql /srv/mysql.damaged');
         const manual = readFileSync(new URL('../../../docs/mariadb.md', import.meta.url), 'utf8');
         const commands = /^ {4}mariadb-backup --copy-back.*?\n\n/ms.exec(manual)?.[0].trim() ?? 'false';
         for (const line of commands.replaceAll('/var/lib/mysql', '/srv/mysql').split(/\n */))

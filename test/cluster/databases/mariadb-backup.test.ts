@@ -37,7 +37,7 @@ const STALL = firewall('quota over 15 mbytes drop');
 
 describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   const databases = new DatabaseCluster(holdfastMariadb);
-  const { room } = databases;
+  const { cluster } = databases;
   let checksum = '';
   const sql = async (machine: Machine, statement: string) =>
     (await machine.exec('mariadb', '-sN', '-S/run/mysqld/mysqld.sock', '-e', statement)).trim();
@@ -49,10 +49,10 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   async function nodes(): Promise<{ primary: Machine; replica: Machine; other: Machine }> {
     await databases.ready();
     await until('every node to be safe to lose', 60_000, async () =>
-      /safe to lose: any one of m\d, m\d, m\d/.test(await status(room.machine('m1'))),
+      /safe to lose: any one of m\d, m\d, m\d/.test(await status(cluster.machine('m1'))),
     );
-    const primary = room.machine(await databases.ready());
-    const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+    const primary = cluster.machine(await databases.ready());
+    const [replica, other] = cluster.machines.filter((each) => each !== primary) as [Machine, Machine];
     return { primary, replica, other };
   }
 
@@ -119,12 +119,12 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   afterAll(() => databases.close());
   afterEach(async (context) => {
     if (context.task.result?.state !== 'fail') return;
-    const logs = room.machines.map((each) =>
+    const logs = cluster.machines.map((each) =>
       logOf(each)
         .match(/^holdfast: .*/gm)
         ?.join('\n'),
     );
-    console.error(room.logs(8), logs, await status(room.machine('m1')));
+    console.error(cluster.logs(8), logs, await status(cluster.machine('m1')));
   });
 
   test('that the primary sends, and takes over without losing a commit', async () => {
@@ -135,7 +135,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
 
   test.each([
     ['killed', (primary: Machine) => databases.killServer(primary.name)],
-    ['switched off', (primary: Machine) => room.powerOff(primary)],
+    ['switched off', (primary: Machine) => cluster.powerOff(primary)],
     [
       'demoted',
       (primary: Machine, other: Machine) => primary.holdfast(`db switchover --to ${other.name}`, 90_000),
@@ -152,7 +152,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       await event(primary, other);
       await until('the failover', 60_000, async () => (await databases.promoted()) === other.name);
       await replica.script(NO_FIREWALL);
-      if (!primary.poweredOn) await room.boot(primary);
+      if (!primary.poweredOn) await cluster.boot(primary);
     });
     expect(await primary.script('pgrep -c -x mariadb-backup || true')).toBe('0\n');
   });
@@ -202,7 +202,9 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     }
 
     beforeAll(async () => {
-      await room.machine('m1').holdfast("resource param db set create_replica_command 'sh /srv/restore.sh'");
+      await cluster
+        .machine('m1')
+        .holdfast("resource param db set create_replica_command 'sh /srv/restore.sh'");
       await pause(5000);
     });
 

@@ -25,36 +25,36 @@ mariadb-admin -S /run/mysqld/old.sock shutdown && wait`;
 describe.skipIf(reason)('a MariaDB database with replicas', () => {
   const databases = new DatabaseCluster({
     ...holdfastMariadb,
-    prepare: async (room) => {
-      await holdfastMariadb.prepare(room);
-      await room.machines[0]?.script(OLD_DATABASE);
+    prepare: async (cluster) => {
+      await holdfastMariadb.prepare(cluster);
+      await cluster.machines[0]?.script(OLD_DATABASE);
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   const others = (promoted: string) =>
-    room.machines.map(({ name }) => name).filter((name) => name !== promoted);
+    cluster.machines.map(({ name }) => name).filter((name) => name !== promoted);
 
   async function sql(name: string, statement: string): Promise<string> {
     const args = ['-sN', '-S/run/mysqld/mysqld.sock', '-e', statement];
-    return (await room.machine(name).exec('timeout', '5', 'mariadb', ...args)).trim();
+    return (await cluster.machine(name).exec('timeout', '5', 'mariadb', ...args)).trim();
   }
 
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
   });
 
   test('adopts the existing data of one node and copies it to the others', async () => {
     expect(await databases.ready()).toBe('m1');
-    for (const { name } of room.machines) expect(await sql(name, 'select value from old.kept')).toBe('7');
+    for (const { name } of cluster.machines) expect(await sql(name, 'select value from old.kept')).toBe('7');
   });
 
   test('sets aside the data of a replica that was written to directly', async () => {
     const promoted = await databases.ready();
     const [stray = ''] = others(promoted);
     await sql(stray, 'set global read_only=off; insert into old.kept values (8)');
-    const { disk } = room.machine(stray);
+    const { disk } = cluster.machine(stray);
     await until('the data aside', 60_000, () =>
       readdirSync(disk).some((name) => name.startsWith('mysql.aside-')),
     );
@@ -65,16 +65,16 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
   test('blocks writes without replicas if synchronous=strict, and accepts them otherwise', async () => {
     const mayWrite = async (synchronous: 'strict' | 'on') => {
       const anybody = await databases.ready();
-      await room.machine(anybody).holdfast(`resource param db set synchronous ${synchronous}`);
+      await cluster.machine(anybody).holdfast(`resource param db set synchronous ${synchronous}`);
       await pause(3000);
       const promoted = await databases.ready();
-      for (const name of others(promoted)) await room.machine(promoted).holdfast(`node standby ${name}`);
+      for (const name of others(promoted)) await cluster.machine(promoted).holdfast(`node standby ${name}`);
       await pause(5000);
       const wrote = await sql(promoted, 'insert into old.kept values (9)').then(
         () => true,
         () => false,
       );
-      for (const name of others(promoted)) await room.machine(promoted).holdfast(`node online ${name}`);
+      for (const name of others(promoted)) await cluster.machine(promoted).holdfast(`node online ${name}`);
       return wrote;
     };
     expect(await mayWrite('strict')).toBe(false);
@@ -84,22 +84,22 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
   test('promotes no replica while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
-    for (const name of [first, second]) await room.machine(promoted).holdfast(`node standby ${name}`);
+    for (const name of [first, second]) await cluster.machine(promoted).holdfast(`node standby ${name}`);
     await until('a promoted copy alone', 60_000, async () =>
-      (await room.machine(promoted).holdfast('db status')).includes('commits do not wait for any replica'),
+      (await cluster.machine(promoted).holdfast('db status')).includes('commits do not wait for any replica'),
     );
     await sql(promoted, 'create table old.alone (value integer)');
-    await room.machine(promoted).holdfast(`node standby ${promoted}`);
-    await room.machine(promoted).holdfast(`node online ${first}`);
+    await cluster.machine(promoted).holdfast(`node standby ${promoted}`);
+    await cluster.machine(promoted).holdfast(`node online ${first}`);
     await pause(15_000);
     expect(await databases.promoted()).toBeUndefined();
-    for (const name of [promoted, second]) await room.machine(promoted).holdfast(`node online ${name}`);
+    for (const name of [promoted, second]) await cluster.machine(promoted).holdfast(`node online ${name}`);
     await databases.ready();
     expect(await sql(first, 'select count(*) from old.alone')).toBe('0');
   });
 
   test('rebuilds a replica with an errant transaction if synchronous=off, and keeps its data', async () => {
-    const admin = room.machine(await databases.ready());
+    const admin = cluster.machine(await databases.ready());
     await admin.holdfast('resource param db set synchronous off');
     const followers = async () => {
       const status = await admin.holdfast('db status');
@@ -109,7 +109,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
       const names = await followers();
       return names.length === 2 && names;
     });
-    const { disk } = room.machine(stray);
+    const { disk } = cluster.machine(stray);
     const asides = () => readdirSync(disk).filter((name) => name.startsWith('mysql.aside-'));
     const before = asides();
     await sql(stray, 'create table old.errant select 1 as value');

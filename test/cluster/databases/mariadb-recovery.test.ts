@@ -20,13 +20,13 @@ const ROOT = ['mariadb', '-n', '-S/run/mysqld/mysqld.sock'] as const;
 
 describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
   const cluster = new TestedCluster(ENGINES.find(({ name }) => name === 'MariaDB')!);
-  const { room, query } = cluster;
+  const { cluster: namespaceCluster, query } = cluster;
   let primary: Machine;
   let replicas: [Machine, Machine];
   const cleanups: (() => unknown)[] = [];
 
   const isSetAside = ({ disk }: Machine) => readdirSync(disk).some((name) => name.includes('.aside-'));
-  const serverPids = () => Promise.all(room.machines.map(({ name }) => cluster.serverPid(name)));
+  const serverPids = () => Promise.all(namespaceCluster.machines.map(({ name }) => cluster.serverPid(name)));
   const prints = (node: Machine, words: string, text: string) =>
     until(`"${text}" in ${words}`, 60_000, async () => {
       const output = await node.holdfast(`${words} || true`);
@@ -47,7 +47,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
   async function recovered(): Promise<Machine> {
     await cleanUp();
     const node = await cluster.awaitHealthy();
-    for (const each of room.machines) {
+    for (const each of namespaceCluster.machines) {
       const values = await query(each, cluster.engine.readValues);
       expect(cluster.missingFrom(values, cluster.replicatedCommits)).toEqual([]);
     }
@@ -56,8 +56,8 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
 
   /** Fills the disk of the primary, and leaves a client waiting in the middle of an event. */
   async function blockBinaryLog(): Promise<void> {
-    cleanups.push(() => room.freeDisk(primary));
-    await room.fillDisk(primary, 0);
+    cleanups.push(() => namespaceCluster.freeDisk(primary));
+    await namespaceCluster.fillDisk(primary, 0);
     // Whatever the other clients have written, this event needs a new page of the binary log.
     const statement = `insert into conflicts values (${Date.now()}, '${'x'.repeat(9000)}' = '')`;
     const client = cluster.database.client(primary.options.addresses[0]);
@@ -106,14 +106,15 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
     await cluster.close();
   });
   beforeEach(async () => {
-    await room.machine('m1').holdfast('resource cleanup db');
+    await namespaceCluster.machine('m1').holdfast('resource cleanup db');
     primary = await cluster.awaitHealthy();
-    replicas = room.machines.filter((node) => node !== primary) as typeof replicas;
+    replicas = namespaceCluster.machines.filter((node) => node !== primary) as typeof replicas;
     cluster.removeSetAside();
   });
   afterEach(async (context) => {
-    room.keepsFiles ||= context.task.result?.state === 'fail';
-    if (context.task.result?.state === 'fail') console.error(`Logs and data are in ${room.directory}.`);
+    namespaceCluster.keepsFiles ||= context.task.result?.state === 'fail';
+    if (context.task.result?.state === 'fail')
+      console.error(`Logs and data are in ${namespaceCluster.directory}.`);
     await cleanUp();
     expect(cluster.observer.overlaps()).toEqual([]);
   });
@@ -130,7 +131,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
   test('keeps the replicas when disk space is freed during the switchover', async () => {
     await blockBinaryLog();
     await until('the demotion', 30_000, async () => !(await cluster.isWritable(primary).catch(() => false)));
-    await room.freeDisk(primary);
+    await namespaceCluster.freeDisk(primary);
     await anotherPrimary();
     await recovered();
     expect(replicas.filter(isSetAside)).toEqual([]);
@@ -166,7 +167,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
       await expect(query(primary, insert)).rejects.toThrow('max_binlog_stmt_cache_size');
       await query(primary, 'set global max_binlog_stmt_cache_size = default');
     });
-    const counts = room.machines.map((node) => query(node, 'select count(*) from app.unlogged'));
+    const counts = namespaceCluster.machines.map((node) => query(node, 'select count(*) from app.unlogged'));
     expect(new Set(await Promise.all(counts)).size).toBe(1);
   });
 
@@ -224,8 +225,8 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
 
   test('fails over when applications use all connections of the replicas', async () => {
     await Promise.all(replicas.map((node) => useUpConnections(node, 'application')));
-    cleanups.push(() => room.restorePower(primary));
-    await room.losePower(primary);
+    cleanups.push(() => namespaceCluster.restorePower(primary));
+    await namespaceCluster.losePower(primary);
     await pause(1000);
     await cluster.awaitCommit(60_000);
     await recovered();
@@ -246,7 +247,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
     await pause(5000);
     await query(await recovered(), 'select 1');
     await replicas[0].exec('mariadb', '-h127.0.0.1', '-uholdfast', '-pagain', '-e', 'select 1');
-    expect(room.machines.filter(isSetAside)).toEqual([]);
+    expect(namespaceCluster.machines.filter(isSetAside)).toEqual([]);
   });
 
   test('waits for the only complete server while its start outlasts every timeout', async () => {
@@ -256,8 +257,8 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
     writeFileSync(join(primary.disk, 'slow.sql'), 'do sleep(1);\n'.repeat(LONG_SECONDS));
     appendFileSync(settings, 'init_file = /srv/slow.sql\n');
     cleanups.push(() => writeFileSync(settings, before));
-    await Promise.all(room.machines.map((node) => room.losePower(node)));
-    await Promise.all(room.machines.map((node) => room.restorePower(node)));
+    await Promise.all(namespaceCluster.machines.map((node) => namespaceCluster.losePower(node)));
+    await Promise.all(namespaceCluster.machines.map((node) => namespaceCluster.restorePower(node)));
     await until('the replicas', 60_000, () => Promise.all(replicas.map((node) => query(node, 'select 1'))));
     await pause(10_000);
     const pid = await cluster.serverPid(primary.name);

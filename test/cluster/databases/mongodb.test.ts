@@ -38,13 +38,13 @@ const CERTIFICATE = `openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /O=
 const ENOUGH_WRITES = 30;
 
 describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
-  const room = new NamespaceCluster();
-  const certificate = join(room.directory, 'tls.pem');
-  const client = (...words: string[]) => room.network.run(process.execPath, CLIENT, certificate, ...words);
+  const cluster = new NamespaceCluster();
+  const certificate = join(cluster.directory, 'tls.pem');
+  const client = (...words: string[]) => cluster.network.run(process.execPath, CLIENT, certificate, ...words);
   const command = async (body: object) => JSON.parse(await client('command', JSON.stringify(body)));
   const configOfSet = async () => (await command({ replSetGetConfig: 1 })).config;
-  const holdfast = (words: string) => room.machines.find(({ poweredOn }) => poweredOn)!.holdfast(words);
-  const othersThan = (machine: Machine) => room.machines.filter((each) => each !== machine);
+  const holdfast = (words: string) => cluster.machines.find(({ poweredOn }) => poweredOn)!.holdfast(words);
+  const othersThan = (machine: Machine) => cluster.machines.filter((each) => each !== machine);
   const dataOf = ({ disk }: Machine) => join(disk, 'mongo');
   const pidOf = (machine: Machine) => readFileSync(join(dataOf(machine), 'mongod.lock'), 'utf8').trim();
   const prints = (words: string, pattern: string | RegExp) =>
@@ -56,7 +56,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   /** Waits until all members are healthy, and returns the primary. */
   const awaitHealthy = async () => {
     const output = await prints('db status', /(?=.* primary \d).*safe to lose: any one of m1, m2, m3/);
-    return room.machine(/(m\d) primary/.exec(output)![1]!);
+    return cluster.machine(/(m\d) primary/.exec(output)![1]!);
   };
   /** A clean shutdown empties the lock file. */
   const stopped = (machine: Machine) => until('mongod to stop', 90_000, () => pidOf(machine) === '');
@@ -68,7 +68,9 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   /** Stops the resource, and returns when each member exited. */
   const stopAll = async () => {
     await holdfast('resource stop mongo --wait 0');
-    const times = await Promise.all(room.machines.map((each) => stopped(each).then(() => performance.now())));
+    const times = await Promise.all(
+      cluster.machines.map((each) => stopped(each).then(() => performance.now())),
+    );
     return times.sort((a, b) => a - b);
   };
   let setId: string;
@@ -77,7 +79,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   async function underWrites(event: (primary: Machine) => Promise<unknown>): Promise<void> {
     const primary = await awaitHealthy();
     const writes: { id: string; atMs: number }[] = [];
-    const writer = room.network.followClient(process.execPath, [CLIENT, certificate, 'write'], (id) =>
+    const writer = cluster.network.followClient(process.execPath, [CLIENT, certificate, 'write'], (id) =>
       writes.push({ id, atMs: performance.now() }),
     );
     try {
@@ -97,32 +99,32 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   }
 
   beforeAll(async () => {
-    await room.open(3, { stopTimeoutMs: 60_000 });
+    await cluster.open(3, { stopTimeoutMs: 60_000 });
     const pem = await run('sh', ['-c', CERTIFICATE]);
     writeFileSync(certificate, pem);
     // The key has several lines, as in the output of "openssl rand -base64 756".
     const key = randomBytes(756).toString('base64').replace(/.{64}/g, '$&\n');
-    for (const { disk } of room.machines) {
+    for (const { disk } of cluster.machines) {
       for (const [name, text] of Object.entries({ key, 'tls.pem': pem, 'mongod.conf': SETTINGS })) {
         writeFileSync(join(disk, name), text, { mode: 0o600 });
         chownSync(join(disk, name), NOBODY, NOBODY);
       }
     }
   });
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(12));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(12));
   });
 
   test('is initiated with all nodes, and not before the last one is running', async () => {
     await holdfast('node standby m3');
-    await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
+    await cluster.configure(`${baseConfiguration(cluster)}${CONFIGURATION}`);
     await prints('status', 'the clone requires "meta ordered=true"');
     await holdfast('resource meta mongo-set set ordered true');
     await holdfast('resource cleanup mongo');
     const waiting = await prints('status', 'the replica set is not initiated: only 2 of 3 instances');
     expect(waiting).toContain('1 of 2 resources has a problem');
-    await online(room.machine('m3'));
+    await online(cluster.machine('m3'));
     const primary = await awaitHealthy();
     await primary.exec(process.execPath, CLIENT, certificate, 'create-user');
     const { members, settings } = await configOfSet();
@@ -157,8 +159,8 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   describe('keeps every acknowledged write', () => {
     test('when the primary loses power, and does not count its vote meanwhile', async () => {
       await underWrites(async (primary) => {
-        room.power.keepsOff.add(primary.name);
-        await room.powerOff(primary);
+        cluster.power.keepsOff.add(primary.name);
+        await cluster.powerOff(primary);
         await prints('db status', /2 of 3 voting.*safe to lose: none/);
         await prints('status', `member ${primary.name}:27017 on ${primary.name} is not running`);
         await prints(
@@ -166,25 +168,25 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
           'mongo has no majority for writes',
         );
       });
-      room.power.keepsOff.clear();
-      for (const machine of room.machines) await room.boot(machine);
+      cluster.power.keepsOff.clear();
+      for (const machine of cluster.machines) await cluster.boot(machine);
     });
 
     test('when all nodes lose power, and the secondaries boot first', { tags: 'soak' }, async () => {
       await underWrites(async (primary) => {
-        await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
-        room.power.keepsOff.add(primary.name);
-        await Promise.all(othersThan(primary).map((machine) => room.boot(machine)));
+        await Promise.all(cluster.machines.map((machine) => cluster.powerOff(machine)));
+        cluster.power.keepsOff.add(primary.name);
+        await Promise.all(othersThan(primary).map((machine) => cluster.boot(machine)));
       });
-      room.power.keepsOff.clear();
-      for (const machine of room.machines) await room.boot(machine);
+      cluster.power.keepsOff.clear();
+      for (const machine of cluster.machines) await cluster.boot(machine);
     });
 
     test('when the primary is cut off from the other nodes, but not from its clients', {
       tags: 'soak',
     }, async () => {
       await underWrites(async (primary) => {
-        await room.cut(primary);
+        await cluster.cut(primary);
         await until('its fencing', 60_000, () => !primary.poweredOn);
       });
     });
@@ -212,19 +214,19 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       tags: 'soak',
     }, async () => {
       await underWrites(async () => {
-        const pids = room.machines.map(pidOf);
+        const pids = cluster.machines.map(pidOf);
         await holdfast('maintenance on');
-        for (const machine of room.machines) {
+        for (const machine of cluster.machines) {
           await machine.signalDaemon('TERM');
           await until('the daemon to exit', 60_000, () => !machine.daemonRuns());
           machine.startDaemon();
           await machine.awaitDaemon();
-          await room.settled();
+          await cluster.settled();
         }
         await holdfast('maintenance off');
         await awaitHealthy();
         await pause(7000);
-        expect(room.machines.map(pidOf)).toEqual(pids);
+        expect(cluster.machines.map(pidOf)).toEqual(pids);
       });
     });
 
@@ -234,7 +236,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await underWrites(async () => {
         const [first = 0, second = 0, third = 0] = await stopAll();
         expect(Math.min(second - first, third - second)).toBeGreaterThan(3000);
-        for (const machine of room.machines) renameSync(dataOf(machine), `${dataOf(machine)}.away`);
+        for (const machine of cluster.machines) renameSync(dataOf(machine), `${dataOf(machine)}.away`);
         await holdfast('resource start mongo --wait 0');
         await prints(
           'db status',
@@ -243,7 +245,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
         await pause(7000);
         await prints('db status', /(uninitiated.*){3}/);
         await stopAll();
-        for (const machine of room.machines) {
+        for (const machine of cluster.machines) {
           rmSync(dataOf(machine), { recursive: true });
           renameSync(`${dataOf(machine)}.away`, dataOf(machine));
         }
@@ -283,7 +285,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     tags: 'soak',
   }, async () => {
     await stopAll();
-    for (const machine of room.machines) rmSync(dataOf(machine), { recursive: true });
+    for (const machine of cluster.machines) rmSync(dataOf(machine), { recursive: true });
     await holdfast('resource start mongo --wait 0');
     await prints('db status', /(the server is waiting for a member that has the replica set data.*){3}/);
     // From here on, the monitors of all three nodes race to initiate the set.
@@ -292,6 +294,6 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     const initiations = ({ disk }: Machine) =>
       readFileSync(join(disk, 'mongo.log'), 'utf8').match(/replSetInitiate admin command received/g) ?? [];
     // One of the two initiations is from the first start.
-    expect(room.machines.flatMap(initiations)).toHaveLength(2);
+    expect(cluster.machines.flatMap(initiations)).toHaveLength(2);
   });
 });

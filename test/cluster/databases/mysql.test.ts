@@ -39,14 +39,14 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     configuration: holdfastMysql.configuration
       .replace('params', 'params synchronous=strict')
       .replace('notify=true', 'notify=true is-managed=false'),
-    prepare: async (room) => {
-      await holdfastMysql.prepare(room);
-      await Promise.all(room.machines.slice(0, 2).map((each) => each.script(PLAIN_SERVER)));
-      await sql(room.machine('m1'), OLD_DATA);
+    prepare: async (cluster) => {
+      await holdfastMysql.prepare(cluster);
+      await Promise.all(cluster.machines.slice(0, 2).map((each) => each.script(PLAIN_SERVER)));
+      await sql(cluster.machine('m1'), OLD_DATA);
     },
   });
-  const { room } = databases;
-  const holdfast = (command: string) => room.machine('m1').holdfast(command, 180_000);
+  const { cluster } = databases;
+  const holdfast = (command: string) => cluster.machine('m1').holdfast(command, 180_000);
   const prints = (command: string, text: string | RegExp) =>
     until(`"${text}" in ${command}`, 150_000, async () => {
       const output = await holdfast(`${command} 2>&1 || true`);
@@ -56,8 +56,8 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
   const awaitHealthy = async () => {
     // The first `ready` creates a user, which blocks every login while its commit waits for a replica.
     await prints('db status', /safe to lose: any one of m\d, m\d, m\d/);
-    const primary = room.machine(await databases.ready());
-    const [replica, other] = room.machines.filter((each) => each !== primary) as [Machine, Machine];
+    const primary = cluster.machine(await databases.ready());
+    const [replica, other] = cluster.machines.filter((each) => each !== primary) as [Machine, Machine];
     return { primary, replica, other };
   };
   const awaitRebuild = async (machine: Machine) => {
@@ -81,11 +81,11 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach(async (context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40), await holdfast('db status'));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40), await holdfast('db status'));
   });
 
   test('is adopted, but not beside a new installation, and is cloned only with InnoDB tables', async () => {
-    const [m1, m2] = room.machines as [Machine, Machine];
+    const [m1, m2] = cluster.machines as [Machine, Machine];
     await prints('db check', /m1: a new replica would lack the rows of old.legacy \(MyISAM\)/);
     await Promise.all([m1, m2].map((each) => each.script(SHUT_DOWN)));
     await holdfast('resource manage dbs');
@@ -99,11 +99,11 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await sql(m1, 'set sql_log_bin = 0; alter table old.legacy engine=InnoDB');
     expect((await awaitHealthy()).primary.name).toBe('m1');
     expect(await succeeded).toBe('disconnected');
-    for (const each of room.machines)
+    for (const each of cluster.machines)
       expect(await sql(each, 'select max(kept.value), max(legacy.value) from old.kept, old.legacy')).toBe(
         '7\t1',
       );
-    expect(room.machines.filter(isSetAside)).toEqual([]);
+    expect(cluster.machines.filter(isSetAside)).toEqual([]);
   });
 
   test.each(['m2', 'm3', 'm1'])(
@@ -113,10 +113,10 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
       const { lost, awayMs } = await databases.underWriteLoad(() => holdfast(`db switchover --to ${target}`));
       console.log(`no writes for ${awayMs} ms`);
       expect(lost).toEqual([]);
-      const ticks = () => sql(room.machine(target), 'select count(*) from old.ticks');
+      const ticks = () => sql(cluster.machine(target), 'select count(*) from old.ticks');
       const before = await ticks();
       await until('a scheduled event', 10_000, async () => (await ticks()) !== before);
-      expect(room.machines.filter(isSetAside)).toEqual([]);
+      expect(cluster.machines.filter(isSetAside)).toEqual([]);
     },
   );
 
@@ -139,7 +139,7 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     expect(await until('an answer', 60_000, () => sql(replica, settings))).toBe('1\t99\t0');
     await awaitHealthy();
     expect(await sql(replica, 'select max(value) from old.kept')).toBe('8');
-    expect(room.machines.filter(isSetAside)).toEqual([]);
+    expect(cluster.machines.filter(isSetAside)).toEqual([]);
   });
 
   test('does not count on a delayed replica, which keeps its delay in a switchover', async () => {
@@ -197,7 +197,7 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await primary.script(BLOCK('D'));
     await holdfast(`node online ${primary.name}`);
     await awaitRebuild(primary);
-    expect(room.power.executed).toEqual([]);
+    expect(cluster.power.executed).toEqual([]);
   });
 
   test('fails over promptly when the replicas have received only part of a transaction', async () => {
@@ -224,7 +224,7 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
 
   test("keeps the servers running while the administrator's password is wrong or has expired", async () => {
     const { primary, replica } = await awaitHealthy();
-    const pids = () => Promise.all(room.machines.map(({ name }) => databases.serverPid(name)));
+    const pids = () => Promise.all(cluster.machines.map(({ name }) => databases.serverPid(name)));
     const before = await pids();
     await sql(
       replica,
@@ -245,9 +245,9 @@ describe.skipIf(reason)('an existing MySQL primary with a replica', () => {
   const databases = new DatabaseCluster({
     ...holdfastMysql,
     configuration: `${holdfastMysql.configuration.replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
-    prepare: async (room) => {
-      await holdfastMysql.prepare(room);
-      const [m1, m2] = room.machines as [Machine, Machine];
+    prepare: async (cluster) => {
+      await holdfastMysql.prepare(cluster);
+      const [m1, m2] = cluster.machines as [Machine, Machine];
       const plugins = ['master', 'slave'].map(
         (name) => `install plugin rpl_semi_sync_${name} soname 'semisync_${name}.so'`,
       );
@@ -269,11 +269,11 @@ describe.skipIf(reason)('an existing MySQL primary with a replica', () => {
       await Promise.all([m1, m2].map((each) => each.script(SHUT_DOWN)));
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   const awaitHealthy = () =>
     until('a synchronous replica', 150_000, async () => {
       await pause(1000);
-      expect(await room.machine('m1').holdfast('db status')).toMatch(/safe to lose: any one of m\d, m\d/);
+      expect(await cluster.machine('m1').holdfast('db status')).toMatch(/safe to lose: any one of m\d, m\d/);
       return databases.promoted();
     });
 
@@ -281,16 +281,16 @@ describe.skipIf(reason)('an existing MySQL primary with a replica', () => {
   afterAll(() => databases.close());
 
   test('is adopted with its old plugins, and a replica is rebuilt despite its old binary logs', async () => {
-    const replica = room.machine((await awaitHealthy()) === 'm1' ? 'm2' : 'm1');
-    expect((await room.status()).failures).toEqual([]);
-    expect(room.machines.filter(isSetAside)).toEqual([]);
+    const replica = cluster.machine((await awaitHealthy()) === 'm1' ? 'm2' : 'm1');
+    expect((await cluster.status()).failures).toEqual([]);
+    expect(cluster.machines.filter(isSetAside)).toEqual([]);
     await replica.holdfast(`db reinit ${replica.name}`, 180_000);
     await awaitHealthy();
     expect(await sql(replica, "show databases like 'old'")).toBe('old');
   });
 
   test('goes on without a replica whose connection has been cut silently', async () => {
-    const primary = room.machine((await awaitHealthy()) ?? '');
+    const primary = cluster.machine((await awaitHealthy()) ?? '');
     await primary.script(BLOCK('A'));
     await sql(primary, 'create table old.later (value int)');
     expect(await primary.holdfast('db status')).toContain('commits do not wait for any replica');

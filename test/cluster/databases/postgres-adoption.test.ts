@@ -16,17 +16,17 @@ if (reason) console.warn(`adoption of PostgreSQL: skipped, ${reason}`);
 
 describe.skipIf(reason)('a PostgreSQL primary with an outdated replica, on two nodes and a witness', () => {
   const databases = new DebianPostgres();
-  const { room } = databases;
-  afterAll(() => room.close());
+  const { cluster } = databases;
+  afterAll(() => cluster.close());
 
   test('is adopted with every commit, although its node is in standby at first', async () => {
-    onTestFailed(() => console.error(room.logs(40)));
+    onTestFailed(() => console.error(cluster.logs(40)));
     await databases.open({ witness: true });
-    const [m1, m2] = [room.machine('m1'), room.machine('m2')];
+    const [m1, m2] = [cluster.machine('m1'), cluster.machine('m2')];
     await databases.sql(m1, "select pg_create_physical_replication_slot('old', true)");
     await m2.script(`runuser -u postgres -- pg_basebackup -h m1 -c fast -N -R -D ${DEBIAN_DATA}`);
     await databases.sql(m1, 'create table newest as select 42');
-    await room.configure(UNMANAGED);
+    await cluster.configure(UNMANAGED);
     expect(await m2.holdfast('db check trials || true')).toMatch(
       /m1 +writable +\S+ +ahead of m2\n +m2 +present +\S+ +behind m1\n.*the primary's data: m1/s,
     );

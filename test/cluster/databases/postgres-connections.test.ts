@@ -45,21 +45,21 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
       'params ',
       `params replication_user=replicator conninfo="connect_timeout=5 passfile=${PASSFILE}" `,
     ),
-    prepare: async (room) => {
-      await holdfastPostgres.prepare(room);
-      await room.machines[0]?.script(SETUP, 'setup', ...ROLES);
-      for (const machine of room.machines) await writePassword(machine, 'first');
+    prepare: async (cluster) => {
+      await holdfastPostgres.prepare(cluster);
+      await cluster.machines[0]?.script(SETUP, 'setup', ...ROLES);
+      for (const machine of cluster.machines) await writePassword(machine, 'first');
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   const sql = async (machine: Machine, statement: string) =>
     (await machine.exec(...holdfastPostgres.client(), '-c', statement)).trim();
-  const serverPids = () => Promise.all(room.machines.map(({ name }) => databases.serverPid(name)));
+  const serverPids = () => Promise.all(cluster.machines.map(({ name }) => databases.serverPid(name)));
   const streams = (primary: Machine) =>
     sql(primary, "select count(*) from pg_stat_replication where state = 'streaming'");
   const awaitHealthy = () =>
     until('a primary with two synchronous standbys', 120_000, async () => {
-      const primary = room.machine(await databases.ready());
+      const primary = cluster.machine(await databases.ready());
       const text = await primary.holdfast('db status');
       if (text.match(/; synchronous$/gm)?.length !== 2 || (await streams(primary)) !== '2')
         throw new Error(text);
@@ -69,7 +69,7 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
   });
 
   test('exhausted connections cause neither a failover nor a restart', async () => {
@@ -127,7 +127,7 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
         `the standby is not receiving WAL from ${primary.name}`,
       ),
     );
-    for (const machine of room.machines) await writePassword(machine, 'second');
+    for (const machine of cluster.machines) await writePassword(machine, 'second');
     await awaitHealthy();
     expect(await serverPids()).toEqual(before);
     expect((await databases.underWriteLoad(() => databases.killServer(primary.name))).lost).toEqual([]);

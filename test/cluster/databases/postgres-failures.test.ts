@@ -24,28 +24,28 @@ free=$(df --output=avail -B 1M /srv/pg/small | tail -n 1) && fallocate -l $((fre
 describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
   const databases = new DatabaseCluster({
     ...holdfastPostgres,
-    prepare: async (room) => {
-      await holdfastPostgres.prepare(room);
-      await room.machines[0]?.script(SMALL_DISK);
+    prepare: async (cluster) => {
+      await holdfastPostgres.prepare(cluster);
+      await cluster.machines[0]?.script(SMALL_DISK);
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   const sql = (name: string, ...statements: string[]) =>
-    room.machine(name).exec(...holdfastPostgres.client(), ...statements.flatMap((each) => ['-c', each]));
+    cluster.machine(name).exec(...holdfastPostgres.client(), ...statements.flatMap((each) => ['-c', each]));
   const others = (promoted: string) =>
-    room.machines.map(({ name }) => name).filter((name) => name !== promoted);
+    cluster.machines.map(({ name }) => name).filter((name) => name !== promoted);
   /** A command may time out on a busy host. These commands are idempotent, so they are retried. */
   const runWithRetry = (name: string, command: string) =>
     until(command, 90_000, async () => {
-      await room.machine(name).holdfast(command);
+      await cluster.machine(name).holdfast(command);
       return true;
     });
-  const databaseStatus = (name: string) => room.machine(name).holdfast('db status pg');
+  const databaseStatus = (name: string) => cluster.machine(name).holdfast('db status pg');
 
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
   });
 
   test('reports roles, WAL positions and the nodes that are safe to lose', async () => {
@@ -63,7 +63,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
   test('keeps the primary whose WAL disk is nearly full until a standby with space can take over safely', async () => {
     const promoted = await databases.ready();
     expect(promoted).toBe('m1');
-    const machine = room.machine(promoted);
+    const machine = cluster.machine(promoted);
     for (const name of others(promoted)) await runWithRetry(promoted, `node standby ${name}`);
     await machine.script(FILL);
     await until('word of it', 30_000, async () => (await databaseStatus(promoted)).includes('is full'));
@@ -134,7 +134,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     );
     await databases.queryPrimary('create table written_last (value integer);');
     await runWithRetry(promoted, `node standby ${promoted}`);
-    await room.machine(promoted).holdfast('configure delete replication-of-pg');
+    await cluster.machine(promoted).holdfast('configure delete replication-of-pg');
     for (const name of standbys) await runWithRetry(promoted, `node online ${name}`);
     // This is longer than the agent waits at a first start for instances that have not reported.
     await pause(30_000);

@@ -26,19 +26,19 @@ const SETTINGS = "printf 'wal_level = logical\\nwal_keep_size = 0\\n' >> /srv/pg
 describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', () => {
   const databases = new DatabaseCluster({
     ...holdfastPostgres,
-    prepare: async (room) => {
-      await holdfastPostgres.prepare(room);
-      await room.machines[0]?.script(SETTINGS);
+    prepare: async (cluster) => {
+      await holdfastPostgres.prepare(cluster);
+      await cluster.machines[0]?.script(SETTINGS);
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   const sql = async (machine: Machine, statement: string) =>
     (await machine.exec(...holdfastPostgres.client(), '-c', statement)).trim();
-  const standbysOf = (primary: Machine) => room.machines.filter((each) => each !== primary);
+  const standbysOf = (primary: Machine) => cluster.machines.filter((each) => each !== primary);
   const asidesOf = ({ disk }: Machine) => readdirSync(join(disk, 'pg')).filter((name) => /aside/.test(name));
   const awaitHealthy = () =>
     until('a primary with two synchronous standbys that use their slots', 120_000, async () => {
-      const primary = room.machine(await databases.ready());
+      const primary = cluster.machine(await databases.ready());
       const text = await primary.holdfast('db status');
       const used = await sql(
         primary,
@@ -51,7 +51,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
   });
 
   test('a standby that was down during a failover gets its WAL from the new primary', async () => {
@@ -69,7 +69,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     await sql(successor, 'checkpoint');
     await successor.holdfast(`node online ${away.name}`);
     await awaitHealthy();
-    expect(room.machines.flatMap(asidesOf)).toEqual([]);
+    expect(cluster.machines.flatMap(asidesOf)).toEqual([]);
   });
 
   test.skipIf(version < 17)('a logical slot survives a switchover and a failover', async () => {
@@ -111,7 +111,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
 
   test('a replica with a tablespace is rebuilt, and the old tablespace is kept with the old data', async () => {
     const primary = await awaitHealthy();
-    for (const machine of room.machines)
+    for (const machine of cluster.machines)
       await machine.exec('install', '-d', '-o', 'postgres', '/srv/pg/space');
     await sql(primary, "create tablespace space location '/srv/pg/space'");
     await sql(primary, 'create table spaced tablespace space as select 7 as v');
@@ -132,7 +132,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     await first.holdfast('resource param pg set synchronous off');
     await first.holdfast('resource param pg set maximum_lag_on_failover 1048576');
     await first.holdfast('resource start pg');
-    const primary = room.machine(await until('a primary', 60_000, () => databases.promoted()));
+    const primary = cluster.machine(await until('a primary', 60_000, () => databases.promoted()));
     const awaitStatusText = (wanted: RegExp) =>
       until(wanted.source, 60_000, async () => {
         const text = (await primary.holdfast('status || true')).replace(/\s+/g, ' ');
@@ -152,7 +152,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     );
     await rules('1d');
     await awaitStatusText(/The cluster can survive the failure of any 1/);
-    await room.powerOff(primary);
+    await cluster.powerOff(primary);
     await until('the rows on a new primary', 60_000, async () =>
       (await databases.queryPrimary('select count(*) from large;')).includes('100000'),
     );

@@ -31,17 +31,17 @@ if (reason) console.warn(`the move from Patroni: skipped, ${reason}`);
 
 describe.skipIf(reason)("PostgreSQL under Patroni, on Debian's layout", () => {
   const databases = new DebianPostgres();
-  const { room } = databases;
-  afterAll(() => room.close());
+  const { cluster } = databases;
+  afterAll(() => cluster.close());
 
   test('is moved to Holdfast under load, with every commit and never two primaries', async () => {
     await databases.open({ witness: true });
-    const [m1, m2] = [room.machine('m1'), room.machine('m2')];
+    const [m1, m2] = [cluster.machine('m1'), cluster.machine('m2')];
     onTestFailed(async () =>
-      console.error(room.logs(40), await m1.script('tail -n 30 /srv/patroni.log /var/log/postgresql/*')),
+      console.error(cluster.logs(40), await m1.script('tail -n 30 /srv/patroni.log /var/log/postgresql/*')),
     );
     const sees = (statement: string) => expect.poll(() => databases.sql(m1, statement), { timeout: 60_000 });
-    await room.machine('m3').script(START_ETCD);
+    await cluster.machine('m3').script(START_ETCD);
     await m1.script(START_PATRONI, addressOf('link0', 1));
     await sees('select pg_is_in_recovery()').toBe('f');
     await m2.script(START_PATRONI, addressOf('link0', 2));

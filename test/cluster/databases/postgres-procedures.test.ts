@@ -17,21 +17,21 @@ if (!hasPgBackRest) console.warn('a replica from pgBackRest: skipped, pgbackrest
 /** These tests build on each other. */
 describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's layout", () => {
   const databases = new DebianPostgres();
-  const { room } = databases;
+  const { cluster } = databases;
   const expectRows = async (rows: string) => {
     for (const each of await databases.healthy())
       await expect.poll(() => databases.sql(each, 'table t'), { timeout: 20_000 }).toBe(rows);
   };
 
   beforeAll(() => databases.open({ witness: false }));
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
   });
 
   test('adopt a single server', async () => {
-    await databases.sql(room.machine('m1'), 'create table t as select 1');
-    await databases.follow('Set up PostgreSQL', room.machine('m1'));
+    await databases.sql(cluster.machine('m1'), 'create table t as select 1');
+    await databases.follow('Set up PostgreSQL', cluster.machine('m1'));
     await expectRows('1');
   });
 
@@ -53,8 +53,8 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
       install -d -o postgres ${repository}
       printf '%s\\n' archive_mode=on "archive_command='pgbackrest --stanza=main archive-push %p'" >> /etc/postgresql/15/main/postgresql.conf`;
     for (const each of databases.nodes) await each.script(configure, settings);
-    await databases.follow('Create replicas with a backup tool', room.machine('m1'));
-    await room.machine('m1').holdfast('resource restart pg', 120_000);
+    await databases.follow('Create replicas with a backup tool', cluster.machine('m1'));
+    await cluster.machine('m1').holdfast('resource restart pg', 120_000);
     const [primary, replica] = await databases.healthy();
     for (const command of ['stanza-create', 'backup'])
       await primary.script(`runuser -u postgres -- pgbackrest --stanza=main ${command}`);

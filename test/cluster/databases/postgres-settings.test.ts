@@ -23,19 +23,19 @@ echo "recovery_target_time = '2099-01-01 00:00:00+00'" >> /srv/pg/data/postgresq
 describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   const databases = new DatabaseCluster({
     ...holdfastPostgres,
-    prepare: async (room) => {
-      await holdfastPostgres.prepare(room);
-      await room.machines[0]?.script(EXISTING);
+    prepare: async (cluster) => {
+      await holdfastPostgres.prepare(cluster);
+      await cluster.machines[0]?.script(EXISTING);
     },
   });
-  const { room } = databases;
+  const { cluster } = databases;
   const sql = async (machine: Machine, statement: string) =>
     (await machine.exec(...holdfastPostgres.client(), '-c', statement)).trim();
-  const standbysOf = (primary: Machine) => room.machines.filter((each) => each !== primary);
+  const standbysOf = (primary: Machine) => cluster.machines.filter((each) => each !== primary);
   const fileOf = ({ disk }: Machine, name: string) => join(disk, 'pg/data', name);
   const awaitHealthy = () =>
     until('a primary with two synchronous standbys', 120_000, async () => {
-      const primary = room.machine(await databases.ready());
+      const primary = cluster.machine(await databases.ready());
       const text = await primary.holdfast('db status');
       if (text.match(/; synchronous/g)?.length !== 2 || !text.includes('any one of')) throw new Error(text);
       return primary;
@@ -48,7 +48,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
   });
 
   test('unlogged tables survive the first start and a restart', async () => {
@@ -58,11 +58,11 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
 
   test('max_connections can be lowered', async () => {
     await awaitHealthy();
-    for (const machine of room.machines)
+    for (const machine of cluster.machines)
       appendFileSync(fileOf(machine, 'postgresql.conf'), 'max_connections = 50\n');
     expect(await sql(await restart(), 'show max_connections')).toBe('50');
     await restart();
-    for (const machine of room.machines) expect(await sql(machine, 'show max_connections')).toBe('50');
+    for (const machine of cluster.machines) expect(await sql(machine, 'show max_connections')).toBe('50');
   });
 
   test('max_connections can be raised on the primary alone, and a failover still works', async () => {
@@ -76,7 +76,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
         async () => (await sql(standby, 'show max_connections')) === '120',
       );
     await awaitHealthy();
-    const { lost } = await databases.underWriteLoad(() => room.powerOff(primary));
+    const { lost } = await databases.underWriteLoad(() => cluster.powerOff(primary));
     expect(lost).toEqual([]);
     await awaitHealthy();
   });
@@ -98,7 +98,9 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   test('standbys that were locked out for over a minute keep their data', async () => {
     const primary = await awaitHealthy();
     const asides = () =>
-      room.machines.flatMap(({ disk }) => readdirSync(join(disk, 'pg'))).filter((name) => /aside/.test(name));
+      cluster.machines
+        .flatMap(({ disk }) => readdirSync(join(disk, 'pg')))
+        .filter((name) => /aside/.test(name));
     const [before, path] = [asides(), fileOf(primary, 'pg_hba.conf')];
     const allowed = readFileSync(path, 'utf8');
     // Delay each standby's next connection attempt until well after its next monitor.

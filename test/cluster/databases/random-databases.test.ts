@@ -22,7 +22,7 @@ const EXTRA_MINUTES = 25;
 /** Checks a healthy cluster: every server has every acknowledged commit, and no two were ever writable together. */
 async function checkGuarantees(cluster: TestedCluster, report: RunReport, known: Set<string>): Promise<void> {
   const count = cluster.replicatedCommits;
-  for (const node of cluster.room.machines) {
+  for (const node of cluster.cluster.machines) {
     const missing = cluster
       .missingFrom(await cluster.query(node, cluster.engine.readValues), count)
       .filter(({ value }) => !known.has(`${node.name} ${value}`));
@@ -67,24 +67,27 @@ describe.concurrent.each(ENGINES)('$name under random faults and DBA commands', 
     'keeps every acknowledged commit, has one writable server, and reports its state correctly',
     async ({ expect }) => {
       const cluster = new TestedCluster(engine);
-      const { room } = cluster;
+      const { cluster: namespaceCluster } = cluster;
       const report = new RunReport(engine.name);
-      report.log(`seed ${SEED}, logs in ${room.directory}`);
+      report.log(`seed ${SEED}, logs in ${namespaceCluster.directory}`);
       try {
         await runEpisodes(cluster, report);
       } catch (error) {
         report.violate(`the run cannot continue: ${error instanceof Error ? error.stack : error}`);
-        for (const node of room.machines.filter(({ poweredOn }) => poweredOn).slice(0, 1))
+        for (const node of namespaceCluster.machines.filter(({ poweredOn }) => poweredOn).slice(0, 1))
           for (const words of ['status', 'db status'])
             report.log(await cluster.command(node, words).catch(String));
       }
       cluster.stopClients();
       report.count('acknowledged commits', cluster.commits.length);
-      report.count('fencing operations', room.power.executed.length);
+      report.count('fencing operations', namespaceCluster.power.executed.length);
       report.log(`seed ${SEED}: ${report.summary()}`);
-      room.keepsFiles ||= report.violations.length > 0;
+      namespaceCluster.keepsFiles ||= report.violations.length > 0;
       await cluster.close();
-      const context = [`Seed ${SEED}. Logs and data are in ${room.directory}.`, ...report.episodes];
+      const context = [
+        `Seed ${SEED}. Logs and data are in ${namespaceCluster.directory}.`,
+        ...report.episodes,
+      ];
       expect(report.violations, context.join('\n')).toEqual([]);
     },
     (MINUTES + EXTRA_MINUTES) * 60_000,

@@ -19,9 +19,10 @@ describe.skipIf(reason)('the Redis example, even without an append-only file', (
   const databases = new DatabaseCluster({
     ...redis,
     configuration: `\n${statements.replace('{config}', '/srv/redis.conf')}\ncolocation with inf: vip caches:Promoted\n`,
-    prepare: async (room) => {
-      await redis.prepare(room);
-      for (const machine of room.machines) await machine.exec('sed', '-i', '/^append/d', '/srv/redis.conf');
+    prepare: async (cluster) => {
+      await redis.prepare(cluster);
+      for (const machine of cluster.machines)
+        await machine.exec('sed', '-i', '/^append/d', '/srv/redis.conf');
     },
   });
 

@@ -15,17 +15,17 @@ if (reason) console.warn(`Redis after a failure of all machines: skipped, ${reas
 
 describe.skipIf(reason)('Redis after a failure of all nodes', () => {
   const databases = new DatabaseCluster(redis);
-  const { room } = databases;
+  const { cluster } = databases;
 
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
   });
 
   test('waits for the last primary, and promotes no instance that was down before the failure', async () => {
     const last = await databases.ready();
-    const others = room.machines.filter(({ name }) => name !== last);
+    const others = cluster.machines.filter(({ name }) => name !== last);
     // A command may time out on a busy host. These commands are idempotent, so they are retried.
     const runWithRetry = (machine: Machine, command: string) =>
       until(command, 90_000, () => machine.holdfast(`${command} ${machine.name}`));
@@ -35,9 +35,9 @@ describe.skipIf(reason)('Redis after a failure of all nodes', () => {
       return running.length === 1;
     });
     await until('a write', 60_000, async () => /^[01]\n/.test(await databases.queryPrimary('sadd kept 7')));
-    await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
+    await Promise.all(cluster.machines.map((machine) => cluster.powerOff(machine)));
     // The last primary's node boots later, because the cluster fences it first.
-    await Promise.all(others.map((machine) => room.boot(machine)));
+    await Promise.all(others.map((machine) => cluster.boot(machine)));
     for (const machine of others) await runWithRetry(machine, 'node online');
     await databases.ready();
     // Poll, because the agent closes client connections whenever an instance gets a new primary.

@@ -18,19 +18,19 @@ if (reason) console.warn(`a renamed database: skipped, ${reason}`);
 
 describe.skipIf(reason)('a renamed PostgreSQL database', () => {
   const databases = new DatabaseCluster(holdfastPostgres);
-  const { room } = databases;
+  const { cluster } = databases;
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
 
   test('waits for the only node that has the newest commits', async () => {
-    const primary = room.machine(await databases.ready());
-    const replicas = room.machines.filter((each) => each !== primary).map(({ name }) => name);
+    const primary = cluster.machine(await databases.ready());
+    const replicas = cluster.machines.filter((each) => each !== primary).map(({ name }) => name);
     const sql = (statement: string) =>
       primary
         .exec('timeout', '30', ...holdfastPostgres.client(), '-c', statement)
         .then((text) => text.trim());
     const promoted = async () => {
-      const { resources } = await room.status();
+      const { resources } = await cluster.status();
       return resources.flatMap(({ copies = [] }) => copies).find(({ role }) => role === 'Promoted')?.node;
     };
     for (const name of replicas) await primary.holdfast(`node standby ${name} --yes`);

@@ -21,13 +21,13 @@ if (reason) console.warn(`databases whose machines are all in trouble: skipped, 
 describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ database, server }) => {
   const isMissing = !existsSync(server);
   const databases = new DatabaseCluster(database);
-  const { room } = databases;
+  const { cluster } = databases;
   let observer: WriteObserver | undefined;
 
   beforeAll(async () => {
     if (isMissing) return;
     await databases.open();
-    observer = new WriteObserver(room.machines, database);
+    observer = new WriteObserver(cluster.machines, database);
   });
 
   afterAll(async () => {
@@ -36,7 +36,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
   });
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(60));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
   });
 
   function expectOneWriter(): void {
@@ -49,7 +49,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
     const promoted = await databases.ready();
     const wanted = new RegExp(`${promoted} promoted .* ago: (0 \\w+ lost|.* saved in )`);
     await until('word of the promotion', 60_000, async () => {
-      const text = await room.machine(promoted).holdfast(`db status ${database.resource}`);
+      const text = await cluster.machine(promoted).holdfast(`db status ${database.resource}`);
       if (wanted.test(text)) return true;
       throw new Error(text);
     });
@@ -61,7 +61,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       let first = '';
       const { lost } = await databases.underWriteLoad(async (promoted) => {
         first = promoted;
-        await room.cut(room.machine(promoted));
+        await cluster.cut(cluster.machine(promoted));
         await until('a promoted copy elsewhere', 120_000, async () => {
           const next = await databases.promoted();
           return next !== undefined && next !== promoted;
@@ -69,7 +69,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       });
       expect(lost).toEqual([]);
       expectOneWriter();
-      await room.heal(room.machine(first));
+      await cluster.heal(cluster.machine(first));
       await databases.repair(first);
       await expectLossReported();
     },
@@ -79,8 +79,8 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
     'loses no write when all nodes lose power at once, and has one primary again',
     async () => {
       const { lost } = await databases.underWriteLoad(async () => {
-        await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
-        await Promise.all(room.machines.map((machine) => room.boot(machine)));
+        await Promise.all(cluster.machines.map((machine) => cluster.powerOff(machine)));
+        await Promise.all(cluster.machines.map((machine) => cluster.boot(machine)));
       });
       expect(lost).toEqual([]);
       expectOneWriter();

@@ -25,10 +25,10 @@ describe.skipIf(reason).each(DATABASES)(
     const isMissing = !existsSync(server);
     const databases = new DatabaseCluster({
       ...database,
-      prepare: async (room) => {
-        await database.prepare(room);
-        for (const machine of room.machines) {
-          const end = () => room.powerOff(machine);
+      prepare: async (cluster) => {
+        await database.prepare(cluster);
+        for (const machine of cluster.machines) {
+          const end = () => cluster.powerOff(machine);
           const device = new WatchdogDevice(machine, end, () => recordLeftovers(machine.name));
           await device.install();
           devices.push(device);
@@ -38,14 +38,14 @@ describe.skipIf(reason).each(DATABASES)(
 property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
 `,
     });
-    const { room } = databases;
+    const { cluster } = databases;
     const devices: WatchdogDevice[] = [];
     /** The server processes that were running on each node when its watchdog was disarmed. */
     const leftovers = new Map<string, Promise<string>>();
     let observer: WriteObserver | undefined;
 
     function recordLeftovers(name: string): void {
-      leftovers.set(name, room.machine(name).exec('sh', '-c', `pgrep -a -x ${program} || :`));
+      leftovers.set(name, cluster.machine(name).exec('sh', '-c', `pgrep -a -x ${program} || :`));
     }
 
     const deviceOf = (name: string) => devices.find(({ machine }) => machine.name === name);
@@ -53,8 +53,8 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
     beforeAll(async () => {
       if (isMissing) return;
       await databases.open({ ...SHIPPED_TIMING, watchdog: WatchdogDevice.path });
-      room.power.dead = true;
-      observer = new WriteObserver(room.machines, database);
+      cluster.power.dead = true;
+      observer = new WriteObserver(cluster.machines, database);
       await until('armed watchdogs', 60_000, () => devices.every(({ isArmed }) => isArmed));
     });
 
@@ -65,7 +65,7 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
     });
 
     afterEach((context) => {
-      if (context.task.result?.state === 'fail') console.error(room.logs(60));
+      if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
     });
 
     test.skipIf(isMissing)(
@@ -74,14 +74,14 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
         let first = '';
         const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
-          await room.machine(promoted).signalDaemon('TERM');
-          await until('the end of the daemon', 90_000, () => !room.machine(promoted).daemonRuns());
+          await cluster.machine(promoted).signalDaemon('TERM');
+          await until('the end of the daemon', 90_000, () => !cluster.machine(promoted).daemonRuns());
         });
         expect(lost).toEqual([]);
         expect(await leftovers.get(first)).toBe('');
         expect(deviceOf(first)?.hasFired).toBe(false);
         expect(observer?.overlaps()).toEqual([]);
-        room.machine(first).startDaemon();
+        cluster.machine(first).startDaemon();
         await databases.repair(first);
         await until('its watchdog', 60_000, () => deviceOf(first)?.isArmed);
       },
@@ -93,7 +93,7 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
         let first = '';
         const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
-          await room.machine(promoted).signalDaemon('STOP');
+          await cluster.machine(promoted).signalDaemon('STOP');
           await until('the end of the machine', 60_000, () => deviceOf(promoted)?.hasFired);
         });
         expect(lost).toEqual([]);

@@ -9,10 +9,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { exampleNames } from '../../../packages/libraries/admin/src/example/example-files.ts';
 import { readRunnableExample } from '../../../packages/programs/lab/src/machines/example-commands.ts';
-import { activeMachine, canBeLost, statusOf } from '../../../packages/programs/lab/src/machines/machine-status.ts';
+import {
+  activeMachine,
+  canBeLost,
+  statusOf,
+} from '../../../packages/programs/lab/src/machines/machine-status.ts';
 import { runArgv } from '../../../packages/programs/lab/src/machines/run-program.ts';
 import { disksOf } from '../../../packages/programs/lab/src/machines/serve-containers.ts';
-import { containerPrefix, controlContainer } from '../../../packages/programs/lab/src/machines/start-containers.ts';
+import {
+  containerPrefix,
+  controlContainer,
+} from '../../../packages/programs/lab/src/machines/start-containers.ts';
 import { startExample } from '../../../packages/programs/lab/src/machines/start-example.ts';
 import {
   cgroupOf,

@@ -10,36 +10,36 @@ const reason = namespacesSkipReason();
 if (reason) console.warn(`cluster failures in network namespaces: skipped, ${reason}`);
 
 describe.skipIf(reason)('real daemons on three nodes with two links', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   let beganMs = 0;
 
   beforeAll(async () => {
-    await room.open(3);
-    await room.configure(baseConfiguration(room));
-    await room.settled();
+    await cluster.open(3);
+    await cluster.configure(baseConfiguration(cluster));
+    await cluster.settled();
   });
 
   afterAll(async () => {
-    const failed = room
+    const failed = cluster
       .logs(100_000)
       .split('\n')
       .filter((line) => line.includes('"daemon-failed"'));
-    await room.close();
+    await cluster.close();
     expect(failed).toEqual([]);
   });
 
   afterEach(async (context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs());
-    await room.settled();
-    expect(room.observer?.running).toBe(true);
-    expect(room.observer?.holdersSince(beganMs).size).toBeGreaterThan(0);
-    expect(room.observer?.overlapsSince(beganMs)).toEqual([]);
+    if (context.task.result?.state === 'fail') console.error(cluster.logs());
+    await cluster.settled();
+    expect(cluster.observer?.running).toBe(true);
+    expect(cluster.observer?.holdersSince(beganMs).size).toBeGreaterThan(0);
+    expect(cluster.observer?.overlapsSince(beganMs)).toEqual([]);
   });
 
   /** Waits until the virtual IP runs on a node other than `holder`. */
   async function movedFrom(holder: string): Promise<void> {
     await until('the address on another machine', 30_000, async () => {
-      const now = await room.holderOf('vip');
+      const now = await cluster.holderOf('vip');
       return now !== undefined && now !== holder;
     });
   }
@@ -47,75 +47,75 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
   /** Waits until the client gets a new ping reply from the virtual IP. */
   async function answersAgain(): Promise<void> {
     const sinceMs = Date.now();
-    await until('an answer to the client', 30_000, () => (room.observer?.pings.at(-1) ?? 0) > sinceMs);
+    await until('an answer to the client', 30_000, () => (cluster.observer?.pings.at(-1) ?? 0) > sinceMs);
   }
 
   async function holder(): Promise<string> {
     beganMs = Date.now();
-    return until('the address to run', 30_000, () => room.holderOf('vip'));
+    return until('the address to run', 30_000, () => cluster.holderOf('vip'));
   }
 
   test('the virtual IP fails over when the daemon on its node is killed', async () => {
     const victim = await holder();
-    await room.machine(victim).signalDaemon('KILL');
+    await cluster.machine(victim).signalDaemon('KILL');
     await movedFrom(victim);
-    expect(room.power.executed.at(-1)).toMatchObject({ machine: victim });
+    expect(cluster.power.executed.at(-1)).toMatchObject({ machine: victim });
     await answersAgain();
   });
 
   test('a new leader is elected when the leader loses power', async () => {
     await holder();
-    const leader = (await room.status()).leader ?? '';
-    await room.powerOff(room.machine(leader));
-    await until('another leader', 30_000, async () => (await room.status()).leader !== leader);
-    await until('the address', 30_000, () => room.holderOf('vip'));
+    const leader = (await cluster.status()).leader ?? '';
+    await cluster.powerOff(cluster.machine(leader));
+    await until('another leader', 30_000, async () => (await cluster.status()).leader !== leader);
+    await until('the address', 30_000, () => cluster.holderOf('vip'));
   });
 
   test('a partitioned leader is replaced and fenced', async () => {
     await holder();
-    const leader = (await room.status()).leader ?? '';
-    await room.cut(room.machine(leader));
+    const leader = (await cluster.status()).leader ?? '';
+    await cluster.cut(cluster.machine(leader));
     await until('another leader', 30_000, async () => {
-      const others = room.machines.filter((machine) => machine.name !== leader && machine.poweredOn);
+      const others = cluster.machines.filter((machine) => machine.name !== leader && machine.poweredOn);
       const status = await others[0]?.client.status({ timeoutMs: 1000 });
       return status?.quorate && status.leader !== null && status.leader !== leader;
     });
     await until(`fencing of ${leader}`, 30_000, () =>
-      room.power.executed.some((order) => order.machine === leader && order.atMs > beganMs),
+      cluster.power.executed.some((order) => order.machine === leader && order.atMs > beganMs),
     );
-    await room.heal(room.machine(leader));
+    await cluster.heal(cluster.machine(leader));
   });
 
   test('the virtual IP fails over when its node is partitioned', async () => {
     const victim = await holder();
-    await room.cut(room.machine(victim));
+    await cluster.cut(cluster.machine(victim));
     await until('the address on another machine', 30_000, async () => {
-      const other = room.machines.find((machine) => machine.name !== victim);
+      const other = cluster.machines.find((machine) => machine.name !== victim);
       const status = await other?.client.status({ timeoutMs: 1000 });
       const report = status?.resources.find((resource) => resource.id === 'vip');
       return report?.role === 'Started' && report.nodes[0] !== victim;
     });
-    await room.heal(room.machine(victim));
+    await cluster.heal(cluster.machine(victim));
   });
 
   test('cutting one of two links loses no node and moves nothing', async () => {
     // The node that was reset last is already online when only one of its links is up.
     await until('both links of every machine', 30_000, async () => {
-      const { nodes, leader } = await room.status();
+      const { nodes, leader } = await cluster.status();
       return nodes.every(({ name, links }) => name === leader || links.filter(({ up }) => up).length === 2);
     });
     const before = await holder();
-    const fences = room.power.executed.length;
-    await room.network.cut(room.machine(before), ['link0']);
+    const fences = cluster.power.executed.length;
+    await cluster.network.cut(cluster.machine(before), ['link0']);
     await pause(2 * GENEROUS_TIMING.detectionTimeoutMs);
-    expect(await room.holderOf('vip')).toBe(before);
-    expect((await room.status()).nodes.map((node) => node.state)).toEqual(['online', 'online', 'online']);
-    expect(room.power.executed.length).toBe(fences);
+    expect(await cluster.holderOf('vip')).toBe(before);
+    expect((await cluster.status()).nodes.map((node) => node.state)).toEqual(['online', 'online', 'online']);
+    expect(cluster.power.executed.length).toBe(fences);
     await answersAgain();
-    await room.network.heal(room.machine(before), ['link0']);
+    await cluster.network.heal(cluster.machine(before), ['link0']);
     // The virtual IP was not restarted in the meantime either.
     const query = { sinceMs: beganMs, untilMs: Date.now(), words: ['operation-ended'] };
-    const { events } = await room.machine(before).client.history(query);
+    const { events } = await cluster.machine(before).client.history(query);
     expect(
       events.filter(({ fields }) => fields.resource === 'vip' && fields.operation !== 'monitor'),
     ).toEqual([]);
@@ -123,34 +123,34 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
 
   test('fencing works with a device that only one node can reach and an agent without reboot', async () => {
     const victim = await holder();
-    const leader = (await room.status()).leader ?? '';
+    const leader = (await cluster.status()).leader ?? '';
     const far =
-      room.machines.map(({ name }) => name).find((name) => name !== victim && name !== leader) ?? '';
-    const configuration = baseConfiguration(room);
-    await room.configure(
+      cluster.machines.map(({ name }) => name).find((name) => name !== victim && name !== leader) ?? '';
+    const configuration = baseConfiguration(cluster);
+    await cluster.configure(
       configuration.replace('stonith:fence_rack params', `stonith:fence_far params from=${far}`),
     );
-    await room.settled();
-    await room.powerOff(room.machine(victim));
+    await cluster.settled();
+    await cluster.powerOff(cluster.machine(victim));
     const orders = () =>
-      room.power.executed.filter(({ machine, atMs }) => machine === victim && atMs > beganMs);
+      cluster.power.executed.filter(({ machine, atMs }) => machine === victim && atMs > beganMs);
     // The host stays off after that order, until the cluster switches it on.
     await until(
       `${victim} to be switched off and on`,
       30_000,
-      () => orders().length > 0 && room.machine(victim).poweredOn,
+      () => orders().length > 0 && cluster.machine(victim).poweredOn,
     );
     expect(orders().map(({ action }) => action)).toEqual(['off']);
-    await until('the address', 30_000, () => room.holderOf('vip'));
-    await room.settled();
-    await room.configure(configuration);
+    await until('the address', 30_000, () => cluster.holderOf('vip'));
+    await cluster.settled();
+    await cluster.configure(configuration);
   });
 
   test('a node whose daemon gets SIGSTOP is fenced, and its virtual IP fails over', async () => {
     const victim = await holder();
-    await room.machine(victim).signalDaemon('STOP');
+    await cluster.machine(victim).signalDaemon('STOP');
     await movedFrom(victim);
-    const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+    const reset = cluster.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
     expect(new Set(reset)).toEqual(new Set([victim]));
   });
 });

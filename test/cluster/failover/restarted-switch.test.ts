@@ -16,23 +16,23 @@ const reason = namespacesSkipReason();
 if (reason) console.warn(`restarted switches: skipped, ${reason}`);
 
 describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one switch', (count) => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
   const random = randomNumbers(seed);
 
   beforeAll(async () => {
-    await room.open(count, SHIPPED_TIMING);
+    await cluster.open(count, SHIPPED_TIMING);
     // The fence device fails along with the switch. Stickiness keeps other resources from moving as a result.
-    await room.configure(`${baseConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
-    await until('the virtual IP', 60_000, () => room.holderOf('vip'));
-    await room.settled();
+    await cluster.configure(`${baseConfiguration(cluster)}\nrsc_defaults resource-stickiness=1`);
+    await until('the virtual IP', 60_000, () => cluster.holderOf('vip'));
+    await cluster.settled();
   });
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(`seed ${seed}`, room.logs(60));
+    if (context.task.result?.state === 'fail') console.error(`seed ${seed}`, cluster.logs(60));
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   /** Runs a repair after a random delay. */
   async function later(happen: () => Promise<void> | void): Promise<void> {
@@ -45,19 +45,19 @@ describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one 
     async () => {
       for (let round = 1; round <= ROUNDS; round++) {
         // A node that has just reconnected may not have a status yet, so ask the leader.
-        const runner = (await room.settled()).resources.find(({ id }) => id === 'vip')?.nodes[0];
+        const runner = (await cluster.settled()).resources.find(({ id }) => id === 'vip')?.nodes[0];
         const beganMs = Date.now();
-        room.power.dead = true;
-        await Promise.all(room.machines.map((machine) => room.network.cut(machine, LINKS)));
+        cluster.power.dead = true;
+        await Promise.all(cluster.machines.map((machine) => cluster.network.cut(machine, LINKS)));
         await pause(2000 + random() * 10_000);
-        const ports = room.machines.map((machine) => later(() => room.network.heal(machine, LINKS)));
+        const ports = cluster.machines.map((machine) => later(() => cluster.network.heal(machine, LINKS)));
         const power = later(() => {
-          room.power.dead = false;
+          cluster.power.dead = false;
         });
         await Promise.all([...ports, power]);
-        await room.settled();
-        expect(room.power.executed, `round ${round}`).toEqual([]);
-        expect(viewSince(room.observer!, beganMs).servedBy).toEqual([runner]);
+        await cluster.settled();
+        expect(cluster.power.executed, `round ${round}`).toEqual([]);
+        expect(viewSince(cluster.observer!, beganMs).servedBy).toEqual([runner]);
       }
     },
     ROUNDS * 90_000,

@@ -42,18 +42,18 @@ async function exampleFor(machines: readonly string[], device: string): Promise<
 }
 
 describe.skipIf(reason)('the containers example with podman', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   let device: string | undefined;
 
-  const holdfast = (command: string) => room.machine('m1').holdfast(command, WAIT_MS);
+  const holdfast = (command: string) => cluster.machine('m1').holdfast(command, WAIT_MS);
   const page = async (address: string) =>
-    (await room.machine('m1').exec('busybox', 'wget', '-qO-', `http://${address}/`)).trim();
+    (await cluster.machine('m1').exec('busybox', 'wget', '-qO-', `http://${address}/`)).trim();
   const serves = (address: string, text: string) =>
     until(`${text} at ${address}`, WAIT_MS, async () => (await page(address)) === text);
   /** Asks podman, not the cluster, for the running containers whose name starts with `name`. */
   async function containers(name: string): Promise<{ machine: Machine; id: string }[]> {
     const found: { machine: Machine; id: string }[] = [];
-    for (const machine of room.machines.filter(({ poweredOn }) => poweredOn)) {
+    for (const machine of cluster.machines.filter(({ poweredOn }) => poweredOn)) {
       const ids = await machine.exec('podman', 'ps', '--quiet', '--filter', `name=^${name}`);
       for (const id of ids.split('\n').filter(Boolean)) found.push({ machine, id });
     }
@@ -61,29 +61,29 @@ describe.skipIf(reason)('the containers example with podman', () => {
   }
 
   beforeAll(async () => {
-    room.equip = equipWithPodman;
-    await room.open(3);
-    const m1 = room.machine('m1');
+    cluster.equip = equipWithPodman;
+    await cluster.open(3);
+    const m1 = cluster.machine('m1');
     await startRegistry(m1);
     await until('the registry', 30_000, async () => (await page(`${REGISTRY}/v2`)) !== '');
     await publishImage(m1, 'portal:1', 80);
     for (const name of ['store:1', 'store:2']) await publishImage(m1, name, 8080);
-    const disk = join(room.directory, 'disk.img');
+    const disk = join(cluster.directory, 'disk.img');
     await run('mkfs.ext4', ['-q', disk, '16M']);
     device = (await run('losetup', ['--find', '--show', disk])).trim();
-    const names = room.machines.map(({ name }) => name);
+    const names = cluster.machines.map(({ name }) => name);
     const defaults = 'rsc_defaults resource-stickiness=1\nop_defaults timeout=60s\n';
-    await room.configure(`${baseConfiguration(room)}${defaults}${await exampleFor(names, device)}`);
-    await room.settled(WAIT_MS);
+    await cluster.configure(`${baseConfiguration(cluster)}${defaults}${await exampleFor(names, device)}`);
+    await cluster.settled(WAIT_MS);
   });
 
   afterAll(async () => {
-    await room.close();
+    await cluster.close();
     if (device !== undefined) await run('losetup', ['--detach', device]);
   });
 
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs());
+    if (context.task.result?.state === 'fail') console.error(cluster.logs());
   });
 
   test('both services respond, and the commands know the bundle by its name', async () => {
@@ -107,23 +107,23 @@ describe.skipIf(reason)('the containers example with podman', () => {
 
   test('a new image is on every node when the change is applied', async () => {
     await holdfast(`resource param store-container set image ${REGISTRY}/store:2 --yes`);
-    for (const machine of room.machines)
+    for (const machine of cluster.machines)
       await machine.exec('podman', 'image', 'exists', `${REGISTRY}/store:2`);
     await serves(`${STORE}:8080`, 'store:2');
   });
 
   test('a drain is refused while the node that would take over cannot get the image', async () => {
     const { machine } = (await containers('store-container'))[0]!;
-    const others = room.machines.filter((each) => each !== machine);
+    const others = cluster.machines.filter((each) => each !== machine);
     for (const each of others) await each.exec('podman', 'rmi', `${REGISTRY}/store:2`);
     await holdfast('resource param store-container set allow_pull false --yes --force');
-    await room.settled(WAIT_MS);
+    await cluster.settled(WAIT_MS);
     const before = await containers('store-container');
     for (const command of ['node drain -- true', 'node standby --until-reboot'])
       await expect(before[0]!.machine.holdfast(command)).rejects.toThrow('store:2 is not available');
     expect(await containers('store-container')).toEqual(before);
     await holdfast('resource param store-container set allow_pull true --yes');
-    await room.settled(WAIT_MS);
+    await cluster.settled(WAIT_MS);
     await machine.holdfast('node drain -- true', WAIT_MS);
     await serves(`${STORE}:8080`, 'store:2');
   });
@@ -138,11 +138,11 @@ describe.skipIf(reason)('the containers example with podman', () => {
   });
 
   test('the replica of a lost node starts on the spare node', async () => {
-    await room.settled(WAIT_MS);
+    await cluster.settled(WAIT_MS);
     // The first host runs the registry and the commands, so it stays.
     const { machine } = (await containers('portal-podman')).find((each) => each.machine.name !== 'm1')!;
-    room.power.keepsOff.add(machine.name);
-    await room.powerOff(machine);
+    cluster.power.keepsOff.add(machine.name);
+    await cluster.powerOff(machine);
     await until('two replicas', WAIT_MS, async () => (await containers('portal-podman')).length === 2);
     await serves(PORTAL, 'portal:1');
     await serves(`${STORE}:8080`, 'store:2');

@@ -26,39 +26,39 @@ primitive vip ocf:holdfast:vip params ip=${VIRTUAL_IP} op monitor interval=10s t
 rsc_defaults resource-stickiness=1`;
 
 /** Starts a host beside the cluster, and gives the nodes its keys at each boot. */
-async function startHypervisor(room: NamespaceCluster): Promise<Machine> {
-  const directory = join(room.directory, 'hypervisor');
+async function startHypervisor(cluster: NamespaceCluster): Promise<Machine> {
+  const directory = join(cluster.directory, 'hypervisor');
   const host = new Machine({ name: 'kvm', directory, addresses: [], root: ROOT, fenceAgents: FENCE_AGENTS });
   onTestFinished(() => host.powerOff());
   await host.powerOn();
-  await room.network.connect(host, HYPERVISOR_INDEX);
+  await cluster.network.connect(host, HYPERVISOR_INDEX);
   const script = join(import.meta.dirname, 'start-hypervisor.sh');
-  await host.script('sh "$0" "$@" m1 m2', script, join(FENCE_AGENTS, 'fence_rack'), room.powerSocket);
-  room.equip = async (node) =>
+  await host.script('sh "$0" "$@" m1 m2', script, join(FENCE_AGENTS, 'fence_rack'), cluster.powerSocket);
+  cluster.equip = async (node) =>
     void (await node.exec('mount', '--bind', join(host.disk, 'client'), '/etc/ssh'));
-  for (const node of room.machines) await room.equip(node);
+  for (const node of cluster.machines) await cluster.equip(node);
   return host;
 }
 
 test.skipIf(reason)('the unchanged fence_virsh resets the guest of a hung node, and no other', async () => {
-  const room = new NamespaceCluster();
-  onTestFinished(() => room.close());
-  await room.open(2, { fenceAgentDirs: ['/usr/sbin'] });
-  const hypervisor = await startHypervisor(room);
-  await room.configure(CONFIGURATION);
-  const active = room.machine(await until('the address', 60_000, () => room.holderOf('vip')));
-  const idle = room.machine(active.name === 'm1' ? 'm2' : 'm1');
-  await room.settled();
+  const cluster = new NamespaceCluster();
+  onTestFinished(() => cluster.close());
+  await cluster.open(2, { fenceAgentDirs: ['/usr/sbin'] });
+  const hypervisor = await startHypervisor(cluster);
+  await cluster.configure(CONFIGURATION);
+  const active = cluster.machine(await until('the address', 60_000, () => cluster.holderOf('vip')));
+  const idle = cluster.machine(active.name === 'm1' ? 'm2' : 'm1');
+  await cluster.settled();
   // A node trusts the silence of its peer only after a few seconds of contact.
   await pause(5000);
 
-  await room.hang(active);
+  await cluster.hang(active);
 
-  await until('the takeover', 60_000, () => viewSince(room.observer!, 0).servedBy.includes(idle.name));
+  await until('the takeover', 60_000, () => viewSince(cluster.observer!, 0).servedBy.includes(idle.name));
   expect(active.poweredOn).toBe(false);
   await until('the start of the guest', 60_000, () => active.poweredOn);
   expect(await hypervisor.exec('virsh', 'domstate', `vm-${active.name}`)).toContain('running');
-  await room.settled();
-  expect(room.power.executed).toMatchObject([{ action: 'off', machine: active.name }]);
-  expect(viewSince(room.observer!, 0).servedBy).toEqual([active.name, idle.name]);
+  await cluster.settled();
+  expect(cluster.power.executed).toMatchObject([{ action: 'off', machine: active.name }]);
+  expect(viewSince(cluster.observer!, 0).servedBy).toEqual([active.name, idle.name]);
 });

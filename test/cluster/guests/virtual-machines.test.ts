@@ -23,18 +23,18 @@ const RESTARTS: Readonly<Record<Role, readonly Step[]>> = {
   leader: [],
 };
 
-let room: NamespaceCluster;
+let cluster: NamespaceCluster;
 let hosts: LibvirtHosts;
 let example = '';
 
 /** Loads the example. The guest ignores the power button, and libvirt cannot tell that the hosts share its disk. */
 function configure(migrationTimeout = '10min'): Promise<void> {
-  const fence = `primitive fence stonith:fence_rack params socket="${room.powerSocket}" \
+  const fence = `primitive fence stonith:fence_rack params socket="${cluster.powerSocket}" \
     pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list`;
   const guest = example
     .replace('params config=', 'params force_stop=true migrate_options=--unsafe config=')
     .replace('timeout=10min', `timeout=${migrationTimeout}`);
-  return room.configure(`${fence}\n${guest}`);
+  return cluster.configure(`${fence}\n${guest}`);
 }
 
 /** Runs a command, and returns its output followed by its exit status. */
@@ -43,17 +43,17 @@ function holdfast(machine: Machine, command: string): Promise<string> {
 }
 
 async function hostsWithGuest(): Promise<string[]> {
-  const lists = room.machines.map((machine) =>
+  const lists = cluster.machines.map((machine) =>
     machine.exec('virsh', '--connect=qemu:///system', 'list', '--name'),
   );
   const names = await Promise.all(lists);
-  return room.machines.filter((_, index) => names[index]?.includes('guest')).map(({ name }) => name);
+  return cluster.machines.filter((_, index) => names[index]?.includes('guest')).map(({ name }) => name);
 }
 
 /** Waits until the cluster is at rest, and checks that the guest counts on the node that the status names. */
 async function settle(): Promise<string> {
   const node = await until('the guest on one node', LONG_MS, async () => {
-    const { copies = [] } = (await room.settled(LONG_MS)).resources.find(({ id }) => id === 'vm') ?? {};
+    const { copies = [] } = (await cluster.settled(LONG_MS)).resources.find(({ id }) => id === 'vm') ?? {};
     return copies.length === 1 && copies[0]?.role === 'Started' && !copies[0].failed && copies[0].node;
   });
   await hosts.awaitTicks();
@@ -63,11 +63,11 @@ async function settle(): Promise<string> {
 
 /** Returns three different nodes for the roles. Moves the guest first if it runs on the leader. */
 async function castRoles(): Promise<Record<Role, Machine>> {
-  const leader = room.machine((await room.status()).leader ?? '');
-  if ((await room.holderOf('vm')) === leader.name)
+  const leader = cluster.machine((await cluster.status()).leader ?? '');
+  if ((await cluster.holderOf('vm')) === leader.name)
     expect(await holdfast(leader, 'resource move vm')).toContain('status 0');
-  const source = room.machine(await settle());
-  const target = room.machines.find((each) => each !== source && each !== leader)!;
+  const source = cluster.machine(await settle());
+  const target = cluster.machines.find((each) => each !== source && each !== leader)!;
   return { source, target, leader };
 }
 
@@ -83,35 +83,35 @@ async function moveUntil(step: Step, via: Machine, target: Machine): Promise<{ e
 
 describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain agent', () => {
   beforeAll(async () => {
-    room = new NamespaceCluster();
-    hosts = new LibvirtHosts(room.directory);
-    room.equip = (machine) => hosts.equip(machine);
-    await room.open(3, { detectionTimeoutMs: 3000, heartbeatIntervalMs: 400, stopTimeoutMs: 60_000 });
+    cluster = new NamespaceCluster();
+    hosts = new LibvirtHosts(cluster.directory);
+    cluster.equip = (machine) => hosts.equip(machine);
+    await cluster.open(3, { detectionTimeoutMs: 3000, heartbeatIntervalMs: 400, stopTimeoutMs: 60_000 });
     const values = [`definition=${hosts.definition}`, 'transport=tcp', `script=${CHECK}`, 'power=none'];
     const set = values.map((each) => `--set ${each}`).join(' ');
-    example = await room.machine('m1').holdfast(`example virtual-machines --for m1,m2,m3 ${set}`);
+    example = await cluster.machine('m1').holdfast(`example virtual-machines --for m1,m2,m3 ${set}`);
     await configure();
-    await until('the guest', LONG_MS, () => room.holderOf('vm'));
+    await until('the guest', LONG_MS, () => cluster.holderOf('vm'));
     await settle();
   }, LONG_MS);
 
   afterEach(async ({ task }) => {
     hosts.release();
-    if (task.result?.state === 'fail') console.error(room.logs(60));
+    if (task.result?.state === 'fail') console.error(cluster.logs(60));
     expect(hosts.observe().breaks).toBe(0);
-    await room.machine('m1').holdfast('resource clear vm');
-    await room.machine('m1').holdfast('resource cleanup vm');
+    await cluster.machine('m1').holdfast('resource clear vm');
+    await cluster.machine('m1').holdfast('resource cleanup vm');
     await settle();
   }, LONG_MS);
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   test('is migrated 20 times without a restart', async () => {
     const { boots } = hosts.observe();
-    let index = room.machines.indexOf(room.machine(await settle()));
+    let index = cluster.machines.indexOf(cluster.machine(await settle()));
     for (let count = 0; count < 20; count++) {
       index = (index + 1) % 3;
-      const target = room.machines[index]!;
+      const target = cluster.machines[index]!;
       const output = await holdfast(target, `resource move vm ${target.name}`);
       expect(output).toBe(`vm: move requested\nvm is running on ${target.name}\nstatus 0\n`);
       await hosts.awaitTicks();
@@ -133,7 +133,7 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
     expect(await settle()).toBe(source.name);
     await holdfast(leader, `resource move vm ${target.name} --wait 0`);
     await until('the refusal', 60_000, async () =>
-      (await room.status()).resources.some(
+      (await cluster.status()).resources.some(
         ({ liveMigration }) => liveMigration?.failedTarget === target.name,
       ),
     );
@@ -176,10 +176,10 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
   test.each(cases)('survives the loss of the %s %s', async (role, step) => {
     const roles = await castRoles();
     const { boots } = hosts.observe();
-    const fenced = room.power.executed.length;
+    const fenced = cluster.power.executed.length;
     const { ended } = await moveUntil(step, role === 'leader' ? roles.source : roles.leader, roles.target);
-    await room.powerOff(roles[role]);
-    await until('the fencing', 60_000, () => room.power.executed.length > fenced);
+    await cluster.powerOff(roles[role]);
+    await until('the fencing', 60_000, () => cluster.power.executed.length > fenced);
     hosts.release();
     const output = await ended;
     await settle();
@@ -189,6 +189,6 @@ describe.skipIf(reason)('a guest under libvirt and the unchanged VirtualDomain a
     // The guest has arrived at the last step, so the command may succeed before the loss of the target is detected.
     if (role !== 'target' || step !== 'after migrate_from')
       expect(output).toContain(`status ${hasMigrated ? 0 : 1}`);
-    expect(room.power.executed.slice(fenced).map(({ machine }) => machine)).toEqual([roles[role].name]);
+    expect(cluster.power.executed.slice(fenced).map(({ machine }) => machine)).toEqual([roles[role].name]);
   });
 });

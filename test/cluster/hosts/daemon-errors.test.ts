@@ -27,28 +27,28 @@ process.on('SIGWINCH', () => {
 });`;
 
 describe.skipIf(reason)('an exception in a daemon', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   const signal = (name: string) => {
-    const pid = readFileSync(join(room.machine('m3').options.directory, 'holdfastd.pid'), 'utf8').trim();
-    return room.machine('m3').exec('kill', `-${name}`, pid);
+    const pid = readFileSync(join(cluster.machine('m3').options.directory, 'holdfastd.pid'), 'utf8').trim();
+    return cluster.machine('m3').exec('kill', `-${name}`, pid);
   };
   const textsOf = async (code: string) =>
-    warningsOf(await room.status()).flatMap((each) => (each.code === code ? each.text : []));
-  const incidents = async () => (await room.status()).incidents ?? [];
+    warningsOf(await cluster.status()).flatMap((each) => (each.code === code ? each.text : []));
+  const incidents = async () => (await cluster.status()).incidents ?? [];
 
   beforeAll(async () => {
-    await room.open(3);
-    await room.configure(`${baseConfiguration(room)}\nproperty incident-delay=1s`);
-    const saboteur = join(room.directory, 'saboteur.cjs');
+    await cluster.open(3);
+    await cluster.configure(`${baseConfiguration(cluster)}\nproperty incident-delay=1s`);
+    const saboteur = join(cluster.directory, 'saboteur.cjs');
     writeFileSync(saboteur, SABOTEUR);
-    const machine = room.machine('m3');
+    const machine = cluster.machine('m3');
     await machine.signalDaemon('TERM');
     await until('the exit', 60_000, () => !machine.daemonRuns());
     machine.startDaemon(undefined, ['env', `NODE_OPTIONS=--require=${saboteur}`]);
-    await room.settled();
+    await cluster.settled();
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   test('outside the node core is reported by the other nodes, and opens an incident', async () => {
     await signal('USR2');
@@ -56,19 +56,19 @@ describe.skipIf(reason)('an exception in a daemon', () => {
       (await incidents()).some(({ code }) => code === 'PART_FAILED'),
     );
     expect(await textsOf('PART_FAILED')).toEqual([expect.stringMatching(/on m3 \(.* on purpose\)/)]);
-    await room.settled();
-    expect(room.power.executed).toEqual([]);
+    await cluster.settled();
+    expect(cluster.power.executed).toEqual([]);
   });
 
   test('in the node core ends it, and the status, the incident and the history say why', async () => {
-    room.power.keepsOff.add('m3');
+    cluster.power.keepsOff.add('m3');
     await signal('WINCH');
     const incident = await until('the incident', 60_000, async () =>
       (await incidents()).find(({ code }) => code === 'NODE_DOWN'),
     );
     expect(JSON.stringify(incident)).toContain('broken on purpose');
     expect(await textsOf('DAEMON_EXITED')).toEqual(['The daemon of m3 has exited: broken on purpose']);
-    expect(await room.machine('m2').holdfast('history')).toContain(
+    expect(await cluster.machine('m2').holdfast('history')).toContain(
       'the daemon of m3 exited: broken on purpose',
     );
   });

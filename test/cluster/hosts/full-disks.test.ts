@@ -24,17 +24,17 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
   'the state disks of a cluster with %s',
   (fencing) => {
     const hasWatchdogs = fencing === 'watchdogs';
-    const room = new NamespaceCluster();
+    const cluster = new NamespaceCluster();
     const watchdogs: WatchdogDevice[] = [];
-    const diskOf = (name: string) => join(room.directory, name, 'state');
+    const diskOf = (name: string) => join(cluster.directory, name, 'state');
     const onDisks = (script: string, names = NAMES) =>
       Promise.all(names.map((name) => run('sh', ['-c', script, diskOf(name)])));
     const holder = async () =>
-      room.machine((await until('the address', 60_000, () => room.holderOf('vip'))) ?? '');
+      cluster.machine((await until('the address', 60_000, () => cluster.holderOf('vip'))) ?? '');
     let notes = 0;
 
     /** Updates an attribute on each node, and returns the nodes that a warning then names. */
-    async function warnedOf(code: string, machines: readonly Machine[] = room.machines): Promise<string> {
+    async function warnedOf(code: string, machines: readonly Machine[] = cluster.machines): Promise<string> {
       for (const { client, name } of machines)
         await client.attribute({
           node: name,
@@ -42,7 +42,7 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
           value: `${notes++}`.repeat(500),
           lifetime: 'reboot',
         });
-      const warnings = warningsOf(await room.status()).filter((each) => each.code === code);
+      const warnings = warningsOf(await cluster.status()).filter((each) => each.code === code);
       return warnings
         .flatMap(({ nodes }) => nodes)
         .sort()
@@ -50,8 +50,8 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
     }
 
     async function expectUndisturbed(on: Machine): Promise<void> {
-      const { nodes, failures } = await room.status();
-      expect([await holder(), failures, room.power.executed]).toEqual([on, [], []]);
+      const { nodes, failures } = await cluster.status();
+      expect([await holder(), failures, cluster.power.executed]).toEqual([on, [], []]);
       expect(nodes.map(({ state, incarnation }) => [state, incarnation])).toEqual(
         NAMES.map(() => ['online', 1]),
       );
@@ -61,26 +61,26 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
     beforeAll(async () => {
       for (const name of NAMES) mkdirSync(diskOf(name), { recursive: true });
       await onDisks(MAKE_DISK);
-      room.equip = async (machine) => {
+      cluster.equip = async (machine) => {
         if (!hasWatchdogs) return;
         watchdogs.find((each) => each.machine === machine)?.stop();
-        const device = new WatchdogDevice(machine, () => room.powerOff(machine));
+        const device = new WatchdogDevice(machine, () => cluster.powerOff(machine));
         watchdogs.unshift(device);
         await device.install();
       };
-      await room.open(3, hasWatchdogs ? { watchdog: WatchdogDevice.path } : {});
-      const [, device = '', address = ''] = baseConfiguration(room).split('\n');
+      await cluster.open(3, hasWatchdogs ? { watchdog: WatchdogDevice.path } : {});
+      const [, device = '', address = ''] = baseConfiguration(cluster).split('\n');
       const watchdog = `property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s`;
-      await room.configure(`${hasWatchdogs ? watchdog : device}\n${address}\nproperty incident-delay=1s`);
+      await cluster.configure(`${hasWatchdogs ? watchdog : device}\n${address}\nproperty incident-delay=1s`);
       await until('armed watchdogs', 60_000, () => watchdogs.every(({ isArmed }) => isArmed));
       await holder();
     });
 
     afterAll(async () => {
       for (const each of watchdogs) each.stop();
-      for (const machine of room.machines) await room.powerOff(machine);
+      for (const machine of cluster.machines) await cluster.powerOff(machine);
       await onDisks('umount --lazy "$0"');
-      await room.close();
+      await cluster.close();
     });
 
     test('interrupt nothing while all refuse writes, name the cause, and recover', {
@@ -90,12 +90,12 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
       await onDisks('chattr -R +i "$0/store"');
       await until('the warnings', 60_000, async () => (await warnedOf('DISK_STALLED')) === NAMES.join());
       await pause(100_000);
-      expect((await room.status()).warnings.join()).toMatch(
+      expect((await cluster.status()).warnings.join()).toMatch(
         /The disk of m2 refuses writes \(.*not permitted/,
       );
       await onDisks('chattr -R -i "$0/store"');
       await until('the recovery', 60_000, async () => (await warnedOf('DISK_STALLED')) === '');
-      await room.configure('rsc_defaults resource-stickiness=1');
+      await cluster.configure('rsc_defaults resource-stickiness=1');
       await expectUndisturbed(before);
     });
 
@@ -106,20 +106,20 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
         return (await warnedOf('DISK_FULL')) === NAMES.join();
       });
       await until('an incident', 30_000, async () =>
-        (await room.status()).incidents?.some(({ code }) => code === 'DISK_FULL'),
+        (await cluster.status()).incidents?.some(({ code }) => code === 'DISK_FULL'),
       );
-      await room.configure('primitive later ocf:heartbeat:Dummy params state=/run/later');
+      await cluster.configure('primitive later ocf:heartbeat:Dummy params state=/run/later');
       await expectUndisturbed(before);
       await onDisks(FILL);
-      await room.powerOff(before);
+      await cluster.powerOff(before);
       await until(
         'the failover',
         90_000,
-        async () => ![undefined, before.name].includes(await room.holderOf('vip')),
+        async () => ![undefined, before.name].includes(await cluster.holderOf('vip')),
       );
       await onDisks(FILL);
-      await room.boot(before);
-      await room.settled(90_000);
+      await cluster.boot(before);
+      await cluster.settled(90_000);
       await onDisks('rm "$0/filler"');
       await until('the recovery', 60_000, async () => (await warnedOf('DISK_FULL')) === '');
       expect(await before.holdfast('configure show later')).toContain('primitive later');

@@ -24,24 +24,24 @@ const EQUIP = `mkfs.ext4 -q -N 256 -E lazy_itable_init=0,lazy_journal_init=0 "$0
 mount -o remount,noexec /run && ln -s /proc/$2/root${SOCKET} "$1"`;
 
 describe.skipIf(reason)('a node with its socket in /run', () => {
-  const room = new NamespaceCluster();
-  const state = () => join(room.machine('m1').options.directory, 'state');
-  const sh = (script: string) => room.machine('m1').script(script, state());
-  const failures = async () => (await room.status()).failures;
+  const cluster = new NamespaceCluster();
+  const state = () => join(cluster.machine('m1').options.directory, 'state');
+  const sh = (script: string) => cluster.machine('m1').script(script, state());
+  const failures = async () => (await cluster.status()).failures;
 
   beforeAll(async () => {
-    room.equip = async (machine) => {
+    cluster.equip = async (machine) => {
       const directory = join(machine.options.directory, 'state');
       mkdirSync(directory, { recursive: true });
       await machine.script(EQUIP, directory, machine.socket, String(machine.pid));
     };
-    await room.open(1, { socket: SOCKET });
-    await room.configure(CONFIGURATION);
-    await until('the service', 30_000, () => room.holderOf('web'));
-    await room.settled();
+    await cluster.open(1, { socket: SOCKET });
+    await cluster.configure(CONFIGURATION);
+    await until('the service', 30_000, () => cluster.holderOf('web'));
+    await cluster.settled();
   });
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   test('writes nothing to its state disk while monitors run, and limits the log of a service', async () => {
     const sectors = async () =>
@@ -60,7 +60,7 @@ describe.skipIf(reason)('a node with its socket in /run', () => {
     await sh('mkdir "$0/junk"; i=0; while true > "$0/junk/$i"; do i=$((i + 1)); done 2> /dev/null');
     await pause(2500);
     for (const name of ['ip', 'web'])
-      await room.machine('m1').holdfast(`resource restart ${name} --yes --socket ${SOCKET}`);
+      await cluster.machine('m1').holdfast(`resource restart ${name} --yes --socket ${SOCKET}`);
     expect(await sh('ip address')).toContain(ADDRESS);
     expect(await failures()).toEqual([]);
   });

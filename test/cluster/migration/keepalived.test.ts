@@ -25,15 +25,15 @@ const PHASE_TIMEOUT_MS = 150_000;
 const DECISIVE_RUNS = 6;
 
 describe.skipIf(skipReason)('imported configurations behave as under keepalived', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
   const network = new Switch();
   /** The hosts that run keepalived. They have the names and addresses of the nodes, on a switch of their own. */
   const originals: Machine[] = [];
 
   async function startKeepalived(): Promise<void> {
-    await network.start(join(room.directory, 'keepalived-switch'));
+    await network.start(join(cluster.directory, 'keepalived-switch'));
     for (const [at, name] of ['m1', 'm2'].entries()) {
-      const directory = join(room.directory, `keepalived-${name}`);
+      const directory = join(cluster.directory, `keepalived-${name}`);
       mkdirSync(directory);
       const machine = new Machine({ name, directory, addresses: [], root: '', fenceAgents: '' });
       originals.push(machine);
@@ -60,15 +60,15 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
   }
 
   async function startHoldfast(): Promise<void> {
-    room.equip = equip;
-    room.power.keepsOff.add('m1');
-    await room.open(2, { detectionTimeoutMs: 8000 });
-    room.observer?.stop();
-    const socket = room.powerSocket;
-    await room.configure(
+    cluster.equip = equip;
+    cluster.power.keepsOff.add('m1');
+    await cluster.open(2, { detectionTimeoutMs: 8000 });
+    cluster.observer?.stop();
+    const socket = cluster.powerSocket;
+    await cluster.configure(
       `primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="m1 m2"`,
     );
-    const m1 = room.machine('m1');
+    const m1 = cluster.machine('m1');
     for (const file of FILES) {
       for (const host of ['m1', 'm2'])
         writeFileSync(join(m1.disk, `${file}-${host}.conf`), fileOf(file, host));
@@ -93,7 +93,7 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
     const expected = CONFIGURATIONS.map(({ name, masters }) => `${name} ${masters[phase - 1] ?? 'm2'}`);
     await vi.waitFor(
       async () => {
-        const [original, imported] = await Promise.all([read(originals), read(room.machines)]);
+        const [original, imported] = await Promise.all([read(originals), read(cluster.machines)]);
         expect(CONFIGURATIONS.map(({ name, address }) => `${name} ${mastersOf(address, original)}`)).toEqual(
           expected,
         );
@@ -104,7 +104,7 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
   }
 
   async function runPhase(phase: 2 | 3, counted: string): Promise<void> {
-    const all = [...originals, ...room.machines];
+    const all = [...originals, ...cluster.machines];
     await Promise.all(all.map((machine) => enterPhase(machine, phase)));
     await until(`runs of ${counted}`, PHASE_TIMEOUT_MS, () =>
       all.every((machine) => runsOf(machine, counted, phase) >= DECISIVE_RUNS),
@@ -117,24 +117,24 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
   afterAll(async () => {
     for (const machine of originals) await machine.powerOff();
     network.stop();
-    await room.close();
+    await cluster.close();
   });
 
   test('through start, check failure, recovery and node loss', async () => {
     await expectSame(1);
-    const first = await observe(room.machine('m1'));
+    const first = await observe(cluster.machine('m1'));
     expect(first.source).toBe('fd00:2::1');
     expect(first.notifications['<lead>']).toEqual(['<lead> <a b> <$HOME> <;> <c d> Uid:65534 Gid:1']);
     await runPhase(2, 'flaky');
     await runPhase(3, 'slow');
     const [lost, survivor] = originals as [Machine, Machine];
     await network.disconnect(lost);
-    await Promise.all([lost.powerOff(), room.powerOff(room.machine('m1'))]);
+    await Promise.all([lost.powerOff(), cluster.powerOff(cluster.machine('m1'))]);
     await expectSame(4);
-    expect(room.power.executed.map(({ machine }) => machine)).toContain('m1');
+    expect(cluster.power.executed.map(({ machine }) => machine)).toContain('m1');
     const intervals = (machine: Machine) =>
       ['flaky', 'well', 'hangs'].map((name) => intervalOf(machine, name));
-    expect([intervals(survivor), intervals(room.machine('m2'))]).toEqual([
+    expect([intervals(survivor), intervals(cluster.machine('m2'))]).toEqual([
       [1, 2, 3],
       [1, 2, 3],
     ]);

@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
-import { findOverlappingInstances, ServicePoller } from '../../../packages/programs/lab/src/service-poller.ts';
+import {
+  findOverlappingInstances,
+  ServicePoller,
+} from '../../../packages/programs/lab/src/service-poller.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';

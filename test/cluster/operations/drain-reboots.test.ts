@@ -39,32 +39,32 @@ clone servers server
 
 describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
   const databases = new DatabaseCluster(holdfastPostgres);
-  const { room } = databases;
+  const { cluster } = databases;
   const answers: string[] = [];
   let client: ChildProcess | undefined;
 
   beforeAll(async () => {
     // Hosts in namespaces share the kernel's boot id, by which the cluster recognizes a reboot.
-    room.equip = async (machine) => {
+    cluster.equip = async (machine) => {
       const bootId = join(machine.options.directory, 'boot-id');
       writeFileSync(bootId, `${randomUUID()}\n`);
       await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
     };
-    await room.open(5);
-    await holdfastPostgres.prepare(room);
-    writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
-    await room.configure(
-      `${baseConfiguration(room)}${holdfastPostgres.configuration}${pool(room.directory)}`,
+    await cluster.open(5);
+    await holdfastPostgres.prepare(cluster);
+    writeFileSync(join(cluster.directory, 'web.py'), WEB_SERVER);
+    await cluster.configure(
+      `${baseConfiguration(cluster)}${holdfastPostgres.configuration}${pool(cluster.directory)}`,
     );
-    await room.settled(300_000);
-    client = startWebClient(room.network, `http://${VIRTUAL_IP}/`, answers);
+    await cluster.settled(300_000);
+    client = startWebClient(cluster.network, `http://${VIRTUAL_IP}/`, answers);
   });
   afterAll(async () => {
     client?.kill('SIGKILL');
-    await room.close();
+    await cluster.close();
   });
   afterEach((context) => {
-    if (context.task.result?.state === 'fail') console.error(room.logs(40));
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(40));
   });
 
   test(
@@ -78,25 +78,25 @@ describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
         await pause(3000);
         await machine.signalDaemon('TERM');
         await until(`the shutdown of ${machine.name}`, 60_000, () => !machine.daemonRuns());
-        await room.powerOff(machine);
-        await room.boot(machine);
+        await cluster.powerOff(machine);
+        await cluster.boot(machine);
         trail.push('up');
       };
       const { lost } = await databases.underWriteLoad(async () => {
-        await Promise.all(room.machines.map(drainAndReboot));
+        await Promise.all(cluster.machines.map(drainAndReboot));
         await until('the end of the last drain', 300_000, async () => {
-          const records = await room.machines[0]!.client.audit();
+          const records = await cluster.machines[0]!.client.audit();
           return records.filter(({ action }) => /^drain of \S+ completed$/.test(action)).length === 5;
         });
       });
       expect(lost).toEqual([]);
       expect(trail.join(' ')).toBe(Array.from({ length: 5 }, () => 'down up').join(' '));
-      const { fencing, nodes } = await room.settled();
+      const { fencing, nodes } = await cluster.settled();
       expect(fencing.history).toEqual([]);
       expect(nodes.filter(({ standby }) => standby)).toEqual([]);
       const from = answers.length;
       await until('answers of all servers', 60_000, () =>
-        room.machines.every(({ name }) => answers.slice(from).includes(name)),
+        cluster.machines.every(({ name }) => answers.slice(from).includes(name)),
       );
     },
     ROLL_MS + 300_000,

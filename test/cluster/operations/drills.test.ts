@@ -17,10 +17,10 @@ if (noStateful)
 const SERVER = `require('net').createServer((s) => s.end()).listen(8080, '${VIRTUAL_IP}')`;
 
 describe.skipIf(reason)('drills on three nodes', () => {
-  const room = new NamespaceCluster();
+  const cluster = new NamespaceCluster();
 
   beforeAll(async () => {
-    await room.open(3);
+    await cluster.open(3);
     const web = `
 primitive web ocf:holdfast:service params command="exec ${process.execPath} -e \\"${SERVER}\\"" \\
   op monitor interval=2s timeout=20s
@@ -29,15 +29,15 @@ primitive each ocf:holdfast:service params command="exec sleep 100000" op monito
 clone eachs each
 rsc_defaults resource-stickiness=1
 `;
-    await room.configure(baseConfiguration(room) + web);
-    await room.settled();
+    await cluster.configure(baseConfiguration(cluster) + web);
+    await cluster.settled();
   }, 120_000);
 
-  afterAll(() => room.close());
+  afterAll(() => cluster.close());
 
   /** Returns the reports of finished drills from any node that is powered on. */
   async function reports(): Promise<DrillReport[]> {
-    const client = room.machines.find(({ poweredOn }) => poweredOn)!.client;
+    const client = cluster.machines.find(({ poweredOn }) => poweredOn)!.client;
     const { events } = await client.history({ sinceMs: 0, untilMs: Date.now(), words: ['drill-ended'] });
     return events
       .filter(({ event }) => event === 'drill-ended')
@@ -49,24 +49,24 @@ rsc_defaults resource-stickiness=1
   }
 
   async function startDrill(kind: DrillKind, from: string) {
-    await until('a forecast', 20_000, async () => (await room.status()).forecast);
+    await until('a forecast', 20_000, async () => (await cluster.status()).forecast);
     const request = { resource: 'web', kind, probe: `${VIRTUAL_IP}:8080` };
-    const answer = await room.machine(from).client.drill(request);
+    const answer = await cluster.machine(from).client.drill(request);
     if (!('id' in answer)) throw new Error('it was put in the calendar');
     return answer;
   }
 
   /** Checks that the service is back on `home` and that the drill left no constraint or record. */
   async function expectRestored(home: string | undefined): Promise<void> {
-    await room.settled();
-    expect(await room.holderOf('web')).toBe(home);
-    const text = JSON.stringify(await room.machines[0]!.client.configuration());
+    await cluster.settled();
+    expect(await cluster.holderOf('web')).toBe(home);
+    const text = JSON.stringify(await cluster.machines[0]!.client.configuration());
     expect(text).not.toContain('cli-');
     expect(text).not.toContain('drill-running');
   }
 
   test('a move drill measures the outage that a client sees, and moves the service back', async () => {
-    const home = (await room.holderOf('web')) ?? '';
+    const home = (await cluster.holderOf('web')) ?? '';
     const beganMs = Date.now();
     const { id, runner } = await startDrill('move', home);
     expect(runner).not.toBe(home);
@@ -76,14 +76,14 @@ rsc_defaults resource-stickiness=1
     expect([...new Set(report.silences.map(({ during }) => during))]).toEqual(['drill', 'return']);
     const longestMs = Math.max(...report.silences.map(({ lastedMs }) => lastedMs));
     // The virtual IP is back before the service that listens on it.
-    expect(longestMs).toBeGreaterThan((room.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
+    expect(longestMs).toBeGreaterThan((cluster.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
     await expectRestored(home);
   });
 
   test('a drill reports a service that does not respond after its return', async () => {
-    const home = (await room.holderOf('web')) ?? '';
+    const home = (await cluster.holderOf('web')) ?? '';
     const firewall = (action: string) =>
-      room.machine(home).script(`iptables ${action} INPUT -p tcp --dport 8080 -j REJECT`);
+      cluster.machine(home).script(`iptables ${action} INPUT -p tcp --dport 8080 -j REJECT`);
     const { id } = await startDrill('move', home);
     await firewall('-I');
     const { differences } = await reportOf(id).finally(() => firewall('-D'));
@@ -91,35 +91,35 @@ rsc_defaults resource-stickiness=1
   });
 
   test('a node drill resets the node, which returns with all its resources and constraints', async () => {
-    const home = await room.holderOf('web');
-    await room.configure(`primitive other ocf:holdfast:service params command="exec sleep 100001"
+    const home = await cluster.holderOf('web');
+    await cluster.configure(`primitive other ocf:holdfast:service params command="exec sleep 100001"
 location cli-prefer-other other role=Started inf: ${home}`);
-    await until('its start', 30_000, async () => (await room.holderOf('other')) === home);
-    await room.settled();
+    await until('its start', 30_000, async () => (await cluster.holderOf('other')) === home);
+    await cluster.settled();
     const { id } = await startDrill('node', 'm1');
     expect(await reportOf(id)).toMatchObject({ outcome: 'done', differences: [] });
-    expect(await room.machine('m1').holdfast('configure show')).toContain('cli-prefer-other');
-    await room.machine('m1').holdfast('resource clear other');
+    expect(await cluster.machine('m1').holdfast('configure show')).toContain('cli-prefer-other');
+    await cluster.machine('m1').holdfast('resource clear other');
     await expectRestored(home);
   });
 
   test('another node rolls a drill back when the node that runs it loses power', async () => {
-    const home = await room.holderOf('web');
+    const home = await cluster.holderOf('web');
     const { id, runner } = await startDrill('move', 'm1');
     await until('the service elsewhere', 30_000, async () => {
-      const now = await room.holderOf('web');
+      const now = await cluster.holderOf('web');
       return now !== undefined && now !== home;
     });
-    await room.powerOff(room.machine(runner));
+    await cluster.powerOff(cluster.machine(runner));
     const report = await reportOf(id);
     expect(report.outcome).toBe('interrupted');
     await expectRestored(home);
   });
 
   test('a scheduled kill drill runs once, regardless of the leader, and records no failure', async () => {
-    const home = await room.holderOf('web');
-    const leader = (await room.status()).leader ?? '';
-    const { client } = room.machines.find(({ name }) => name !== leader)!;
+    const home = await cluster.holderOf('web');
+    const leader = (await cluster.status()).leader ?? '';
+    const { client } = cluster.machines.find(({ name }) => name !== leader)!;
     const before = (await reports()).length;
     const when = new Date(Date.now() + 6000).toISOString().slice(0, 19).replace('T', ' ');
     const request = { resource: 'web', kind: 'kill', probe: `${VIRTUAL_IP}:8080` } as const;
@@ -127,7 +127,7 @@ location cli-prefer-other other role=Started inf: ${home}`);
     const report = await until('its report', 120_000, async () => (await reports()).at(before));
     expect(report).toMatchObject({ outcome: 'done', differences: [] });
     expect(report.silences.length).toBeGreaterThan(0);
-    expect((await room.status()).failures).toEqual([]);
+    expect((await cluster.status()).failures).toEqual([]);
     await expectRestored(home);
     expect((await reports()).length).toBe(before + 1);
   });
@@ -135,16 +135,16 @@ location cli-prefer-other other role=Started inf: ${home}`);
   test.skipIf(noStateful)(
     'a move drill of a promoted role stops no instance, and moves the role back',
     async () => {
-      const { client } = room.machine('m1');
-      await room.configure(`primitive db ocf:pacemaker:Stateful op monitor interval=5s op monitor role=Promoted interval=6s
+      const { client } = cluster.machine('m1');
+      await cluster.configure(`primitive db ocf:pacemaker:Stateful op monitor interval=5s op monitor role=Promoted interval=6s
 clone dbs db meta promotable=true`);
       const promoted = async () =>
-        (await room.status()).resources
+        (await cluster.status()).resources
           .flatMap(({ copies = [] }) => copies)
           .find(({ role }) => role === 'Promoted')?.node;
       const home = await until('a promoted instance', 60_000, promoted);
-      await room.settled();
-      await until('a forecast', 20_000, async () => (await room.status()).forecast);
+      await cluster.settled();
+      await until('a forecast', 20_000, async () => (await cluster.status()).forecast);
       const sinceMs = Date.now();
       const answer = await client.drill({ resource: 'dbs', kind: 'move', probe: `${VIRTUAL_IP}:8080` });
       if (!('id' in answer)) throw new Error('it was put in the calendar');
@@ -155,10 +155,10 @@ clone dbs db meta promotable=true`);
       );
       expect(operations).toEqual(['demote', 'promote', 'demote', 'promote']);
       expect(await promoted()).toBe(home);
-      for (const { name } of room.machines) {
-        await room.configure(`location primary dbs role=Promoted inf: ${name}`);
+      for (const { name } of cluster.machines) {
+        await cluster.configure(`location primary dbs role=Promoted inf: ${name}`);
         await until('the promotion', 30_000, async () => (await promoted()) === name);
-        expect(await room.machine('m1').holdfast('drill dbs --kind node --dry-run')).toMatch(
+        expect(await cluster.machine('m1').holdfast('drill dbs --kind node --dry-run')).toMatch(
           new RegExp(`effects:\n.*${name}`),
         );
       }

@@ -6,7 +6,7 @@ const LINKS = ['link0', 'link1'] as const;
 
 /** The context of one episode. */
 export interface EpisodeContext {
-  readonly room: LockCheckedCluster;
+  readonly cluster: LockCheckedCluster;
   /** The node that the operator works on. */
   readonly subject: Machine;
   /** The node that the fault strikes; it may be the subject. */
@@ -30,9 +30,9 @@ export interface Procedure {
   readonly handsOff?: 'always' | 'alone';
 }
 
-async function stopDaemon({ room, subject }: EpisodeContext): Promise<void> {
+async function stopDaemon({ cluster, subject }: EpisodeContext): Promise<void> {
   await subject.signalDaemon('TERM').catch(() => undefined);
-  await until('the daemon to exit', 120_000, async () => !(await room.isDaemonAlive(subject)));
+  await until('the daemon to exit', 120_000, async () => !(await cluster.isDaemonAlive(subject)));
 }
 
 /** Renames `db` or `pg` to the same name with the suffix 2, or back. */
@@ -102,13 +102,13 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   'stop --all': { work: ({ type }) => type('cluster stop --all') },
 };
 
-async function cut({ room, random }: EpisodeContext, machines: readonly Machine[]): Promise<void> {
-  for (const machine of machines) if (machine.poweredOn) await room.network.cut(machine, LINKS);
+async function cut({ cluster, random }: EpisodeContext, machines: readonly Machine[]): Promise<void> {
+  for (const machine of machines) if (machine.poweredOn) await cluster.network.cut(machine, LINKS);
   await pause(DETECTION_MS * (0.5 + 4 * random()));
 }
 
-async function powerOff({ room, random }: EpisodeContext, machines: readonly Machine[]): Promise<void> {
-  await Promise.all(machines.map((machine) => room.powerOff(machine)));
+async function powerOff({ cluster, random }: EpisodeContext, machines: readonly Machine[]): Promise<void> {
+  await Promise.all(machines.map((machine) => cluster.powerOff(machine)));
   await pause(DETECTION_MS * 4 * random());
 }
 
@@ -116,9 +116,9 @@ async function powerOff({ room, random }: EpisodeContext, machines: readonly Mac
 export const FAULTS: Readonly<Record<string, (scene: EpisodeContext) => Promise<unknown>>> = {
   none: async () => undefined,
   'cut one': (scene) => cut(scene, [scene.victim]),
-  'cut all': (scene) => cut(scene, scene.room.machines),
+  'cut all': (scene) => cut(scene, scene.cluster.machines),
   'power off one': (scene) => powerOff(scene, [scene.victim]),
-  'power off all': (scene) => powerOff(scene, scene.room.machines),
+  'power off all': (scene) => powerOff(scene, scene.cluster.machines),
   'kill a daemon': async ({ victim, random }) => {
     await victim.signalDaemon('KILL').catch(() => undefined);
     await pause(DETECTION_MS * 3 * random());
@@ -130,7 +130,7 @@ export const FAULTS: Readonly<Record<string, (scene: EpisodeContext) => Promise<
   },
   'cut one, then the witness objects expire': async (scene) => {
     await cut(scene, [scene.victim]);
-    await scene.room.expireWitnessObjects();
+    await scene.cluster.expireWitnessObjects();
     await pause(DETECTION_MS * 2);
   },
 };

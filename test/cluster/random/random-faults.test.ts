@@ -10,7 +10,10 @@ import {
   pauseMember,
   resumeMember,
 } from '../../../packages/programs/lab/src/dev-faults.ts';
-import { findOverlappingInstances, ServicePoller } from '../../../packages/programs/lab/src/service-poller.ts';
+import {
+  findOverlappingInstances,
+  ServicePoller,
+} from '../../../packages/programs/lab/src/service-poller.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, SHIPPED_TIMING, until } from '../../harness/timing.ts';

@@ -24,22 +24,23 @@ if (reason) console.warn(`random operations: skipped, ${reason}`);
 describe.skipIf(reason).concurrent.each(SETUPS)(
   'an operator works during random faults: %s',
   (name, setup) => {
-    const room = new LockCheckedCluster();
+    const cluster = new LockCheckedCluster();
     const random = randomNumbers(SEED * 31 + name.length);
     const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
     const type = (command: string) =>
-      pick(room.machines.filter(({ poweredOn }) => poweredOn))
+      pick(cluster.machines.filter(({ poweredOn }) => poweredOn))
         ?.holdfast(command)
         .catch(() => undefined) ?? Promise.resolve(undefined);
     const runWithRetry = (command: string) =>
-      until(command, 90_000, async () => (await pick(room.machines).holdfast(command)) !== undefined);
+      until(command, 90_000, async () => (await pick(cluster.machines).holdfast(command)) !== undefined);
 
     /** Waits until the status reports every resource as running and the kernel locks confirm it. */
     async function recover(): Promise<void> {
       await runWithRetry('ticket grant main --force');
-      await room.settled(120_000);
+      await cluster.settled(120_000);
       await until('every lock to be held', 15_000, () => {
-        if (room.unheldLocks().length > 0) throw new Error(`not running: ${room.unheldLocks().join(', ')}`);
+        if (cluster.unheldLocks().length > 0)
+          throw new Error(`not running: ${cluster.unheldLocks().join(', ')}`);
         return true;
       });
     }
@@ -48,9 +49,9 @@ describe.skipIf(reason).concurrent.each(SETUPS)(
       const [procedureName, procedure] = pick(Object.entries(PROCEDURES));
       const [faultName, fault] = pick(Object.entries(FAULTS));
       const scene: EpisodeContext = {
-        room,
-        subject: pick(room.machines),
-        victim: pick(room.machines),
+        cluster,
+        subject: pick(cluster.machines),
+        victim: pick(cluster.machines),
         random,
         type,
       };
@@ -58,23 +59,23 @@ describe.skipIf(reason).concurrent.each(SETUPS)(
       console.log(`${new Date().toISOString()} ${name}, seed ${SEED}, episode ${number}: ${title}`);
       await runWithRetry(`node attribute m1 set episode ${number}`);
       if (procedure.enter) await runWithRetry(procedure.enter(scene));
-      const before = { resets: room.resets(), journal: room.lines('journal') };
+      const before = { resets: cluster.resets(), journal: cluster.lines('journal') };
       await Promise.all([procedure.work(scene), pause(random() * 2000).then(() => fault(scene))]);
-      await room.repair();
+      await cluster.repair();
       if (procedure.handsOff === 'always' || faultName === 'none')
-        expect(room.resets(), title).toEqual(before.resets);
+        expect(cluster.resets(), title).toEqual(before.resets);
       if (procedure.handsOff === 'always' || (procedure.handsOff && faultName === 'none'))
-        expect(room.lines('journal'), title).toEqual(before.journal);
+        expect(cluster.lines('journal'), title).toEqual(before.journal);
       for (const command of procedure.leave?.(scene) ?? []) await runWithRetry(command);
       await recover();
-      expect(room.lines('violations'), title).toEqual([]);
-      expect(await pick(room.machines).holdfast('node attribute m1 show episode'), title).toContain(
+      expect(cluster.lines('violations'), title).toEqual([]);
+      expect(await pick(cluster.machines).holdfast('node attribute m1 show episode'), title).toContain(
         `${number}`,
       );
     }
 
-    beforeAll(() => room.start(setup));
-    afterAll(() => room.close());
+    beforeAll(() => cluster.start(setup));
+    afterAll(() => cluster.close());
 
     test(
       'no resource runs twice, no acknowledged change is lost, and maintenance resets and stops nothing',
@@ -83,8 +84,8 @@ describe.skipIf(reason).concurrent.each(SETUPS)(
         const endMs = performance.now() + MINUTES * 60_000;
         let episodes = 0;
         while (performance.now() < endMs) await episode(++episodes);
-        console.log(`${name}: ${episodes} episodes, resets ${JSON.stringify(room.resets())}`);
-        for (const { logFile } of room.machines)
+        console.log(`${name}: ${episodes} episodes, resets ${JSON.stringify(cluster.resets())}`);
+        for (const { logFile } of cluster.machines)
           expect(readFileSync(logFile, 'utf8')).not.toContain('"daemon-failed"');
       },
       (MINUTES + 10) * 60_000,

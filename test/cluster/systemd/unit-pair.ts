@@ -7,7 +7,10 @@ import {
   problemsOf,
   type StatusReport,
 } from '../../../packages/libraries/client/src/index.ts';
-import { cgroupOf, removeContainerCgroup } from '../../../packages/programs/lab/src/machines/systemd-container.ts';
+import {
+  cgroupOf,
+  removeContainerCgroup,
+} from '../../../packages/programs/lab/src/machines/systemd-container.ts';
 import { SystemdCluster, type SystemdContainer } from '../../harness/containers/systemd-cluster.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { scaled, until } from '../../harness/timing.ts';

@@ -4,7 +4,7 @@ import { pause, until } from '../../harness/timing.ts';
 
 /** The cluster and the roles of its nodes just before an event. */
 export interface EventContext {
-  readonly room: NamespaceCluster;
+  readonly cluster: NamespaceCluster;
   /** The node that runs the service. */
   readonly runner: Machine;
   readonly idle: Machine;
@@ -27,12 +27,12 @@ interface TwoMachineEvent {
 /** Time that a switch takes to restart. Milliseconds. */
 const SWITCH_MS = 12_000;
 
-async function cut({ room, idle }: EventContext): Promise<void> {
-  await room.network.cut(idle, ['link0', 'link1']);
+async function cut({ cluster, idle }: EventContext): Promise<void> {
+  await cluster.network.cut(idle, ['link0', 'link1']);
 }
 
-async function heal({ room, idle }: EventContext): Promise<void> {
-  await room.network.heal(idle, ['link0', 'link1']);
+async function heal({ cluster, idle }: EventContext): Promise<void> {
+  await cluster.network.heal(idle, ['link0', 'link1']);
 }
 
 /** Waits until both nodes report all nodes online and no fencing pending. */
@@ -53,31 +53,31 @@ async function stopAndStart(machine: Machine): Promise<void> {
 }
 
 function setFenceDeviceDead(dead: boolean): (scene: EventContext) => void {
-  return ({ room }) => {
-    room.power.dead = dead;
+  return ({ cluster }) => {
+    cluster.power.dead = dead;
   };
 }
 
 /** The events of docs/two-machines.md, keyed by their names in its table. */
 export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
   'the idle node crashes': {
-    happen: ({ room, idle }) => room.powerOff(idle),
-    repair: ({ room, idle }) => room.boot(idle),
+    happen: ({ cluster, idle }) => cluster.powerOff(idle),
+    repair: ({ cluster, idle }) => cluster.boot(idle),
     mayReset: ({ idle }) => [idle],
   },
   'the active node crashes': {
-    happen: ({ room, runner }) => room.powerOff(runner),
-    repair: ({ room, runner }) => room.boot(runner),
+    happen: ({ cluster, runner }) => cluster.powerOff(runner),
+    repair: ({ cluster, runner }) => cluster.boot(runner),
     mayReset: ({ runner }) => [runner],
   },
   'the idle node crashes, and its fence device fails with it': {
     happen: async (scene) => {
       setFenceDeviceDead(true)(scene);
-      await scene.room.powerOff(scene.idle);
+      await scene.cluster.powerOff(scene.idle);
     },
     repair: async (scene) => {
       setFenceDeviceDead(false)(scene);
-      await scene.room.boot(scene.idle);
+      await scene.cluster.boot(scene.idle);
     },
     mayReset: ({ idle }) => [idle],
     maxResets: 2,
@@ -85,11 +85,11 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
   'the active node crashes, and its fence device fails with it': {
     happen: async (scene) => {
       setFenceDeviceDead(true)(scene);
-      await scene.room.powerOff(scene.runner);
+      await scene.cluster.powerOff(scene.runner);
     },
     repair: async (scene) => {
       setFenceDeviceDead(false)(scene);
-      await scene.room.boot(scene.runner);
+      await scene.cluster.boot(scene.runner);
     },
     mayReset: ({ runner }) => [runner],
     maxResets: 2,
@@ -119,11 +119,11 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
   'the idle node is stopped': { happen: ({ idle }) => stopAndStart(idle) },
   'the active node is stopped': { happen: ({ runner }) => stopAndStart(runner) },
   'both nodes lose power, and one returns': {
-    happen: async ({ room, runner, idle }) => {
-      await Promise.all([room.powerOff(runner), room.powerOff(idle)]);
-      await room.boot(idle);
+    happen: async ({ cluster, runner, idle }) => {
+      await Promise.all([cluster.powerOff(runner), cluster.powerOff(idle)]);
+      await cluster.boot(idle);
     },
-    repair: ({ room, runner }) => room.boot(runner),
+    repair: ({ cluster, runner }) => cluster.boot(runner),
     mayReset: ({ runner }) => [runner],
   },
 };

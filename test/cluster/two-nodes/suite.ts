@@ -42,17 +42,17 @@ const [SETUPS = [], , ...EVENTS] = DOCUMENT.slice(DOCUMENT.indexOf('| event |'))
   .map((cells) => cells.map((cell) => cell.trim()));
 
 /** Runs the document's commands for this setup in order. */
-async function setUp(room: NamespaceCluster, setup: string): Promise<void> {
-  const names = room.machines.map(({ name }) => name);
-  const socket = room.powerSocket;
+async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
+  const names = cluster.machines.map(({ name }) => name);
+  const socket = cluster.powerSocket;
   const text = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
     .split('\n')
     .filter((line) => !WITHOUT_FENCE_DEVICE.includes(setup) || !line.includes('stonith:'))
     .map((line) => line.replace(/fence_ipmilan params (\S+) .*/, `fence_rack params $1 socket="${socket}"`))
     .map((line) => line.replace('192.0.2.10 ', `${VIRTUAL_IP} `));
-  const file = join(room.directory, 'shop.crm');
+  const file = join(cluster.directory, 'shop.crm');
   writeFileSync(file, text.join('\n'));
-  const key = join(room.directory, 'key');
+  const key = join(cluster.directory, 'key');
   writeFileSync(key, 'ID SECRET\n');
   let token = '';
   const section = DOCUMENT.slice(0, DOCUMENT.indexOf('## Test fencing'));
@@ -64,7 +64,7 @@ async function setUp(room: NamespaceCluster, setup: string): Promise<void> {
       .replace('shop.crm', file)
       .replace(/s3:\S+/, STORE)
       .replace('FILE', key);
-    const output = await room.machine(name).holdfast(typed);
+    const output = await cluster.machine(name).holdfast(typed);
     token = output.trim().split(' ').at(-1) ?? '';
   }
 }
@@ -78,16 +78,16 @@ async function startObjectStore({ network }: NamespaceCluster): Promise<ChildPro
 }
 
 /** Fences each node once while it is idle, as the document describes. In the document m2 is the idle node. */
-async function testFencing(room: NamespaceCluster, { runner, idle }: EventContext): Promise<void> {
+async function testFencing(cluster: NamespaceCluster, { runner, idle }: EventContext): Promise<void> {
   const named = (text: string) =>
     text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
   const section = DOCUMENT.slice(DOCUMENT.indexOf('## Test fencing'), DOCUMENT.indexOf('## What happens'));
   for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
-    const before = room.power.executed.length;
-    await room.machine(named(name)).holdfast(named(command));
+    const before = cluster.power.executed.length;
+    await cluster.machine(named(name)).holdfast(named(command));
     if (command.startsWith('node fence'))
-      await until('the fence device', 60_000, () => room.power.executed.length > before);
-    await room.settled();
+      await until('the fence device', 60_000, () => cluster.power.executed.length > before);
+    await cluster.settled();
   }
 }
 
@@ -101,7 +101,7 @@ if (reason) console.warn(`two nodes: skipped, ${reason}`);
  */
 export function testTwoMachines(setup: string, tagsOf: (event: string) => string[] = () => []): void {
   describe.skipIf(reason)(`two nodes with ${setup}`, () => {
-    const room = new NamespaceCluster();
+    const cluster = new NamespaceCluster();
     const seconds: string[] = [];
     const watchdogs = new Map<Machine, WatchdogDevice>();
     let store: ChildProcess | undefined;
@@ -113,8 +113,8 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
       const reset = async () => {
         // The watchdog of a host that is powered off cannot fire.
         if (!machine.poweredOn) return;
-        await room.powerOff(machine);
-        await room.boot(machine);
+        await cluster.powerOff(machine);
+        await cluster.boot(machine);
       };
       const device = new WatchdogDevice(machine, reset);
       watchdogs.set(machine, device);
@@ -122,48 +122,48 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
     }
 
     async function eventContext(): Promise<EventContext> {
-      const name = await until('the address to run', 30_000, () => room.holderOf('address'));
-      const idle = room.machine(name === 'm1' ? 'm2' : 'm1');
+      const name = await until('the address to run', 30_000, () => cluster.holderOf('address'));
+      const idle = cluster.machine(name === 'm1' ? 'm2' : 'm1');
       // A node that has just rejoined is online shortly before it is allowed to continue alone.
       await pause(2000);
-      return { room, runner: room.machine(name), idle };
+      return { cluster, runner: cluster.machine(name), idle };
     }
 
     beforeAll(async () => {
       const count = setup.endsWith('witness') ? 3 : 2;
-      if (setup === OBJECT) room.equip = equip;
+      if (setup === OBJECT) cluster.equip = equip;
       // The document states its times for the default timing.
       const settings = { ...SHIPPED_TIMING, ...(setup === OBJECT ? { watchdog: WatchdogDevice.path } : {}) };
-      await room.open(count, settings, undefined, async () => {
-        if (setup === OBJECT) store = await startObjectStore(room);
-        await setUp(room, setup);
+      await cluster.open(count, settings, undefined, async () => {
+        if (setup === OBJECT) store = await startObjectStore(cluster);
+        await setUp(cluster, setup);
       });
-      room.power.delayMs = POWER_MS;
+      cluster.power.delayMs = POWER_MS;
       if (setup === OBJECT) {
         const isArmed = () => [...watchdogs.values()].every((device) => device.isArmed);
         await until('armed watchdogs', 60_000, isArmed);
       }
       if (WITHOUT_FENCE_DEVICE.includes(setup)) return;
-      await testFencing(room, await eventContext());
-      expect((await room.status()).warnings.join()).not.toContain('has never been tested');
+      await testFencing(cluster, await eventContext());
+      expect((await cluster.status()).warnings.join()).not.toContain('has never been tested');
     });
 
     afterAll(async () => {
       console.log([`two nodes with ${setup}`, ...seconds].join('\n'));
       store?.kill();
       for (const device of watchdogs.values()) device.stop();
-      await room.close();
+      await cluster.close();
     });
 
     afterEach((context) => {
-      if (context.task.result?.state === 'fail') console.error(room.logs(60));
+      if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
     });
 
     const column = SETUPS.indexOf(setup);
     const documented = EVENTS.filter((cells) => cells[column] !== '-');
     /** Compares what the client sees with the documented outcome, before the event is repaired. */
     async function watch(claim: string, { runner, idle }: EventContext): Promise<void> {
-      const view = () => viewSince(room.observer!, beganMs);
+      const view = () => viewSince(cluster.observer!, beganMs);
       const [, atMost] = /^(?:failover|switchover), (\d+) s$/.exec(claim) ?? [];
       if (atMost) {
         const hasMoved = () => view().servedBy.at(-1) === idle.name && !view().isAway;
@@ -182,7 +182,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
     async function confirmOff(dead: Machine, left: Machine): Promise<void> {
       const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
       await left.holdfastOnTerminal(command.replace('m2', dead.name));
-      await until('the confirmed failover', 60_000, () => !viewSince(room.observer!, beganMs).isAway);
+      await until('the confirmed failover', 60_000, () => !viewSince(cluster.observer!, beganMs).isAway);
       expect(await left.holdfast('audit')).toContain('seen by Ann');
     }
 
@@ -190,7 +190,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
       test(`${event}: ${claim}`, { tags: tagsOf(event) }, async () => {
         const { happen, repair, mayReset, maxResets = 1 } = TWO_MACHINE_EVENTS[event]!;
         const now = await eventContext();
-        const observer = room.observer!;
+        const observer = cluster.observer!;
         beganMs = Date.now();
         try {
           await happen(now);
@@ -199,11 +199,13 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
         } finally {
           await repair?.(now);
         }
-        await room.settled();
+        await cluster.settled();
         await until('the service', 60_000, () => !viewSince(observer, beganMs).isAway);
         if (claim === 'no outage')
           expect(viewSince(observer, beganMs)).toMatchObject({ servedBy: [now.runner.name], awayMs: 0 });
-        const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+        const reset = cluster.power.executed
+          .filter(({ atMs }) => atMs > beganMs)
+          .map(({ machine }) => machine);
         const allowed = mayReset?.(now).map(({ name }) => name) ?? [];
         expect(reset.filter((name) => !allowed.includes(name))).toEqual([]);
         expect(reset.length).toBeLessThanOrEqual(maxResets);
@@ -217,22 +219,22 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
           tags: tagsOf(`a fence device that takes ${delayMs} ms`),
         }, async () => {
           const { runner, idle } = await eventContext();
-          room.power.delayMs = delayMs;
-          const orders = () => room.power.executed.filter(({ atMs }) => atMs > beganMs);
+          cluster.power.delayMs = delayMs;
+          const orders = () => cluster.power.executed.filter(({ atMs }) => atMs > beganMs);
           await runner.client.fence({ node: idle.name, action: 'reboot' }, { timeoutMs: 60_000 });
-          await room.settled();
+          await cluster.settled();
           beganMs = Date.now();
-          await room.cut(idle);
+          await cluster.cut(idle);
           await until('a reset', delayMs + 40_000, () => orders().length > 0);
           // The power-on is an order of its own, for which the device takes as long.
           await until('its return', delayMs + 20_000, () => idle.poweredOn);
           // A rebooted node that wrongly fenced its peer would do so now. A request is pending as soon as it is sent.
           await pause(8000);
-          expect(room.power.pending).toBe(0);
-          await room.heal(idle);
-          await room.settled();
+          expect(cluster.power.pending).toBe(0);
+          await cluster.heal(idle);
+          await cluster.settled();
           expect(orders().map(({ machine }) => machine)).toEqual([idle.name]);
-          expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
+          expect(viewSince(cluster.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
         });
 
     if (setup === OBJECT)
@@ -245,7 +247,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
               'The S3 tiebreaker decides which node continues if m1, m2 lose contact\\.',
           ),
         );
-        expect((await room.status()).warnings.join()).not.toContain('No fencing');
+        expect((await cluster.status()).warnings.join()).not.toContain('No fencing');
         expect(await runner.holdfast('cluster check').catch(String)).toMatch(
           /ok +fencing +by watchdog only \(armed on every node\)/,
         );
@@ -254,19 +256,19 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
     if (setup === 'fence devices')
       test('node fence shows the affected resources before it asks for confirmation', async () => {
         const { runner } = await eventContext();
-        const before = room.power.executed.length;
+        const before = cluster.power.executed.length;
         const asked = await runner.holdfastOnTerminal(`node fence ${runner.name}`, 'n').catch(String);
         expect(asked).toMatch(
           new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Continue\\?`),
         );
-        expect(room.power.executed).toHaveLength(before);
+        expect(cluster.power.executed).toHaveLength(before);
       });
 
     if (setup === 'no fencing')
       test('a fence device that one node cannot reach is reported before it is needed', async () => {
         const { runner, idle } = await eventContext();
-        const file = join(room.directory, 'far.crm');
-        const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${room.powerSocket}"`;
+        const file = join(cluster.directory, 'far.crm');
+        const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${cluster.powerSocket}"`;
         writeFileSync(
           file,
           `primitive far stonith:fence_far params ${params} op monitor interval=60s\nlocation near far 100: ${runner.name}`,
@@ -282,7 +284,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
           `${idle.name} cannot reach far: exit code 1: no route to the fence device`,
         );
         await runner.holdfast('configure delete near far');
-        expect(room.power.executed).toEqual([]);
+        expect(cluster.power.executed).toEqual([]);
       });
 
     // This test excludes one node from the cluster, so it must run last.
@@ -292,7 +294,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
         await idle.holdfast('cluster stop');
         await until(`the end of the daemon on ${idle.name}`, 60_000, () => !idle.daemonRuns());
         beganMs = Date.now();
-        await room.powerOff(runner);
+        await cluster.powerOff(runner);
         idle.startDaemon();
         await idle.awaitDaemon();
         const help = /^ +> holdfast (cluster recover --survivor .*?)\s*$/m;

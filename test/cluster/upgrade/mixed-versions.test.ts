@@ -31,22 +31,22 @@ const TIMINGS = [
 
 for (const { name, timing, tags } of TIMINGS)
   describe.skipIf(reason)(`the released version mixed with this one, ${name} timing`, { tags }, () => {
-    const room = new NamespaceCluster();
+    const cluster = new NamespaceCluster();
     let released = '';
 
     beforeAll(async () => {
       released = buildReleased(LAST);
-      await room.open(3, timing, released);
-      await room.configure(baseConfiguration(room) + dummy('d0') + dummy('d1'));
-      await room.settled();
+      await cluster.open(3, timing, released);
+      await cluster.configure(baseConfiguration(cluster) + dummy('d0') + dummy('d1'));
+      await cluster.settled();
     });
 
-    afterAll(() => room.close());
+    afterAll(() => cluster.close());
 
     afterEach((context) => {
-      if (context.task.result?.state === 'fail') console.error(room.logs());
+      if (context.task.result?.state === 'fail') console.error(cluster.logs());
       // Every upgrade used a clean shutdown, so no node had to be fenced.
-      expect(room.power.executed).toEqual([]);
+      expect(cluster.power.executed).toEqual([]);
     });
 
     /** Stops a daemon cleanly and starts the version that was built in `root`. */
@@ -57,12 +57,12 @@ for (const { name, timing, tags } of TIMINGS)
       await machine.awaitDaemon();
       const { version } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
       expect(await machine.client.daemon()).toMatchObject({ version });
-      await room.settled();
+      await cluster.settled();
     }
 
     /** Adds a resource and waits until this node reports it as started. */
     async function change(machine: Machine, name: string): Promise<void> {
-      await room.configure(dummy(name));
+      await cluster.configure(dummy(name));
       await until(`${name} at ${machine.name}`, 60_000, async () => {
         const { resources } = await machine.client.status({ timeoutMs: 1000 });
         return resources.some(({ id, role }) => id === name && role === 'Started');
@@ -70,7 +70,7 @@ for (const { name, timing, tags } of TIMINGS)
     }
 
     test('accepts changes throughout a rolling upgrade that includes one rollback', async () => {
-      const [first, second, third] = room.machines as [Machine, Machine, Machine];
+      const [first, second, third] = cluster.machines as [Machine, Machine, Machine];
       await install(third);
       await change(third, 'with-one');
       await install(third, released);
@@ -79,7 +79,7 @@ for (const { name, timing, tags } of TIMINGS)
         await install(machine);
         await change(machine, `upgraded-${machine.name}`);
       }
-      const { resources, warnings } = await room.status();
+      const { resources, warnings } = await cluster.status();
       expect(resources.length).toBe(9);
       expect(warnings.filter((text) => text.includes('feature level'))).toEqual([]);
     });
@@ -87,19 +87,19 @@ for (const { name, timing, tags } of TIMINGS)
 
 for (const commit of [LAST, FIRST])
   describe.skipIf(reason)(`two nodes with release ${commit}`, { tags: commit === LAST ? [] : 'soak' }, () => {
-    const room = new NamespaceCluster();
+    const cluster = new NamespaceCluster();
 
     beforeAll(async () => {
       // The first release has no tolerance, and refuses the setting.
-      await room.open(2, commit === FIRST ? { silenceToleranceMs: undefined } : {}, buildReleased(commit));
-      await room.configure(baseConfiguration(room));
-      await room.settled();
+      await cluster.open(2, commit === FIRST ? { silenceToleranceMs: undefined } : {}, buildReleased(commit));
+      await cluster.configure(baseConfiguration(cluster));
+      await cluster.settled();
     });
 
-    afterAll(() => room.close());
+    afterAll(() => cluster.close());
 
     afterEach((context) => {
-      if (context.task.result?.state === 'fail') console.error(room.logs());
+      if (context.task.result?.state === 'fail') console.error(cluster.logs());
     });
 
     /** Installs this version and restarts the daemon. Returns the fencing actions that were executed meanwhile. */
@@ -111,13 +111,13 @@ for (const commit of [LAST, FIRST])
       await pause(GENEROUS_TIMING.detectionTimeoutMs + 2000);
       // Wait for the other node to serve before restarting this one, however long the switchover takes.
       await until(`the service without ${machine.name}`, 60_000, () => {
-        const { servedBy, isAway } = viewSince(room.observer!, beganMs);
+        const { servedBy, isAway } = viewSince(cluster.observer!, beganMs);
         return !isAway && servedBy.at(-1) !== machine.name;
       });
       // A fenced host starts the installed version when it boots.
-      if (room.power.pending + room.power.executed.length === 0) machine.startDaemon();
-      await room.settled();
-      return room.power.executed.splice(0);
+      if (cluster.power.pending + cluster.power.executed.length === 0) machine.startDaemon();
+      await cluster.settled();
+      return cluster.power.executed.splice(0);
     }
 
     test('are upgraded as docs/upgrading.md describes, and each service moves at most once', async () => {
@@ -125,16 +125,16 @@ for (const commit of [LAST, FIRST])
       const upgrades = document.slice(document.indexOf('## Upgrade from 0.1.0'));
       const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
       expect(commands).toHaveLength(2);
-      for (const [, command = ''] of commands) await room.machine('m1').holdfast(command);
-      const activeNode = await until('the address', 20_000, () => room.holderOf('vip'));
+      for (const [, command = ''] of commands) await cluster.machine('m1').holdfast(command);
+      const activeNode = await until('the address', 20_000, () => cluster.holderOf('vip'));
       const beganMs = Date.now();
       // Upgrade the idle node first, so that the active one has to continue without it.
-      const idle = room.machines.find(({ name }) => name !== activeNode)!;
+      const idle = cluster.machines.find(({ name }) => name !== activeNode)!;
       // A busy 0.1.0 daemon can miss the last message of its peer and then fences it, as the manual warns.
       const fenced = await upgrade(idle, beganMs);
       expect(fenced.filter(({ machine }) => commit !== FIRST || machine !== idle.name)).toEqual([]);
-      expect(await upgrade(room.machine(activeNode), beganMs)).toEqual([]);
-      const { servedBy, awayMs } = viewSince(room.observer!, beganMs);
+      expect(await upgrade(cluster.machine(activeNode), beganMs)).toEqual([]);
+      const { servedBy, awayMs } = viewSince(cluster.observer!, beganMs);
       expect(servedBy).toHaveLength(2);
       // A switchover takes a second, whereas waiting for an unreachable node would take 20 s.
       expect(awayMs).toBeLessThan(15_000);

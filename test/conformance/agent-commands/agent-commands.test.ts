@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { fileURLToPath } from 'node:url';
-import { beforeAll, describe, expect, test } from 'vitest';
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';

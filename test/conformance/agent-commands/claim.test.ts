@@ -1,6 +1,6 @@
 import { Claim } from '@holdfast/agent-sdk';
-import { beforeAll, expect, test } from 'vitest';
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { beforeAll, expect, test } from 'vitest';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { NodeAgentContext } from './node-agent-context.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';

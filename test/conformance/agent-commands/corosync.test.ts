@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { beforeAll, expect, test } from 'vitest';
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { beforeAll, expect, test } from 'vitest';
 import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { readRecording } from './recorded-calls.ts';

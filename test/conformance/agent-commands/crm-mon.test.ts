@@ -2,9 +2,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { HoldfastError } from '@holdfast/model';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';

@@ -1,10 +1,10 @@
 // @module-tag system
 
-import { beforeEach, describe, expect, test } from 'vitest';
-import { HoldfastError } from '../../../packages/shared/model/src/index.ts';
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { beforeEach, describe, expect, test } from 'vitest';
 import type { Cluster, CommandRequest } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
+import { HoldfastError } from '../../../packages/shared/model/src/index.ts';
 import type { ApiResponse } from '../../../packages/shared/protocol/src/index.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { readFileSync } from 'node:fs';
-import { beforeAll, expect, test } from 'vitest';
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { beforeAll, expect, test } from 'vitest';
 import { PROGRAMS, runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import type { ApiRequest, FenceReport } from '../../../packages/shared/protocol/src/index.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';

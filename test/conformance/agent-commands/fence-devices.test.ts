@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TestExecutor } from '../../../packages/adapters/executor/test/agents/test-executor.ts';
-import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
-import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/shared/model/src/index.ts';
 import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { FenceQueryRunner } from '../../../packages/compat/pacemaker-tools/src/fencing/fence-query-runner.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
+import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/shared/model/src/index.ts';
 import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 
 const CONFIGURATION = `

@@ -1,8 +1,7 @@
 // @module-tag system
 
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';

@@ -2,13 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TestExecutor } from '../../../packages/adapters/executor/test/agents/test-executor.ts';
-import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
 import { readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 

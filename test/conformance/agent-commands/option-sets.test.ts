@@ -1,8 +1,7 @@
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 /** The node-specific set precedes the general one, and has the ID that a new set would get by default. */

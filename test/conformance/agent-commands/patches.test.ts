@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';

@@ -1,6 +1,6 @@
-import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
 import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { bootCluster } from '@holdfast/in-memory-cluster';
+import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
 
 /** The nodes have the IDs that Corosync gave them in the recordings. */
 const CONFIGURATION = `

@@ -1,6 +1,9 @@
 // @module-tag system
 
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { beforeEach, describe, expect, test } from 'vitest';
+import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { configurationDifference } from '../../../packages/libraries/admin/src/history/configuration-difference.ts';
 import {
   ConfigurationDraft,
@@ -16,9 +19,6 @@ import {
   validateConfiguration,
   withRecordsOf,
 } from '../../../packages/shared/model/src/index.ts';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
-import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
-import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

@@ -1,6 +1,6 @@
-import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/shared/model/src/index.ts';
 import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/shared/model/src/index.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/shared/protocol/src/index.ts';
 
 /** Returns the view of a simulated cluster that the daemon on node `self` gives to the commands. */

@@ -1,6 +1,8 @@
+import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { beforeEach, expect, test } from 'vitest';
-import { ClientCluster } from '../../../packages/programs/cli/src/tool/client-cluster.ts';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { ControlClient } from '../../../packages/libraries/client/src/index.ts';
+import { ClientCluster } from '../../../packages/programs/cli/src/tool/client-cluster.ts';
 import { API_REQUESTS } from '../../../packages/programs/daemon/src/control/api-requests.ts';
 import { RequestFields } from '../../../packages/programs/daemon/src/control/request-fields.ts';
 import {
@@ -8,8 +10,6 @@ import {
   revisionedConfigurationToJson,
   StreamableConfiguration,
 } from '../../../packages/shared/model/src/index.ts';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
-import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

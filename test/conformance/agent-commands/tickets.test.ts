@@ -4,12 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { runPacemakerCommand } from '../../../packages/programs/cli/src/tool/run-pacemaker-command.ts';
 import { ConfigurationDraft, formatCib, readStatements } from '../../../packages/shared/formats/src/index.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
-import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { INCIDENT_CONDITIONS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { OPEN } from '../../../packages/monitoring/alerts/test/incident-fixtures.ts';
-import { metricsText, resource, statusOf } from '../../../packages/monitoring/metrics/test/cluster-fixtures.ts';
+import {
+  metricsText,
+  resource,
+  statusOf,
+} from '../../../packages/monitoring/metrics/test/cluster-fixtures.ts';
 import { ROOT } from '../../structure/source-files.ts';
 
 const DIRECTORY = join(ROOT, 'examples/monitoring');

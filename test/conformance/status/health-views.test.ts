@@ -2,15 +2,15 @@ import { assess, headlineOf, IncidentDetector, type ResourceState } from '@holdf
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { ResourceReport, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { oneLineStatus } from '../../../packages/libraries/admin/src/status/one-line-status.ts';
-import { readCondition } from '../../../packages/libraries/admin/src/status/wait-condition.ts';
-import { viewCluster } from '../../../packages/programs/dashboard/src/view/view-cluster.ts';
-import { evaluateHealthCheck } from '../../../packages/monitoring/health-checks/src/health-check.ts';
-import { healthProblem } from '../../../packages/monitoring/drills/src/prepare-drill.ts';
-import { DowntimeMeter } from '../../../packages/monitoring/metrics/src/downtime-meter.ts';
-import { metricsText, node, statusOf } from '../../../packages/monitoring/metrics/test/cluster-fixtures.ts';
 import { DegradedTracker } from '../../../packages/core/status/src/degraded-tracker.ts';
 import { obstacleToStart } from '../../../packages/core/status/src/drain/drain-obstacles.ts';
+import { oneLineStatus } from '../../../packages/libraries/admin/src/status/one-line-status.ts';
+import { readCondition } from '../../../packages/libraries/admin/src/status/wait-condition.ts';
+import { healthProblem } from '../../../packages/monitoring/drills/src/prepare-drill.ts';
+import { evaluateHealthCheck } from '../../../packages/monitoring/health-checks/src/health-check.ts';
+import { DowntimeMeter } from '../../../packages/monitoring/metrics/src/downtime-meter.ts';
+import { metricsText, node, statusOf } from '../../../packages/monitoring/metrics/test/cluster-fixtures.ts';
+import { viewCluster } from '../../../packages/programs/dashboard/src/view/view-cluster.ts';
 
 const NODES = ['n1', 'n2'];
 const DELAYS = { outageMs: 10_000, warningMs: 60_000, maintenanceMs: 3_600_000 };

@@ -4,7 +4,10 @@ import { policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { reportResources } from '../../../packages/core/status/src/resource-reports.ts';
-import { byResource, type InstancesByResource } from '../../../packages/core/status/src/resource-state-cache.ts';
+import {
+  byResource,
+  type InstancesByResource,
+} from '../../../packages/core/status/src/resource-state-cache.ts';
 
 /** Builds the resource status reports from the given instances. */
 export function reportsFor(

@@ -5,6 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodeText, formatCib, parseCib, printConfiguration, readConfiguration } from '@holdfast/formats';
+import type { JsonText } from '@holdfast/history';
+import { FENCING, overJson } from '@holdfast/in-memory-cluster';
 import {
   applyChange,
   type Configuration,
@@ -14,7 +16,6 @@ import {
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
-import type { JsonText } from '@holdfast/history';
 import { runProgram } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import fc from 'fast-check';
@@ -22,12 +23,10 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { formatBrief } from '../../../packages/libraries/admin/src/status/format-brief.ts';
 import { formatStatus } from '../../../packages/libraries/admin/src/status/format-status.ts';
 import { paint } from '../../../packages/libraries/admin/src/status/terminal-colours.ts';
-import { DaemonMetrics } from '../../../packages/programs/daemon/src/lifecycle/daemon-metrics.ts';
-import { readLog } from '../../../packages/programs/daemon/src/logging/log-reading.ts';
-import { FENCING } from '@holdfast/in-memory-cluster';
-import { overJson } from '@holdfast/in-memory-cluster';
 import { IncidentWorld } from '../../../packages/monitoring/alerts/test/incidents/incident-world.ts';
 import { resource, SETTINGS } from '../../../packages/monitoring/metrics/test/cluster-fixtures.ts';
+import { DaemonMetrics } from '../../../packages/programs/daemon/src/lifecycle/daemon-metrics.ts';
+import { readLog } from '../../../packages/programs/daemon/src/logging/log-reading.ts';
 import { EVERY_PIECE, oddText, SEED } from './odd-text.ts';
 import { TextCluster } from './text-cluster.ts';
 

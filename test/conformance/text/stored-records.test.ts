@@ -3,12 +3,12 @@ import * as model from '@holdfast/model';
 import { formatLine, readLines } from '@holdfast/store';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { IncidentLedger, parseLedger } from '../../../packages/core/health/src/incidents/incident-ledger.ts';
 import { formatDatabase } from '../../../packages/libraries/admin/src/database/format-database-status.ts';
 import { formatPool } from '../../../packages/libraries/admin/src/status/format-pool.ts';
 import { paint } from '../../../packages/libraries/admin/src/status/terminal-colours.ts';
-import { IncidentLedger, parseLedger } from '../../../packages/core/health/src/incidents/incident-ledger.ts';
-import { encodeCompactPoolState } from '../../../packages/shared/model/src/pool/compact-pool-state.ts';
 import { drillRecords } from '../../../packages/monitoring/drills/src/drill-records.ts';
+import { encodeCompactPoolState } from '../../../packages/shared/model/src/pool/compact-pool-state.ts';
 import { oddText, SEED } from './odd-text.ts';
 
 const RUNS = { seed: SEED, numRuns: 400 };

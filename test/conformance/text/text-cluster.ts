@@ -1,15 +1,14 @@
 import { join } from 'node:path';
-import { HoldfastError } from '@holdfast/model';
 import { EventSource, History } from '@holdfast/history';
+import type { TimelessInput } from '@holdfast/in-memory-cluster';
+import { CrmCluster, type InMemoryHost, overJson } from '@holdfast/in-memory-cluster';
+import { HoldfastError } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { type ApiRequest, type ApiResponse, errorResponse } from '@holdfast/protocol';
 import { expect } from 'vitest';
 import { checkXmlCharacters } from '../../../packages/programs/daemon/src/control/xml-characters.ts';
 import { createClusterView } from '../../../packages/programs/daemon/src/lifecycle/cluster-view.ts';
 import { createDaemonLogger } from '../../../packages/programs/daemon/src/logging/pino-logger.ts';
-import { CrmCluster } from '@holdfast/in-memory-cluster';
-import { type InMemoryHost, overJson } from '@holdfast/in-memory-cluster';
-import type { TimelessInput } from '@holdfast/in-memory-cluster';
 
 /** An in-memory cluster whose agents print a given text, with the real log and history of its first node. */
 export class TextCluster extends CrmCluster {

@@ -1,9 +1,9 @@
 import { lossOf } from '@holdfast/client';
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 import type { ClusterInformation } from '@holdfast/model';
 import type { LossForecast, LostService } from '@holdfast/protocol';
-import { nodeLossForecast } from '@holdfast/what-if';
 import { Scenario, SeededRandom } from '@holdfast/simulator';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
+import { nodeLossForecast } from '@holdfast/what-if';
 import { computePolicy } from '../compute-policy.ts';
 import { constrainDesign } from './constrained-design.ts';
 
@@ -44,7 +44,7 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
   const run = new Scenario({
     seed,
     computePolicy,
-    foresee: (input, lost) => {
+    computeForecast: (input, lost) => {
       if (lost === null) present = input;
       return forecastLoss(input, lost);
     },
@@ -64,8 +64,8 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
       findings.push(`nothing is forecast for ${member}`);
       break;
     }
-    const { quorum, proof, stops } = known;
-    const asked = quorum && proof ? nodeLossForecast(present)(member) : stops;
+    const { quorum, proof: confirmation, stops } = known;
+    const asked = quorum && confirmation ? nodeLossForecast(present)(member) : stops;
     const before = activeIn(run);
     world.note(`${member} breaks; forecast: ${lossOf(known)}`);
     world.broken.add(member);
@@ -77,7 +77,7 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
     const gone = [...before].filter((each) => !after.has(each));
     losses.push({
       member,
-      unproven: !proof,
+      unproven: !confirmation,
       forecast: describeLoss(member, quorum, stops),
       asked: describeLoss(member, quorum, asked),
       outcome: describeLoss(member, isLed, gone.map(serviceOf)),

@@ -1,8 +1,8 @@
 // @module-tag system
 
+import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { Scenario, SeededRandom } from '@holdfast/simulator';
 import { expect, test } from 'vitest';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 import { computePolicy } from '../compute-policy.ts';
 import { constrainDesign } from './constrained-design.ts';
 
@@ -20,7 +20,7 @@ function forecastOf(seed: number, { knowsSpares }: { readonly knowsSpares: boole
     design: { shape: 'large', hosts: HOSTS, linkCount: 1 },
     reshape: (drawn) => constrainDesign(drawn, new SeededRandom(seed)),
   });
-  scenario.world.foresee = (input, lost) => {
+  scenario.world.computeForecast = (input, lost) => {
     if (lost !== null) simulated.add(lost);
     return forecastLoss(input, lost);
   };

@@ -150,7 +150,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'ticket-through-restart': {
     patches: [
-      expression('core/node/src/tickets/ticket-revoker.ts', 'this.#inService.get(name) === incarnation', 'false'),
+      expression(
+        'core/node/src/tickets/ticket-revoker.ts',
+        'this.#inService.get(name) === incarnation',
+        'false',
+      ),
       expression('core/node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
     ],
     finding: /^L6-stop-cause: the ticket has lapsed/,
@@ -249,7 +253,9 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 67,
   },
   'watchdog-election': {
-    patches: [expression('core/node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0')],
+    patches: [
+      expression('core/node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0'),
+    ],
     finding: /^L6-reset-cause: the watchdog .* healthy/,
     seed: 4,
   },
@@ -257,7 +263,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(WATCHDOG_FENCING, 'leaseOf(replica.state, name, timing)', 'timing.leaseMs'),
       // The lengthened watchdog timeout also covers a longer lease.
-      expression('core/node/src/member/watchdog-controller.ts', 'Math.max(timing.detectionMs, ...others)', '0'),
+      expression(
+        'core/node/src/member/watchdog-controller.ts',
+        'Math.max(timing.detectionMs, ...others)',
+        '0',
+      ),
     ],
     finding: /^S10-proof: .*watchdog/,
     seed: 10,

@@ -53,7 +53,9 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'does not rely on the grant that is being released',
   },
   'stale-migration-record': {
-    patches: [expression('core/node/src/member/operation-history.ts', 'this.#forgetMigration()', 'undefined')],
+    patches: [
+      expression('core/node/src/member/operation-history.ts', 'this.#forgetMigration()', 'undefined'),
+    ],
     file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'the record of a migration does not outlive',
   },

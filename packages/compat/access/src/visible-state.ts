@@ -1,9 +1,9 @@
 import { formatCib, readXml } from '@holdfast/formats';
 import {
   type Configuration,
-  holdingSubject,
   isPrivateAttribute,
   type NodeState,
+  ownershipSubject,
   primitivesOf,
   type ResourceHistory,
 } from '@holdfast/model';
@@ -104,7 +104,7 @@ function visibleNode(
     transientAttributes: filtered(node.transientAttributes),
     transientUtilization: filtered(node.transientUtilization ?? []),
     resources: node.resources
-      .filter(({ id }) => !histories.has(id) && !hiddenResources.has(holdingSubject(id).resource))
+      .filter(({ id }) => !histories.has(id) && !hiddenResources.has(ownershipSubject(id).resource))
       .map(withoutParameters),
   };
 }

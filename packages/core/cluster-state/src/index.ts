@@ -12,12 +12,12 @@ export { MaintenanceScope } from './replicated/maintenance-scope.ts';
 export {
   awaitsReset,
   commonFeatureLevel,
+  type FencingConfirmation,
   isAbsent,
   isMerelyExpired,
   type MemberRecord,
   mayBeReplaced,
   POWER_ON_LEVEL,
-  type ProofRecord,
 } from './replicated/member-record.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export {

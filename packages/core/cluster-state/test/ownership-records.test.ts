@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Holdings } from '../src/replicated/ownership-records.ts';
+import { OwnershipRecords } from '../src/replicated/ownership-records.ts';
 import { neverRan } from '../src/reports/never-ran.ts';
 
 const MEMBER = { name: 'n1', featureLevel: 5 };
@@ -9,28 +9,29 @@ function history(id: string) {
 }
 
 test('a resource counts as having run on a node if any instance or role was granted there since boot', () => {
-  const holdings = new Holdings();
-  const ran = (id: string) => !neverRan({ holdings }, MEMBER, { bootSince: 3 }, history(id));
-  holdings.add(1, { instance: 'db:1', node: 'n1', incarnation: 3 });
-  holdings.add(2, { instance: 'db#promoted', node: 'n1', incarnation: 4 });
-  holdings.add(3, { instance: 'web', node: 'n1', incarnation: 2 });
-  holdings.add(4, { instance: 'vip', node: 'n2', incarnation: 3 });
+  const ownershipRecords = new OwnershipRecords();
+  const ran = (id: string) => !neverRan({ ownershipRecords }, MEMBER, { bootSince: 3 }, history(id));
+  ownershipRecords.add(1, { instance: 'db:1', node: 'n1', incarnation: 3 });
+  ownershipRecords.add(2, { instance: 'db#promoted', node: 'n1', incarnation: 4 });
+  ownershipRecords.add(3, { instance: 'web', node: 'n1', incarnation: 2 });
+  ownershipRecords.add(4, { instance: 'vip', node: 'n2', incarnation: 3 });
   expect(['db', 'db:0', 'web', 'vip'].map(ran)).toEqual([true, true, false, false]);
-  holdings.remove({ instance: 'db:1', node: 'n1', incarnation: 3 });
+  ownershipRecords.remove({ instance: 'db:1', node: 'n1', incarnation: 3 });
   expect(ran('db:1')).toBe(true);
-  holdings.releaseNode('n1', 4);
+  ownershipRecords.releaseNode('n1', 4);
   expect(ran('db:1')).toBe(false);
-  holdings.restore([['db:2', [{ node: 'n1', incarnation: 3 }]]]);
+  ownershipRecords.restore([['db:2', [{ node: 'n1', incarnation: 3 }]]]);
   expect(['db', 'vip'].map(ran)).toEqual([true, false]);
 });
 
 test("checking a resource in a node's report does not scan all ownership records", () => {
   // Regression test: with ten nodes and a thousand resources, the scan made each new leader miss its heartbeats.
-  const holdings = new Holdings();
+  const ownershipRecords = new OwnershipRecords();
   const ids = Array.from({ length: 20_000 }, (_, at) => `d${at}`);
-  for (const [at, instance] of ids.entries()) holdings.add(at, { instance, node: 'n2', incarnation: 1 });
+  for (const [at, instance] of ids.entries())
+    ownershipRecords.add(at, { instance, node: 'n2', incarnation: 1 });
   const before = process.threadCpuUsage();
-  const found = ids.filter((id) => !neverRan({ holdings }, MEMBER, { bootSince: 1 }, history(id)));
+  const found = ids.filter((id) => !neverRan({ ownershipRecords }, MEMBER, { bootSince: 1 }, history(id)));
   const { user } = process.threadCpuUsage(before);
   expect(found).toEqual([]);
   // This takes about 10 ms. A scan of all records takes half a minute.

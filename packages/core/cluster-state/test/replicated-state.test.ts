@@ -30,7 +30,7 @@ const admit = (node: string, incarnation: number): ReplicatedCommand => ({
   node,
   incarnation,
 });
-const proof = (target: string, targetIncarnation: number): ReplicatedCommand => ({
+const confirmation = (target: string, targetIncarnation: number): ReplicatedCommand => ({
   kind: 'proof',
   target,
   targetIncarnation,
@@ -74,9 +74,9 @@ describe('replicated state', () => {
     const restored = new ReplicatedState();
     restored.restore(runToCompletion(readSnapshot(log.state.snapshotText())));
     expect(owner(restored)).toBe('n1');
-    log.add({ ...proof('n1', 2), method: 'fabric' } as ReplicatedCommand, by('n2', 1));
+    log.add({ ...confirmation('n1', 2), method: 'fabric' } as ReplicatedCommand, by('n2', 1));
     expect(owner()).toBe('n1');
-    log.add(proof('n1', 2), by('n1', 2), by('n2', 1));
+    log.add(confirmation('n1', 2), by('n1', 2), by('n2', 1));
     expect(owner()).toBe('n2');
   });
 
@@ -100,7 +100,7 @@ describe('replicated state', () => {
       acknowledged: 0,
     };
     const register = { kind: 'dlm', node: 'n1', incarnation: 1, batch } as const;
-    expect(log.add(register, proof('n2', 1), register)).toEqual(['REQUEST_INVALID', 'ok', 'ok']);
+    expect(log.add(register, confirmation('n2', 1), register)).toEqual(['REQUEST_INVALID', 'ok', 'ok']);
   });
 
   test("a node's online-since time is reset by a return after a loss, but not by a daemon restart", () => {
@@ -143,7 +143,7 @@ describe('replicated state', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 1 });
-    log.add({ ...proof('n1', 1), method: 'watchdog' } as ReplicatedCommand);
+    log.add({ ...confirmation('n1', 1), method: 'watchdog' } as ReplicatedCommand);
     expect(log.state.members.get('n1')?.status).toBe('lost');
     expect(log.state.holders.get('web')).toHaveLength(1);
   });
@@ -154,7 +154,7 @@ describe('replicated state', () => {
     log.add({ kind: 'outdated', node: 'n1', peerId: 'peer-of-before', problem: 'old news', atMs: 1 });
     expect(log.state.members.get('n1')?.outdated).toBe(false);
     log.add({ kind: 'outdated', node: 'n1', peerId: 'peer-n1', problem: 'it forgot', atMs: 1 });
-    log.add(admit('n1', 2), proof('n1', 1));
+    log.add(admit('n1', 2), confirmation('n1', 1));
     expect(log.state.members.get('n1')).toMatchObject({ outdated: true, incarnation: 1, status: 'fenced' });
     log.add({ ...member('n1'), peerId: 'peer-new' } as ReplicatedCommand, admit('n1', 3));
     expect(log.state.members.get('n1')).toMatchObject({ outdated: false, status: 'admitted', life: 'n1-3' });
@@ -191,9 +191,9 @@ describe('replicated state', () => {
   test('a fencing confirmation that arrives after a node was replaced does not bar the replacement', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3));
-    log.add({ kind: 'lost', node: 'n1', incarnation: 3, unsafe: false, atMs: 1 }, proof('n1', 3));
+    log.add({ kind: 'lost', node: 'n1', incarnation: 3, unsafe: false, atMs: 1 }, confirmation('n1', 3));
     log.add({ ...member('n1'), peerId: 'peer-of-the-new-machine' } as ReplicatedCommand);
-    log.add(proof('n1', 3));
+    log.add(confirmation('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('new');
     log.add(admit('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('new');
@@ -219,21 +219,21 @@ describe('replicated state', () => {
 
   test('rule 8: a fencing confirmation releases the grants of that incarnation and of older ones', () => {
     const log = new Log();
-    log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 2), grant('db', 'n1', 3), proof('n1', 3));
+    log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 2), grant('db', 'n1', 3), confirmation('n1', 3));
     expect(log.state.holders.size).toBe(0);
     expect(log.state.members.get('n1')?.status).toBe('fenced');
   });
 
   test('rule 8: a fencing confirmation is void if the target has joined with a newer incarnation', () => {
     const log = new Log();
-    log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 3), admit('n1', 4), proof('n1', 3));
+    log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 3), admit('n1', 4), confirmation('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('admitted');
     expect(log.state.holders.get('web')).toHaveLength(1);
   });
 
   test('S9: a fenced incarnation is never admitted again', () => {
     const log = new Log();
-    log.add(member('n1'), admit('n1', 3), proof('n1', 3), admit('n1', 3));
+    log.add(member('n1'), admit('n1', 3), confirmation('n1', 3), admit('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('fenced');
     log.add(admit('n1', 4));
     expect(log.state.members.get('n1')).toMatchObject({ status: 'admitted', incarnation: 4, probed: false });
@@ -304,7 +304,7 @@ describe('replicated state', () => {
     expect(second.state.hash).toBe(first.state.hash);
     const restored = new ReplicatedState();
     restored.restore(runToCompletion(readSnapshot(first.state.snapshotText())));
-    const after = [proof('n1', 1)];
+    const after = [confirmation('n1', 1)];
     restored.apply(2, after);
     first.add(...after);
     expect(restored.hash).toBe(first.state.hash);

@@ -12,7 +12,7 @@ export interface SoleVoterFacts {
   readonly incarnation: number;
   /** With `proof`, the conditions of rule 9. Not needed if witness objects alone break the tie. */
   readonly authority?: Authority;
-  readonly proof?: PowerProof;
+  readonly proof?: PowerConfirmation;
   /** Names of the witness objects that this member has created, in any incarnation. Default: none. */
   readonly claims?: readonly string[];
 }
@@ -28,7 +28,7 @@ interface Authority {
 }
 
 /** Rule 9, condition (ii): confirmation that the other voter was powered off or reset. */
-interface PowerProof {
+interface PowerConfirmation {
   readonly target: string;
   readonly targetIncarnation: number;
   /** How the target was fenced. Fabric and watchdog fencing never break a tie (rules 11, 18). */
@@ -78,12 +78,12 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
   const other = members.voters.find(({ name }) => name !== self);
   assert(other !== undefined, 'there must be one other voter');
   const objects = new Map<string, WitnessObject>();
-  let proof = false;
+  let confirmation = false;
   for (const { members: candidateList } of core.log.listsFrom(core.commitIndex)) {
     if (candidateList.object !== undefined) objects.set(candidateList.object.name, candidateList.object);
-    else if (candidateList.voters.some(({ name }) => name !== self)) proof = true;
+    else if (candidateList.voters.some(({ name }) => name !== self)) confirmation = true;
   }
-  return { other: other.name, objects: [...objects.values()], proof };
+  return { other: other.name, objects: [...objects.values()], proof: confirmation };
 }
 
 /**
@@ -98,9 +98,9 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
 export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterStarted | Refused {
   const needs = soleVoterNeeds(core);
   if ('ok' in needs) return needs;
-  const { other, objects, proof } = needs;
+  const { other, objects, proof: confirmation } = needs;
   if (!objects.every(({ name }) => facts.claims?.includes(name))) return { ok: false, reason: 'not-claimed' };
-  if (proof) checkProof(core, other, facts);
+  if (confirmation) checkConfirmation(core, other, facts);
   // Without fencing the other voter may still be alive, so its leader lease must expire first (rule 5).
   else if (inLeaderLease(core)) return { ok: false, reason: 'still-loyal' };
   const latest = core.log.members.members;
@@ -121,10 +121,10 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
   return { ok: true, index, term: core.term };
 }
 
-function checkProof(core: Core, other: string, facts: SoleVoterFacts): void {
+function checkConfirmation(core: Core, other: string, facts: SoleVoterFacts): void {
   const { index: membersIndex } = core.log.membersAt(core.commitIndex);
-  const { authority, proof, incarnation } = facts;
-  assert(authority !== undefined && proof !== undefined, 'the other voter must be fenced (rule 9)', {
+  const { authority, proof: confirmation, incarnation } = facts;
+  assert(authority !== undefined && confirmation !== undefined, 'the other voter must be fenced (rule 9)', {
     facts,
   });
   assert(authority.incarnation === incarnation, 'this incarnation must have held the lease (rule 9 i)', {
@@ -138,9 +138,9 @@ function checkProof(core: Core, other: string, facts: SoleVoterFacts): void {
       membersIndex,
     },
   );
-  assert(proof.target === other, 'the fenced node must be the other voter (rule 9 ii)', { facts });
-  const isAboutPower = ['off', 'reset', 'operator'].includes(proof.method);
+  assert(confirmation.target === other, 'the fenced node must be the other voter (rule 9 ii)', { facts });
+  const isAboutPower = ['off', 'reset', 'operator'].includes(confirmation.method);
   assert(isAboutPower, 'the fencing must be power fencing (rule 9 ii)', { facts });
-  const isNewEnough = proof.targetIncarnation >= authority.peerIncarnation;
+  const isNewEnough = confirmation.targetIncarnation >= authority.peerIncarnation;
   assert(isNewEnough, 'the fencing confirmation must cover the latest incarnation', { facts });
 }

@@ -37,8 +37,16 @@ describe('the Raft core', () => {
     world.crash(world.machine(target));
     world.advance(10_000, () => survivor.role !== 'leader');
     const authority = { incarnation: 1, membersIndex: survivor.committedMembers.index, peerIncarnation: 1 };
-    const proof = { target, targetIncarnation: 1, method: 'off', device: 'pdu', confirmedAt: 'now' } as const;
-    expect(survivor.commitSoleVoter({ incarnation: 1, authority, proof }, world.nowMs).ok).toBe(true);
+    const confirmation = {
+      target,
+      targetIncarnation: 1,
+      method: 'off',
+      device: 'pdu',
+      confirmedAt: 'now',
+    } as const;
+    expect(survivor.commitSoleVoter({ incarnation: 1, authority, proof: confirmation }, world.nowMs).ok).toBe(
+      true,
+    );
     expect(survivor.role).toBe('candidate');
     expect(survivor.nextDeadlineMs()).toBeGreaterThan(world.nowMs);
   });

@@ -1,7 +1,7 @@
 import { devicesToSwitchOn, type FenceStep, levelSteps, settingsOf } from './device-actions.ts';
+import type { ConfirmationMethod } from './fence-confirmation.ts';
 import type { FenceAction } from './fence-device.ts';
 import type { FenceLifecycle } from './fence-machine.ts';
-import type { ProofMethod } from './fence-confirmation.ts';
 import type { DeviceLevel } from './fence-topology.ts';
 import { HostRotation } from './host-rotation.ts';
 
@@ -74,7 +74,7 @@ export class FenceRequest {
     return [...new Set(this.#steps.map(({ device }) => device.id))].join(',');
   }
 
-  get method(): ProofMethod {
+  get method(): ConfirmationMethod {
     if (this.#steps.every(({ device }) => device.traits.effect !== 'power')) return 'fabric';
     return this.#steps.some(({ action }) => action === 'reboot') ? 'reset' : 'off';
   }

@@ -3,9 +3,9 @@ import { assert, NEVER } from '@holdfast/ports';
 import { BackOff, type TriedOrder } from './back-off.ts';
 import { type FenceStep, settingsOf } from './device-actions.ts';
 import { deviceOn } from './device-rules.ts';
+import type { ConfirmationMethod } from './fence-confirmation.ts';
 import { type FenceDevice, targetCheck, targetCheckMs, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
-import type { ProofMethod } from './fence-confirmation.ts';
 import { type FenceOrder, FenceRequest } from './fence-request.ts';
 import { type DeviceLevel, levelsFor } from './fence-topology.ts';
 import { readDelayByTarget } from './pcmk-parameters.ts';
@@ -25,7 +25,7 @@ export interface FenceAttempt {
   readonly targetCheck?: 'list' | 'status';
   readonly timeoutMs: number;
   /** The fencing method that is confirmed if this run succeeds; absent if further steps are needed. */
-  readonly proves?: ProofMethod;
+  readonly proves?: ConfirmationMethod;
   /** With `proves`: the devices that must then be switched on. Absent if there are none. */
   readonly powerOn?: readonly string[];
 }
@@ -34,7 +34,7 @@ export interface FenceAttempt {
 export interface FenceOutcome {
   readonly order: FenceOrder;
   readonly ok: boolean;
-  readonly method: ProofMethod;
+  readonly method: ConfirmationMethod;
   readonly device: string;
   readonly reason: string;
   /** Time from the first agent run of the final level to the result; absent if unknown. Milliseconds. */

@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
 import { PowerCluster } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 import { DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from '../../node/test/settings/observed-cluster.ts';
 
 const on = (host: string, parameters: string) => `params 2: rule #uname eq ${host} ${parameters}`;

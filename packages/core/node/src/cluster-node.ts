@@ -1,4 +1,3 @@
-import type { RequestHandlers } from './request-handlers.ts';
 import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot, refusal } from '@holdfast/cluster-state';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
@@ -15,6 +14,7 @@ import { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
 import { Outbox } from './outbox.ts';
 import { readConsensus } from './replicated/stored-consensus.ts';
+import type { RequestHandlers } from './request-handlers.ts';
 import { RunningNode } from './running-node.ts';
 
 const INCARNATION_KEY = 'incarnation';
@@ -116,13 +116,13 @@ export class ClusterNode {
   }
 
   /** Returns the dashboard access tokens, as applied on this node. */
-  pageTokens(): readonly PageToken[] {
-    return this.#running?.pageTokens() ?? [];
+  dashboardTokens(): readonly PageToken[] {
+    return this.#running?.dashboardTokens() ?? [];
   }
 
   /** Returns the CA that signs dashboard certificates, or undefined if this node knows of none. */
-  pageAuthority(): PageAuthority | undefined {
-    return this.#running?.pageAuthority();
+  dashboardAuthority(): PageAuthority | undefined {
+    return this.#running?.dashboardAuthority();
   }
 
   /** Returns the cluster's nodes and whether each is reachable. Empty during startup. */

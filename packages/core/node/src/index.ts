@@ -11,17 +11,22 @@ export * from './first-record.ts';
 export { hasBootedSince } from './incarnations/boot-record.ts';
 export { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 export * from './io.ts';
-export { SPARSE_MESH_LEVEL } from './mesh.ts';
-export { decodePeerEnvelope } from './peer-envelope.ts';
-export { forcedRecovery } from './replicated/forced-recovery.ts';
-export { type Leadership } from './leader/leadership.ts';
+export type { DrainSources, Respond } from './leader/drains.ts';
+export type { Leadership } from './leader/leadership.ts';
 export { timedMaintenanceProblem } from './leader/maintenance-expiry.ts';
 export { unlockCommands } from './leader/members/shutdown-locks.ts';
 export { demotionProblem } from './leader/members/voter-reconciler.ts';
-export { clearFailures, historyIdsOf, isKnownResource, orderReprobe } from './leader/transitions/resource-cleanup.ts';
+export {
+  clearFailures,
+  historyIdsOf,
+  isKnownResource,
+  orderReprobe,
+} from './leader/transitions/resource-cleanup.ts';
 export { declarer } from './member/declared-failure.ts';
-export { readOnly, type NodeContext } from './node-context.ts';
-export { authorshipOf, recordRequest, type Authorship } from './replicated/authorship.ts';
-export { RECORDED_TIMING_LEVEL } from './timing.ts';
-export type { DrainSources, Respond } from './leader/drains.ts';
+export { SPARSE_MESH_LEVEL } from './mesh.ts';
+export { type NodeContext, readOnly } from './node-context.ts';
+export { decodePeerEnvelope } from './peer-envelope.ts';
+export { type Authorship, authorshipOf, recordRequest } from './replicated/authorship.ts';
+export { forcedRecovery } from './replicated/forced-recovery.ts';
 export type { ClientRequests, LocalRequestParts, RequestHandlers } from './request-handlers.ts';
+export { RECORDED_TIMING_LEVEL } from './timing.ts';

@@ -70,9 +70,9 @@ export type NodeInput =
       readonly token: number;
       readonly result: PolicyAnswer;
     }
-  /** The result of a `foresee` output. */
+  /** The result of a `computeForecast` output. */
   | {
-      readonly kind: 'foreseen';
+      readonly kind: 'forecastComputed';
       readonly nowMs: number;
       readonly token: number;
       readonly idle: readonly LostService[];
@@ -122,11 +122,11 @@ export type NodeOutput =
   | { readonly kind: 'prepare'; readonly input: ClusterInformation }
   /**
    * Requests a low-priority forecast of the resources that would run nowhere once this cluster state has settled.
-   * No transition waits for the result (`foreseen`) or is based on it. Instances that may remain on the node `lost`
+   * No transition waits for the result (`forecastComputed`) or is based on it. Instances that may remain on the node `lost`
    * do not count.
    */
   | {
-      readonly kind: 'foresee';
+      readonly kind: 'computeForecast';
       readonly token: number;
       readonly input: ClusterInformation;
       readonly lost: string | null;

@@ -1,4 +1,3 @@
-import type { ClientRequests, LeaderRequests } from './request-handlers.ts';
 import { refusal } from '@holdfast/cluster-state';
 import type { Message } from '@holdfast/consensus';
 import type { Message as MembershipMessage } from '@holdfast/membership';
@@ -11,6 +10,7 @@ import type { LeaderRole } from './leader/leader-role.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { MemberList } from './member-list.ts';
 import type { NodeContext } from './node-context.ts';
+import type { ClientRequests, LeaderRequests } from './request-handlers.ts';
 import type { ShutdownController } from './shutdown-controller.ts';
 
 /** Raft replies that count towards the recipient's majority. */

@@ -1,4 +1,3 @@
-import type { ClientRequests, RequestHandlers } from './request-handlers.ts';
 import {
   MaintenanceScope,
   type ReadSnapshot,
@@ -57,6 +56,7 @@ import { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
 import { seededRandom } from './random.ts';
 import { Replica } from './replicated/replica.ts';
+import type { ClientRequests, RequestHandlers } from './request-handlers.ts';
 import { ShutdownController } from './shutdown-controller.ts';
 import { StalledReports } from './stalled-reports.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
@@ -193,7 +193,13 @@ export class RunningNode {
     const failover = new LocalFailover(context, { runIds, member });
     const leases = new LeaseGranter();
     const newest = new NewestReport();
-    const leaderRole = new LeaderRole(context, { member, leases, tieBreak, newest, createDrains: handlers.forDrains });
+    const leaderRole = new LeaderRole(context, {
+      member,
+      leases,
+      tieBreak,
+      newest,
+      createDrains: handlers.forDrains,
+    });
     const statusPublisher = new StatusPublisher(readOnly(context), {
       leaderRole: {
         get leadership() {
@@ -313,8 +319,8 @@ export class RunningNode {
       case 'computed':
         this.#leaderRole.leadership?.planner.computed(input.token, input.result);
         break;
-      case 'foreseen':
-        this.#leaderRole.leadership?.foreseen(input.token, input.idle);
+      case 'forecastComputed':
+        this.#leaderRole.leadership?.forecastComputed(input.token, input.idle);
         this.#statusPublisher.markChanged();
         break;
       case 'request':
@@ -398,12 +404,12 @@ export class RunningNode {
     return this.#context.replica.state.audits.records;
   }
 
-  pageTokens(): readonly PageToken[] {
-    return this.#context.replica.state.pageTokens.list;
+  dashboardTokens(): readonly PageToken[] {
+    return this.#context.replica.state.dashboardTokens.list;
   }
 
-  pageAuthority(): PageAuthority | undefined {
-    return this.#context.replica.state.pageTokens.authority;
+  dashboardAuthority(): PageAuthority | undefined {
+    return this.#context.replica.state.dashboardTokens.authority;
   }
 
   configuration(): RevisionedConfiguration {

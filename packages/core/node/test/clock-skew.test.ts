@@ -1,13 +1,12 @@
 // @module-tag system
 
 import { setClusterMaintenance } from '@holdfast/formats';
+import { CrmCluster, FENCING, joinMember, NODES } from '@holdfast/in-memory-cluster';
 import { clockSkews } from '@holdfast/model';
 import { warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { ClusterClock } from '../src/cluster-clock.ts';
-import { joinMember } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365.25 * 24 * HOUR_MS;

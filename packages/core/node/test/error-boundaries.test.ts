@@ -1,18 +1,18 @@
 // @module-tag system
 
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 import { warningsOf } from '@holdfast/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
 import * as engineInput from '../../planning/src/engine-input/cluster-view.ts';
 import { FailoverPreparation } from '../../planning/src/schedule/failover-preparation.ts';
 import { StartRetries } from '../../planning/src/schedule/start-retries.ts';
+import { DrainCoordinator } from '../../requests/src/drain/drain-coordinator.ts';
+import * as unsupported from '../../requests/src/unsupported-error.ts';
 import * as databases from '../../status/src/database-health.ts';
 import * as dlm from '../../status/src/dlm-warnings.ts';
 import * as drbd from '../../status/src/drbd-health.ts';
 import { LossForecaster } from '../../status/src/loss-forecaster.ts';
 import * as resources from '../../status/src/resource-reports.ts';
-import * as unsupported from '../../requests/src/unsupported-error.ts';
-import { DrainCoordinator } from '../../requests/src/drain/drain-coordinator.ts';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
 vi.mock('../../requests/src/unsupported-error.ts', { spy: true });
 vi.mock('../../planning/src/engine-input/cluster-view.ts', { spy: true });

@@ -1,8 +1,7 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock } from '@holdfast/model';
 import { type ApiRequest, type ApiResponse, type DlmView, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 import { type Configuration, isMerelyAdvanced, redactForAudit, secretTest } from '@holdfast/model';
 import type { AuditRecord } from '@holdfast/protocol';
-import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
+import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import { drainAction } from './drain-lock.ts';
 
 /** Lowest feature level at which every node keeps an audit record of each change. */

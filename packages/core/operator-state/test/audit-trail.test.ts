@@ -1,9 +1,9 @@
+import { primitive } from '@holdfast/in-memory-cluster';
 import { applyChange, type ChangeOperation, changeToJson, type RawElement } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { AuditTrail } from '../src/audit-trail.ts';
 import type { ReplicatedCommand } from '../../../shared/protocol/src/log/command.ts';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
-import { primitive } from '@holdfast/in-memory-cluster';
+import { AuditTrail } from '../src/audit-trail.ts';
 
 const BY = { user: 'alice', host: 'n1', command: 'holdfast configure' };
 

@@ -1,11 +1,6 @@
 import type { Drain, DrainEvent } from '@holdfast/protocol/log';
 import { expect, test } from 'vitest';
-import {
-  type DrainFacts,
-  dueEvent,
-  nextDrain,
-  SILENCE_LIMIT_MS,
-} from '../src/drain-machine.ts';
+import { type DrainFacts, dueEvent, nextDrain, SILENCE_LIMIT_MS } from '../src/drain-machine.ts';
 
 const BEGIN: DrainEvent = { type: 'begin', timeoutMs: 1000, resources: [] };
 const START: DrainEvent = { type: 'start', incarnation: 3 };

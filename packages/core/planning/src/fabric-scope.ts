@@ -1,5 +1,5 @@
 import type { ReadOnlyNode } from '@holdfast/cluster-state';
-import { holdingSubject } from '@holdfast/model';
+import { ownershipSubject } from '@holdfast/model';
 import { configuresUnfencing } from '@holdfast/policy-engine';
 
 /**
@@ -12,8 +12,8 @@ export function notBehindFabric(
   node: string,
 ): string[] {
   const byDefault = configuresUnfencing(state.configuration.configuration);
-  return [...state.holdings.heldAt(node)].filter((instance) => {
-    const requires = facts.resolved.meta(holdingSubject(instance).resource).get('requires')?.toLowerCase();
+  return [...state.ownershipRecords.heldAt(node)].filter((instance) => {
+    const requires = facts.resolved.meta(ownershipSubject(instance).resource).get('requires')?.toLowerCase();
     return requires === undefined ? !byDefault : requires !== 'unfencing';
   });
 }

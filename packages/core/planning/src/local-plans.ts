@@ -5,8 +5,8 @@ import {
   type ConfigurationFacts,
   type Constraint,
   type GraphAction,
-  holdingSubject,
   isMandatoryDependency,
+  ownershipSubject,
   primitivesOf,
   type Resource,
   resourceParts,
@@ -113,13 +113,13 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
   const nodes = definitions.nodes.filter((each) => each.name === name);
   const configuration = { ...definitions, resources, constraints, nodes };
   const leaving = lifecycle.isShuttingDown;
-  const { holders, holdings, retired, siteTickets } = state;
+  const { holders, ownershipRecords, retired, siteTickets } = state;
   const alone = {
     configuration: { ...state.configuration, configuration },
     members: new Map(asAdmitted(context).map(([, record]) => [name, { ...record, leaving }])),
     // The log keeps this flag until a leader has admitted a node again, which a node that boots alone cannot wait for.
     stopAll: false,
-    ...{ holders, holdings, retired, siteTickets },
+    ...{ holders, ownershipRecords: ownershipRecords, retired, siteTickets },
   };
   const input = ownView(context, records, alone, { fencing: false, drained: state.drain.standbyNode });
   const result = computeTransition(input, { explain: true, scores: false, definitions });
@@ -128,7 +128,7 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
   const graphs = new Map([['', result.graph]]);
   return {
     services: new Map(family.services.map((each) => [each.id, suitability(each, result, broken)])),
-    exhausted: barred.filter(({ isFinal }) => !isFinal).map(({ id }) => holdingSubject(id).resource),
+    exhausted: barred.filter(({ isFinal }) => !isFinal).map(({ id }) => ownershipSubject(id).resource),
     nextActions(forbidden) {
       const ids = forbidden.flatMap((service) => service.resources);
       const bans = ids.map((id) => ban(`holdfast-elsewhere-${id}`, id, name));

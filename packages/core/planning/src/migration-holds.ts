@@ -114,7 +114,7 @@ export class MigrationHolds {
   #inProgress(): Map<string, string> {
     const { state, facts } = this.#context.replica;
     const found = new Map<string, string>();
-    for (const { instance, target, progress } of this.#attempts(state.holdings.arriving)) {
+    for (const { instance, target, progress } of this.#attempts(state.ownershipRecords.arriving)) {
       const isExpected = state.holders.get(instance)?.some(({ node }) => node === target);
       const isPresent = state.members.get(target)?.status === 'admitted' && this.#reports.get(target);
       if (

@@ -109,10 +109,10 @@ export class Planning {
    * @param proof true to assume that the node was fenced, false to assume that fencing failed
    * @param isExecuted true for the input of the transition that would follow
    */
-  viewWithout(member: string, proof: boolean, isExecuted = false): ClusterInformation {
+  viewWithout(member: string, confirmation: boolean, isExecuted = false): ClusterInformation {
     const members = new Map(this.#context.replica.state.members);
     const record = members.get(member);
-    if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
+    if (record) members.set(member, { ...record, status: confirmation ? 'fenced' : 'lost' });
     const reports = this.#leader.reports.without(member);
     return engineInput({
       ...this.#sources(undefined, { members, reports }),
@@ -144,7 +144,7 @@ export class Planning {
       : fencing.enabled;
     const haveWatchdog = !hasDevices && fencing.watchdogs.replacesDevices(facts, members);
     const isFencing = hasDevices || haveWatchdog;
-    const { holders, holdings, stopAll, siteTickets } = state;
+    const { holders, ownershipRecords, stopAll, siteTickets } = state;
     const retired = configuration
       ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
       : state.retired;
@@ -152,7 +152,7 @@ export class Planning {
       state: {
         members,
         holders,
-        holdings,
+        ownershipRecords,
         stopAll,
         retired,
         siteTickets,

@@ -1,6 +1,6 @@
 import { isOwner, MAX_CLAIMS, type ReplicatedState, refusal } from '@holdfast/cluster-state';
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** Lowest feature level that supports claims. */
 const CLAIMS_LEVEL = 4;

@@ -1,6 +1,6 @@
-import { type CommandOutcome } from '@holdfast/protocol/log';
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiResponse } from '@holdfast/protocol';
+import type { CommandOutcome } from '@holdfast/protocol/log';
 
 /**
  * Builds the response to a request from the outcomes of its log commands (null if they are unknown).

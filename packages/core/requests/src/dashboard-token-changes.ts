@@ -1,9 +1,8 @@
-import { MAX_TOKENS } from '@holdfast/operator-state';
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { refusal } from '@holdfast/cluster-state';
+import type { Authorship, NodeContext } from '@holdfast/node';
+import { MAX_TOKENS } from '@holdfast/operator-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { NodeContext } from '@holdfast/node';
-import type { Authorship } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 type DashboardChange = Extract<
   ApiRequest,
@@ -24,7 +23,7 @@ export function dashboardTokenCommand(
   request: DashboardChange,
   author: Authorship,
 ): ReplicatedCommand | ApiResponse {
-  const { featureLevel, pageTokens } = replica.state;
+  const { featureLevel, dashboardTokens: pageTokens } = replica.state;
   if (featureLevel < LEVELS[request.kind]) {
     const problem = 'some nodes run an older version that does not support this request: upgrade them first';
     return refusal('REQUEST_INVALID', { problem });

@@ -1,7 +1,7 @@
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { type ReplicatedState, refusal } from '@holdfast/cluster-state';
-import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
 import type { NodeContext } from '@holdfast/node';
+import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** Lowest feature level that supports the DLM. */
 const DLM_LEVEL = 7;

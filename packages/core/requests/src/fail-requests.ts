@@ -1,8 +1,8 @@
 import { provesStopped, type ReportRegistry, refusal } from '@holdfast/cluster-state';
-import { holdingSubject } from '@holdfast/model';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { declarer } from '@holdfast/node';
+import { ownershipSubject } from '@holdfast/model';
 import type { NodeContext } from '@holdfast/node';
+import { declarer } from '@holdfast/node';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 
 /** A request to mark an instance on a node as failed. */
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;
@@ -30,7 +30,7 @@ export function orderFailure(
 ): ApiResponse {
   const { resource, node } = request;
   const histories = reports.get(node)?.histories;
-  const history = histories?.get(resource) ?? histories?.get(holdingSubject(resource).resource);
+  const history = histories?.get(resource) ?? histories?.get(ownershipSubject(resource).resource);
   if (!history || provesStopped(history)) return notRunning(request);
   const { term } = replica.consensus;
   const order = { kind: 'records', term, order: 'fail', resource, operation: null } as const;

@@ -1,11 +1,9 @@
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { refusal } from '@holdfast/cluster-state';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { Leadership } from '@holdfast/node';
-import type { NodeContext } from '@holdfast/node';
-import { commitResponse } from './commit-response.ts';
-import type { Respond } from '@holdfast/node';
+import type { Leadership, NodeContext, Respond } from '@holdfast/node';
 import { authorshipOf, recordRequest } from '@holdfast/node';
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
+import { commitResponse } from './commit-response.ts';
 
 /** Lowest feature level at which every leader checks whether unfencing is safe. */
 const UNFENCE_LEVEL = 8;
@@ -35,11 +33,11 @@ export function fenceOnRequest(
     return;
   }
   recordRequest(context, `fence ${node} (${action})`, request);
-  leadership.fencing.order(node, action, origin, 'requested by an operator', (proven, reason) => {
+  leadership.fencing.order(node, action, origin, 'requested by an operator', (confirmed, reason) => {
     leadership.schedule.invalidateAndRetry(
-      `the requested fencing of ${node} ${proven ? 'succeeded' : 'failed'}`,
+      `the requested fencing of ${node} ${confirmed ? 'succeeded' : 'failed'}`,
     );
-    if (proven) respond({ ok: true, value: { node, action } });
+    if (confirmed) respond({ ok: true, value: { node, action } });
     else respond(refusal('FENCING_FAILED', { node, problem: reason }));
   });
 }

@@ -10,8 +10,8 @@ import {
   roughlyApplied,
   withdrawnAvailability,
 } from '@holdfast/model';
-import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import type { NodeContext } from '@holdfast/node';
+import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import { decodedOperations } from './staged-requests.ts';
 
 /** Refuses a change that rule 30 forbids. What an earlier version has stored may stay, so that it can be edited. */

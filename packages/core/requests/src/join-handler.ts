@@ -1,13 +1,11 @@
 import { mayBeReplaced, refusal } from '@holdfast/cluster-state';
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
-import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
-import type { Leadership } from '@holdfast/node';
-import type { NodeContext } from '@holdfast/node';
-import { commitResponse } from './commit-response.ts';
-import type { Respond } from '@holdfast/node';
+import type { Leadership, NodeContext, Respond } from '@holdfast/node';
 import { authorshipOf } from '@holdfast/node';
+import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
+import { commitResponse } from './commit-response.ts';
 
 type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;
 

@@ -1,6 +1,17 @@
 import { claimReport, orInternalError, refusal } from '@holdfast/cluster-state';
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
+import type { Leadership, Respond } from '@holdfast/node';
+import {
+  authorshipOf,
+  clearFailures,
+  historyIdsOf,
+  isKnownResource,
+  type NodeContext,
+  orderReprobe,
+  readOnly,
+  recordRequest,
+  unlockCommands,
+} from '@holdfast/node';
 import type {
   ApiRequest,
   ApiResponse,
@@ -8,19 +19,10 @@ import type {
   ReadIndexRequest,
   SiteTicketChange,
 } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { dryRunChange, explainTransition, previewChange, statusReport } from '@holdfast/status';
-import type { Leadership } from '@holdfast/node';
-import { unlockCommands } from '@holdfast/node';
-import {
-  clearFailures,
-  historyIdsOf,
-  isKnownResource,
-  orderReprobe,
-} from '@holdfast/node';
-import { type NodeContext, readOnly } from '@holdfast/node';
 import { changesNothing, claimCommand } from './claim-requests.ts';
 import { commitResponse } from './commit-response.ts';
-import type { Respond } from '@holdfast/node';
 import { dashboardTokenCommand } from './dashboard-token-changes.ts';
 import { dlmCommand } from './dlm-requests.ts';
 import { orderFailure } from './fail-requests.ts';
@@ -29,7 +31,6 @@ import { guaranteeError } from './guarantee-error.ts';
 import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
-import { authorshipOf, recordRequest } from '@holdfast/node';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';

@@ -1,7 +1,7 @@
 import { isDiskStalled, refusal } from '@holdfast/cluster-state';
 import { StreamableConfiguration } from '@holdfast/model';
-import type { ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '@holdfast/node';
+import type { ApiResponse } from '@holdfast/protocol';
 
 interface WaitingRead {
   readonly requestId: number;

@@ -1,9 +1,7 @@
-import type { ClientRequests, LocalRequestParts } from '@holdfast/node';
 import { refusal } from '@holdfast/cluster-state';
+import type { ClientRequests, LocalRequestParts, NodeContext } from '@holdfast/node';
+import { declarer, timedMaintenanceProblem } from '@holdfast/node';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { timedMaintenanceProblem } from '@holdfast/node';
-import { declarer } from '@holdfast/node';
-import type { NodeContext } from '@holdfast/node';
 import { claimProblem } from './claim-requests.ts';
 import { DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';

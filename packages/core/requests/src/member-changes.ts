@@ -1,11 +1,8 @@
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { refusal } from '@holdfast/cluster-state';
 import { matchNodeName } from '@holdfast/model';
+import type { Authorship, Leadership, NodeContext, Respond } from '@holdfast/node';
 import type { ApiRequest, RemoveMemberAnswer } from '@holdfast/protocol';
-import type { Leadership } from '@holdfast/node';
-import type { NodeContext } from '@holdfast/node';
-import type { Respond } from '@holdfast/node';
-import type { Authorship } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 type Request = Extract<ApiRequest, { kind: 'removeMember' | 'memberAddresses' }>;
 

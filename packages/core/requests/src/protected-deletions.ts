@@ -5,8 +5,8 @@ import {
   HoldfastError,
   type Whereabouts,
 } from '@holdfast/model';
-import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import type { NodeContext } from '@holdfast/node';
+import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import { decodedOperations } from './staged-requests.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { refusal } from '@holdfast/cluster-state';
-import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
 import type { NodeContext } from '@holdfast/node';
+import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
 import { LocalReads } from './local-reads.ts';
 
 interface Forwarded {
@@ -82,8 +82,10 @@ export class RequestForwarder {
     return this.#context.replica.state.members.get(node)?.incarnation ?? 0;
   }
 
-  #isProven(node: string, targetIncarnation: number): boolean {
-    return (this.#context.replica.state.proofs.get(node)?.targetIncarnation ?? -1) >= targetIncarnation;
+  #isConfirmed(node: string, targetIncarnation: number): boolean {
+    return (
+      (this.#context.replica.state.confirmations.get(node)?.targetIncarnation ?? -1) >= targetIncarnation
+    );
   }
 
   responded(id: number, response: ApiResponse): void {
@@ -140,7 +142,7 @@ export class RequestForwarder {
     }
     for (const [id, { deadlineMs, leaderDeadlineMs, to, isOrphan, request, targetIncarnation }] of this
       .#waiting) {
-      if (isOrphan && request.kind === 'fence' && this.#isProven(request.node, targetIncarnation))
+      if (isOrphan && request.kind === 'fence' && this.#isConfirmed(request.node, targetIncarnation))
         this.responded(id, { ok: true, value: { node: request.node, action: request.action } });
       else if (to === undefined && nowMs >= leaderDeadlineMs) {
         this.#unsent--;

@@ -1,4 +1,3 @@
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { refusal } from '@holdfast/cluster-state';
 import {
   changeTicket,
@@ -9,9 +8,9 @@ import {
   type TicketState,
   ticketExpiryMs,
 } from '@holdfast/model';
+import type { Authorship, NodeContext } from '@holdfast/node';
 import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
-import type { NodeContext } from '@holdfast/node';
-import type { Authorship } from '@holdfast/node';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** Lowest feature level that supports tickets. */
 const TICKETS_LEVEL = 4;

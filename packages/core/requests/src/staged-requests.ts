@@ -1,8 +1,8 @@
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { ReplicatedState } from '@holdfast/cluster-state';
 import { type ChangeOperation, changeFromJson, HoldfastError, LIMITS } from '@holdfast/model';
-import type { ApiRequest } from '@holdfast/protocol';
 import type { Authorship } from '@holdfast/node';
+import type { ApiRequest } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 const MAX_ID_CHARS = 64;
 

@@ -1,11 +1,9 @@
 import { isDiskStalled, isVotePresent, nodesWithOtherTiming, refusal } from '@holdfast/cluster-state';
 import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
+import type { NodeContext, Respond } from '@holdfast/node';
+import { authorshipOf, RECORDED_TIMING_LEVEL } from '@holdfast/node';
 import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
-import type { NodeContext } from '@holdfast/node';
-import { RECORDED_TIMING_LEVEL } from '@holdfast/node';
 import { commitResponse } from './commit-response.ts';
-import type { Respond } from '@holdfast/node';
-import { authorshipOf } from '@holdfast/node';
 
 type Request = Extract<ApiRequest, { kind: 'timing' }>;
 

@@ -1,13 +1,10 @@
 import { type MemberRecord, refusal } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
+import type { NodeContext, Respond } from '@holdfast/node';
+import { authorshipOf, demotionProblem, SPARSE_MESH_LEVEL } from '@holdfast/node';
 import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
-import { demotionProblem } from '@holdfast/node';
-import { SPARSE_MESH_LEVEL } from '@holdfast/node';
-import type { NodeContext } from '@holdfast/node';
 import { commitResponse } from './commit-response.ts';
-import type { Respond } from '@holdfast/node';
-import { authorshipOf } from '@holdfast/node';
 
 type Request = Extract<ApiRequest, { kind: 'memberVote' }>;
 

@@ -1,11 +1,10 @@
 // @module-tag system
 
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Clone } from '@holdfast/model';
 import type { ClaimReport, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { claimsUnderFaults } from './claims-under-faults.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const CREW: Clone = { kind: 'clone', id: 'crews', child: primitive('crew'), meta: [], params: [] };

@@ -1,11 +1,10 @@
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import type { ApiRequest, PageAuthority, PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
-import { dashboardTokenCommand } from '../src/dashboard-token-changes.ts';
 import type { NodeContext } from '../../node/src/node-context.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { dashboardTokenCommand } from '../src/dashboard-token-changes.ts';
 
 const by = { user: 'ann', host: 'n1', command: 'holdfast dashboard token' };
 const tokenOf = (id: string, expiresAtMs = 1000): PageToken => ({
@@ -35,8 +34,8 @@ describe('dashboard tokens', () => {
     const state = new ReplicatedState();
     expect(state.snapshotText()).not.toContain('pageTokens');
     state.apply(1, [{ kind: 'pageToken', token: tokenOf('a'), by, atMs: 1 }]);
-    expect(restored(state).pageTokens.list).toEqual([tokenOf('a')]);
-    expect(restored(state, ['pageTokens']).pageTokens.list).toEqual([]);
+    expect(restored(state).dashboardTokens.list).toEqual([tokenOf('a')]);
+    expect(restored(state, ['pageTokens']).dashboardTokens.list).toEqual([]);
   });
 
   test('are limited in number, and expired ones are removed to make room', () => {
@@ -47,7 +46,7 @@ describe('dashboard tokens', () => {
       2,
       many.map((token) => ({ kind: 'pageToken', token, atMs: 20 })),
     );
-    expect(state.pageTokens.list).toHaveLength(200);
+    expect(state.dashboardTokens.list).toHaveLength(200);
     // A new token is refused rather than evicting one that may be in use.
     const request = { kind: 'addPageToken', token: tokenOf('more', 5000), origin: 'ann' } as const;
     const add = (atMs: number) =>
@@ -55,7 +54,7 @@ describe('dashboard tokens', () => {
     state.featureLevel = 3;
     expect(add(20)).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });
     expect(add(1200)).toMatchObject({ kind: 'pageToken' });
-    expect(state.pageTokens.list.map(({ id }) => id)).not.toContain('old');
+    expect(state.dashboardTokens.list.map(({ id }) => id)).not.toContain('old');
   });
 
   test('are created and revoked on every node, with an audit record, once all nodes support them', () => {
@@ -81,13 +80,13 @@ describe('dashboard tokens', () => {
       expect(
         world
           .host(name)
-          .node?.pageTokens()
+          .node?.dashboardTokens()
           .map(({ id }) => id),
       ).toEqual(['a']);
     expect(submit({ kind: 'revokePageToken', id: 'b', origin: 'ann', by })).toBe('NO_SUCH_OBJECT');
     expect(submit({ kind: 'revokePageToken', id: 'a', origin: 'ann', by })).toBe('ok');
     world.run(1000);
-    expect(world.host('n2').node?.pageTokens()).toEqual([]);
+    expect(world.host('n2').node?.dashboardTokens()).toEqual([]);
     expect(
       world
         .host('n2')
@@ -122,7 +121,7 @@ describe('the dashboard CA', () => {
     }
     world.run(1000);
     for (const name of ['n1', 'n2', 'n3'])
-      expect(world.host(name).node?.pageAuthority()).toEqual(authority('secret-1'));
+      expect(world.host(name).node?.dashboardAuthority()).toEqual(authority('secret-1'));
     const records = world.host('n3').node?.audits() ?? [];
     expect(JSON.stringify(records)).not.toContain('secret');
     // Dashboards repeat the request twice a minute, so only a new CA is audited.
@@ -145,7 +144,7 @@ describe('the dashboard CA', () => {
     expect(submit(end)).toBe(null);
     expect(submit(request('secret-2'))).toEqual(authority('secret-2'));
     world.run(1000);
-    expect(world.host('n3').node?.pageAuthority()).toEqual(authority('secret-2'));
+    expect(world.host('n3').node?.dashboardAuthority()).toEqual(authority('secret-2'));
     expect(
       world
         .host('n3')
@@ -172,14 +171,14 @@ describe('the dashboard CA', () => {
     state.featureLevel = 4;
     expect(propose()).toMatchObject({ kind: 'pageAuthority' });
     state.apply(1, [{ kind: 'pageAuthority', authority: authority('k'), by, atMs: 1 }]);
-    expect(restored(state).pageTokens.authority).toEqual(authority('k'));
-    expect(restored(state, ['pageAuthority']).pageTokens.authority).toBeUndefined();
+    expect(restored(state).dashboardTokens.authority).toEqual(authority('k'));
+    expect(restored(state, ['pageAuthority']).dashboardTokens.authority).toBeUndefined();
   });
 
   test('is replaced before the certificates that it signs would outlive it', () => {
     const state = new ReplicatedState();
     for (const [key, atMs] of Object.entries({ old: 10, late: 90, next: 100 }))
       state.apply(atMs, [{ kind: 'pageAuthority', authority: authority(key, atMs + 90), by, atMs }]);
-    expect(state.pageTokens.authority?.key).toBe('next');
+    expect(state.dashboardTokens.authority?.key).toBe('next');
   });
 });

@@ -1,6 +1,5 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns two nodes with `web` on one of them. Its monitor is hourly, so it detects no failure in a test. */
 function cluster(oldest?: number): { world: InMemoryWorld; node: string; other: string } {

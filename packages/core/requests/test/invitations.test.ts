@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 test('an invitation for three nodes admits three, and a repeated request counts once', () => {
   const world = new InMemoryWorld();

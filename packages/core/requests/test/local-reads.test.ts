@@ -1,11 +1,10 @@
 // @module-tag system
 
 import { refusal } from '@holdfast/cluster-state';
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { StreamableConfiguration } from '@holdfast/model';
 import { type Envelope, encodeEnvelope, type PeerMessage } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

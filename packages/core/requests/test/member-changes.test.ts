@@ -1,10 +1,9 @@
+import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
 import type { ApiResponse } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { MemberChanges } from '../src/member-changes.ts';
 import type { Leadership } from '../../node/src/leader/leadership.ts';
 import type { NodeContext } from '../../node/src/node-context.ts';
-import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { MemberChanges } from '../src/member-changes.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4'];
 

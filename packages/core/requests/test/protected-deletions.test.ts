@@ -1,9 +1,8 @@
 import { readConfiguration } from '@holdfast/formats';
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const PARTS = {
   web: 'primitive web ocf:test:Dummy',

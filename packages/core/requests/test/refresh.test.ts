@@ -1,10 +1,15 @@
 // @module-tag system
 
+import {
+  bootCluster,
+  FENCING as CRM_FENCING,
+  CrmCluster,
+  fenceDevice,
+  InMemoryWorld,
+  primitive,
+} from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Clone, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { FENCING as CRM_FENCING, CrmCluster } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const FENCING = [block('o', { 'fencing-enabled': 'true' })];
 
@@ -195,7 +200,7 @@ describe('a refresh of a promotable clone in maintenance mode', () => {
     requestCleanup(world, 'top', true);
     world.run(6000);
     expect(world.takeOperations()).toEqual([]);
-    expect(world.holdings()).toContain(`db#promoted@${primary}`);
+    expect(world.ownershipRecords()).toContain(`db#promoted@${primary}`);
   });
 
   test('finds that the primary has died, and that another instance was promoted by hand', () => {

@@ -1,9 +1,8 @@
 // @module-tag system
 
+import { CrmCluster, FENCING, NODES, resets, service } from '@holdfast/in-memory-cluster';
 import type { ApiResponse } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
-import { resets } from '@holdfast/in-memory-cluster';
 
 const WEB = `${service('web')}\nlocation home web 100: n3`;
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';

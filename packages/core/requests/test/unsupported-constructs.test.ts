@@ -1,13 +1,12 @@
 // @module-tag system
 
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Bundle, Configuration, Primitive } from '@holdfast/model';
+import { policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test, vi } from 'vitest';
 import { unsupportedError } from '../src/unsupported-error.ts';
-import { policyAnswer } from '@holdfast/node';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 // The spy lets a test store a configuration that an earlier version accepted.
 vi.mock('../src/unsupported-error.ts', { spy: true });

@@ -57,7 +57,7 @@ export function databaseHealth(
   };
   for (const { id, maintenance } of resources) {
     const name = replicationRecordName(id);
-    const reports = copyReportsOf(state, registry, id);
+    const reports = instanceReportsOf(state, registry, id);
     // No monitor runs in maintenance, so reports age without any fault. Passing time 0 keeps the last ones in use.
     const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
@@ -102,7 +102,7 @@ export function databaseHealth(
 }
 
 /** Returns what the instances of a database on the admitted nodes have last reported about themselves. */
-export function copyReportsOf(
+export function instanceReportsOf(
   state: StatusView['replica']['state'],
   registry: Pick<ReportRegistry, 'current'>,
   id: string,

@@ -1,5 +1,5 @@
 import { isBrokenAgentRecord, isFailedMigration, type ReportedState } from '@holdfast/cluster-state';
-import { holdingSubject, OCF, type OperationRecord, type ResourceHistory, scoreOr } from '@holdfast/model';
+import { OCF, type OperationRecord, ownershipSubject, type ResourceHistory, scoreOr } from '@holdfast/model';
 import { crashLoopAttribute } from '@holdfast/policy-engine';
 import type { FailureReport } from '@holdfast/protocol';
 import type { LeaderView } from './leader-view.ts';
@@ -28,7 +28,7 @@ function isAvoided(
   { resource, node }: FailureReport,
 ): boolean {
   if (reports.get(node)?.attributes[crashLoopAttribute(resource)] === undefined) return false;
-  if (facts.resolved.meta(holdingSubject(resource).resource).has('migration-threshold')) return false;
+  if (facts.resolved.meta(ownershipSubject(resource).resource).has('migration-threshold')) return false;
   const owners = state.holders.get(resource) ?? [];
   return owners.length > 0 && owners.every((each) => each.node !== node);
 }

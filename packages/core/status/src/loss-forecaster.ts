@@ -30,7 +30,11 @@ export interface ForecastSources extends Pick<ReadOnlyLeader, 'reports' | 'fenci
   readonly planner: Pick<PlannerView, 'isAtRest' | 'view' | 'viewWithout'> &
     Partial<Pick<PlannerView, 'kept'>>;
   /** Queries the policy engine. The response arrives through `handleResult` and is never executed. */
-  readonly foresee: (query: { token: number; input: ClusterInformation; lost: string | null }) => void;
+  readonly computeForecast: (query: {
+    token: number;
+    input: ClusterInformation;
+    lost: string | null;
+  }) => void;
 }
 
 /** A sequence of simulations: first of the current cluster, then of the loss of each node. */
@@ -149,7 +153,7 @@ export class LossForecaster {
     const now = this.#quorumScenario();
     const inContact = new Set(members);
     for (const member of members.slice(losses.length)) {
-      const same = spares.has(member) && harmless.get(this.#hasProof(now, member, inContact));
+      const same = spares.has(member) && harmless.get(this.#hasConfirmation(now, member, inContact));
       if (!same) return;
       losses.push({ ...same, member });
     }
@@ -170,11 +174,11 @@ export class LossForecaster {
     const { planner } = this.#sources;
     const token = ++this.#token;
     const lost = baseline === undefined ? null : (members[losses.length] ?? null);
-    const { quorum, proof, availability } = this.#recoverability(round);
-    const recovers = (proof && quorum) || availability === 'all' || round.blocked !== undefined;
+    const { quorum, proof: confirmation, availability } = this.#recoverability(round);
+    const recovers = (confirmation && quorum) || availability === 'all' || round.blocked !== undefined;
     const input = lost === null ? planner.view() : planner.viewWithout(lost, recovers);
     round.pendingToken = token;
-    this.#sources.foresee({ token, input, lost });
+    this.#sources.computeForecast({ token, input, lost });
   }
 
   /** Returns whether quorum and fencing would be available after the loss of the round's next node. */
@@ -188,12 +192,12 @@ export class LossForecaster {
       member,
       ...(availability && { availability }),
       quorum: survivesLossOf(now, member),
-      proof: this.#hasProof(now, member, new Set(this.#inContact())),
+      proof: this.#hasConfirmation(now, member, new Set(this.#inContact())),
       ...(left.length + fenced.length === 0 ? {} : { binds: { left, fenced } }),
     };
   }
 
-  #hasProof(now: QuorumScenario, member: string, inContact: ReadonlySet<string>): boolean {
+  #hasConfirmation(now: QuorumScenario, member: string, inContact: ReadonlySet<string>): boolean {
     const { replica } = this.#context;
     // No further level is tried after fabric fencing has succeeded.
     const [level] = this.#usableLevels(member, inContact);

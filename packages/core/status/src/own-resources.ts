@@ -1,5 +1,5 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
-import { holdingSubject } from '@holdfast/model';
+import { ownershipSubject } from '@holdfast/model';
 import { asAdmitted, ownView, partOf } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
 import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
@@ -15,12 +15,20 @@ import type { StatusView } from './status-view.ts';
  */
 export function ownResources(context: StatusView, operations: OwnRecords): ResourceReport[] {
   const { facts, state } = context.replica;
-  const { configuration, holders, holdings, stopAll, retired, siteTickets } = state;
+  const { configuration, holders, ownershipRecords, stopAll, retired, siteTickets } = state;
   // A node that has booted alone runs the resources that prefer availability without being admitted.
   const members = new Map([...state.members, ...(context.availability.isLocal ? asAdmitted(context) : [])]);
-  const assumed = { configuration, members, holders, holdings, stopAll, retired, siteTickets };
+  const assumed = {
+    configuration,
+    members,
+    holders,
+    ownershipRecords: ownershipRecords,
+    stopAll,
+    retired,
+    siteTickets,
+  };
   const view = ownView(context, operations, assumed);
-  const ids = new Set([...operations.slots.all()].map(({ id }) => holdingSubject(id).resource));
+  const ids = new Set([...operations.slots.all()].map(({ id }) => ownershipSubject(id).resource));
   const readOptions = { definitions: view.configuration };
   const reports = reportResources({
     primitives: facts.primitives,
@@ -29,7 +37,7 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     held: new Set(),
     away: new Set(),
     unreported: new Map(
-      operations.slots.possiblyActive().map((id) => [holdingSubject(id).resource, [context.options.name]]),
+      operations.slots.possiblyActive().map((id) => [ownershipSubject(id).resource, [context.options.name]]),
     ),
     refused: new Map(),
     unusable: new Map(),

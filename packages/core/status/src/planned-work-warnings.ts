@@ -1,6 +1,6 @@
-import type { Drain } from '@holdfast/protocol/log';
 import { maintenanceTimers } from '@holdfast/model';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import type { Drain } from '@holdfast/protocol/log';
 import type { StatusView } from './status-view.ts';
 
 const ACTIVITIES = {

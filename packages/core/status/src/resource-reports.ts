@@ -7,7 +7,7 @@ import {
   shutdownLocks,
   whyUnusable,
 } from '@holdfast/cluster-state';
-import { bundleOfPart, type GraphAction, holdingSubject } from '@holdfast/model';
+import { bundleOfPart, type GraphAction, ownershipSubject } from '@holdfast/model';
 import {
   blockedByFormerNames,
   heldBy,
@@ -94,7 +94,7 @@ export function resourceReports(
     migrating: migratingInstances(replica.state, leadership.reports),
     unusable: unusableResources(replica.state, leadership.reports),
     brokenAgents: new Set(
-      failures.flatMap((each) => (each.isAgentBroken ? holdingSubject(each.resource).resource : [])),
+      failures.flatMap((each) => (each.isAgentBroken ? ownershipSubject(each.resource).resource : [])),
     ),
     waits: startsThatWait(leadership.current.waits()),
     nextRetry: (resource) => retries.next(resource),
@@ -113,10 +113,10 @@ function unreportedInstances(
   const found = new Map<string, string[]>();
   for (const { name, status, incarnation } of state.members.values()) {
     const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
-    for (const holding of possiblyActiveOn(state, facts, name)) {
-      const { resource } = holdingSubject(holding);
+    for (const ownershipRecord of possiblyActiveOn(state, facts, name)) {
+      const { resource } = ownershipSubject(ownershipRecord);
       if (instances.get(resource)?.some(({ node }) => node === name)) continue;
-      if (entry && assessOwnership(entry, holding) === 'released') continue;
+      if (entry && assessOwnership(entry, ownershipRecord) === 'released') continue;
       const nodes = found.get(resource) ?? [];
       if (!nodes.includes(name)) found.set(resource, [...nodes, name]);
     }
@@ -129,7 +129,7 @@ function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<strin
   for (const [action, awaited] of waits) {
     if (action.operation !== 'start' || action.resource === undefined) continue;
     const what = awaited === action ? `its start-delay on ${executingNode(action)}` : describeAction(awaited);
-    found.set(holdingSubject(action.resource.id).resource, `waits for ${what}`);
+    found.set(ownershipSubject(action.resource.id).resource, `waits for ${what}`);
   }
   return found;
 }
@@ -169,7 +169,7 @@ function unusableResources(state: ReplicatedState, registry: LeaderView['reports
     if (member.status !== 'admitted' || !entry) continue;
     for (const history of entry.histories.values()) {
       const why = whyUnusable(state, member, entry, history);
-      if (why !== undefined) found.set(holdingSubject(history.id).resource, why);
+      if (why !== undefined) found.set(ownershipSubject(history.id).resource, why);
     }
   }
   return found;
@@ -211,7 +211,7 @@ export function reportResources(facts: ResourceFacts): ResourceReport[] {
 /** Returns each primitive's unplaced instances that a failure bars from a node. Only they have a remedy. */
 function barredInstances({ unplaced = {} }: ResourceFacts): ReadonlyMap<string, readonly string[]> {
   const barred = Object.keys(unplaced).filter((id) => unplaced[id]?.remedy);
-  return Map.groupBy(barred, (id) => holdingSubject(id).resource);
+  return Map.groupBy(barred, (id) => ownershipSubject(id).resource);
 }
 
 function withLacking(

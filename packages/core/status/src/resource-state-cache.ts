@@ -1,5 +1,5 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import { holdingSubject } from '@holdfast/model';
+import { ownershipSubject } from '@holdfast/model';
 import { type KeptTransition, type PlannerView, partOf } from '@holdfast/planning';
 import {
   type ClusterReading,
@@ -98,8 +98,8 @@ export class ResourceStateCache {
     const changed = this.#reports.changedSince(changes.reportsVersion);
     changes.reportsVersion = this.#reports.version;
     if (changed.length > 0) {
-      const ids = new Set(changed.map((id) => holdingSubject(id).resource));
-      const reports = this.#reports.filtered((id) => ids.has(holdingSubject(id).resource));
+      const ids = new Set(changed.map((id) => ownershipSubject(id).resource));
+      const reports = this.#reports.filtered((id) => ids.has(ownershipSubject(id).resource));
       const view = this.#planner.view(undefined, { members: state.members, reports });
       const readOptions = { definitions: view.configuration };
       for (const id of ids) changes.updated.delete(id);

@@ -1,7 +1,14 @@
-import { isDiskStalled, isMerelyExpired, isVotePresent, linkStalledSinceMs, stalledAtMs, unwrittenSinceMs } from '@holdfast/cluster-state';
-import { RUNNING_TWICE } from '@holdfast/operator-state';
+import {
+  isDiskStalled,
+  isMerelyExpired,
+  isVotePresent,
+  linkStalledSinceMs,
+  stalledAtMs,
+  unwrittenSinceMs,
+} from '@holdfast/cluster-state';
 import { countVoters, isMajority, majoritySize } from '@holdfast/consensus';
 import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
+import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { neverJoined } from '@holdfast/planning';
 import type { NodeModes } from '@holdfast/policy-engine';
 import {
@@ -249,7 +256,7 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
     left: 'offline',
     admitted: record?.probed ? 'online' : 'pending',
   } as const;
-  const hasExpired = record?.status === 'fenced' && isMerelyExpired(replica.state.proofs.get(name));
+  const hasExpired = record?.status === 'fenced' && isMerelyExpired(replica.state.confirmations.get(name));
   const state =
     stateWithStaleLog(context, name) ?? (hasExpired ? 'offline' : states[record?.status ?? 'new']);
   return {
@@ -405,7 +412,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
           'Name only that node in its pcmk_host_list.',
         { resources: [id] },
       );
-  for (const { target, targetIncarnation, powerOnError } of state.proofs.values())
+  for (const { target, targetIncarnation, powerOnError } of state.confirmations.values())
     if (powerOnError !== undefined && (state.members.get(target)?.incarnation ?? 0) <= targetIncarnation)
       warn('POWER_ON_FAILED', `${target} was fenced, but could not be switched on again (${powerOnError}).`, {
         nodes: [target],

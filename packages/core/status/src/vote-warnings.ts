@@ -198,7 +198,7 @@ function untestedFencingWarnings({ replica: { consensus, state } }: StatusView):
   const { voters, object } = consensus.members.members;
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
   // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
-  const untimed = voters.filter(({ name }) => state.proofs.get(name)?.tookMs === undefined);
+  const untimed = voters.filter(({ name }) => state.confirmations.get(name)?.tookMs === undefined);
   return untimed.map(({ name }) =>
     statusWarning(
       'FENCING_UNTESTED',

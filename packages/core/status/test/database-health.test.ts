@@ -7,8 +7,8 @@ import {
 } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import type { ReportRegistry } from '../../cluster-state/src/reports/report-registry.ts';
 import { ConfigurationFacts } from '../../../shared/model/src/configuration/configuration-facts.ts';
+import type { ReportRegistry } from '../../cluster-state/src/reports/report-registry.ts';
 import { databaseHealth } from '../src/database-health.ts';
 import type { StatusView } from '../src/status-view.ts';
 

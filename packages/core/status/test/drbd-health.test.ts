@@ -1,8 +1,7 @@
+import { CrmCluster, FENCING, forecastLoss } from '@holdfast/in-memory-cluster';
 import { drbdStateAttribute } from '@holdfast/model';
 import { type StatusReport, warningsOf } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const CONFIGURATION = `${FENCING}
 primitive disk ocf:linbit:drbd params drbd_resource=r0

@@ -1,7 +1,7 @@
-import { expect, test } from 'vitest';
 import { problemsOf, sentenceOf } from '@holdfast/client';
-import { clusterWith, configure, POWER, serviceOn } from '@holdfast/in-memory-cluster';
 import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { clusterWith, configure, POWER, serviceOn } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 
 function problems(world: InMemoryWorld): string {
   const status = world.leader()?.node?.status();
@@ -28,7 +28,11 @@ test.each([
   const world = clusterWith(3);
   world.fenceWorks = false;
   world.fenceProblem = 'no such disk';
-  configure(world, 'primitive disk stonith:fence_scsi params pcmk_host_list="n1 n2 n3"', serviceOn('db', 'n3'));
+  configure(
+    world,
+    'primitive disk stonith:fence_scsi params pcmk_host_list="n1 n2 n3"',
+    serviceOn('db', 'n3'),
+  );
   world.run(3000);
   expect(problems(world)).toContain('n1, n2, n3 could not be unfenced: no such disk');
   repair(world);

@@ -1,10 +1,9 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { assess, headlineOf, lossOf } from '@holdfast/health';
+import { CrmCluster, FENCING, forecastLoss, NODES, service } from '@holdfast/in-memory-cluster';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { type ApiRequest, isHarmful, type StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const PAIR = ['n1', 'n2'];
 const VIP = service('vip', 'meta guarantee=availability');

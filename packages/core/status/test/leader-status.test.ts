@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 // Regression test: on a promote notification, Redis looked up the promoted instance in a stale status and followed no
 // primary.

@@ -1,9 +1,13 @@
+import {
+  bootCluster,
+  fenceDevice,
+  forecastLoss,
+  InMemoryWorld,
+  primitive,
+} from '@holdfast/in-memory-cluster';
 import type { LocationConstraint } from '@holdfast/model';
 import type { LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { ObservedCluster, web } from '../../node/test/settings/observed-cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];

@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Clone, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const BAN: Constraint = {

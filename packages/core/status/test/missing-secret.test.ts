@@ -1,10 +1,10 @@
 // @module-tag system
 
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
 import { outcomeWithoutSecret } from '../../../adapters/executor/src/secrets/resource-secrets.ts';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 
 const DB = `${service('db', 'op monitor interval=1s')}\nlocation home db 100: n3`;
 

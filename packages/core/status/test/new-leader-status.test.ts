@@ -1,6 +1,5 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 test('a new leader of a large cluster does not show resources as stopped before their nodes report', () => {
   const world = new InMemoryWorld();

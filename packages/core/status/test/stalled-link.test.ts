@@ -1,7 +1,6 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { livenessPartsOf, type PeerMessage, warningsOf } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const RESOURCES = [fenceDevice(), primitive('web')];
 

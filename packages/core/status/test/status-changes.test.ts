@@ -1,8 +1,7 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import type { NodeInput } from '@holdfast/node';
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { NodeInput } from '@holdfast/node';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

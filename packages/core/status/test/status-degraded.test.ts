@@ -1,8 +1,7 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { OrderConstraint } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

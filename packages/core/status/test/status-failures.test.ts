@@ -1,8 +1,7 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import { emptyPolicyAnswer } from '@holdfast/node';
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { emptyPolicyAnswer } from '@holdfast/node';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

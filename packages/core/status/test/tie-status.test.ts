@@ -1,7 +1,6 @@
+import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function running(devices: readonly Primitive[] = [fenceDevice()]): InMemoryWorld {
   const world = new InMemoryWorld();

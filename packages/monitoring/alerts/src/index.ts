@@ -1,7 +1,7 @@
 /** @holdfast/alerts: see README.md. */
 
 export { AlertDispatcher } from './alert-dispatcher.ts';
-export { type AlertFacts } from './alert-event.ts';
+export type { AlertFacts } from './alert-event.ts';
 export { ALERTS_TOPIC } from './alert-gossip.ts';
 export { AlertSender } from './alert-sender.ts';
 export { logOutages } from './incidents/incident-events.ts';

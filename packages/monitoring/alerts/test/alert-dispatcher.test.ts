@@ -2,12 +2,12 @@ import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import type { AlertRun } from '@holdfast/ports';
 import type { TypedEvent } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { clusterOf, statusOf } from '../../metrics/test/cluster-fixtures.ts';
 import { AlertDispatcher } from '../src/alert-dispatcher.ts';
 import type { AlertGossip } from '../src/alert-gossip.ts';
 import { AlertSender } from '../src/alert-sender.ts';
 import { alertTargets } from '../src/alert-targets.ts';
 import type { AlertMessage } from '../src/program/message.ts';
-import { clusterOf, statusOf } from '../../metrics/test/cluster-fixtures.ts';
 
 const clusterWith = (configuration: string) => clusterOf({ status: statusOf({}), configuration });
 

@@ -1,7 +1,7 @@
 import type { NodeReport, TypedEvent } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LeaderlessWatch } from '../src/leaderless-watch.ts';
 import { clusterOf, node, statusOf } from '../../metrics/test/cluster-fixtures.ts';
+import { LeaderlessWatch } from '../src/leaderless-watch.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,7 +1,7 @@
 import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { healthProblem, permanentStops } from '../src/prepare-drill.ts';
 import { resource, statusOf } from '../../metrics/test/cluster-fixtures.ts';
+import { healthProblem, permanentStops } from '../src/prepare-drill.ts';
 
 test('instances on the node that a drill resets return with it, so they do not block the drill', () => {
   const steps = [

@@ -1,10 +1,10 @@
+import type { AlertFacts } from '@holdfast/alerts';
+import type { MetricFamily } from '@holdfast/metrics';
+import { measuredStore } from '@holdfast/metrics';
 import { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
 import type { LinkQuality, StatusWarning } from '@holdfast/protocol';
-import type { AlertFacts } from '@holdfast/alerts';
-import { measuredStore } from '@holdfast/metrics';
-import type { MetricFamily } from '@holdfast/metrics';
 import { LinkMonitor, type LinkMonitorOptions } from './link-monitor.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
 import {

@@ -1,5 +1,5 @@
 /** @holdfast/early-warning: see README.md. */
 
 export { EarlyWarningMonitor, WARNINGS_TOPIC } from './early-warning-monitor.ts';
-export { THRESHOLDS, type MeasuredKind } from './thresholds.ts';
-export { Trend, median } from './trend.ts';
+export { type MeasuredKind, THRESHOLDS } from './thresholds.ts';
+export { median, Trend } from './trend.ts';

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import type { AgentRun, Store } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { GOSSIP_TOPICS } from '../../../programs/daemon/src/lifecycle/gossip-topics.ts';
 import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
+import { GOSSIP_TOPICS } from '../../../programs/daemon/src/lifecycle/gossip-topics.ts';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../src/early-warning-monitor.ts';
 
 const MINUTE_MS = 60_000;

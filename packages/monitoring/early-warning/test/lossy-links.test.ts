@@ -1,10 +1,10 @@
 import { tmpdir } from 'node:os';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { linkMetrics } from '../../metrics/src/link-metrics.ts';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../src/early-warning-monitor.ts';
 import { Measurements } from '../src/measurements.ts';
 import { earlyWarning, gossipOf } from '../src/warning-messages.ts';
-import { linkMetrics } from '../../metrics/src/link-metrics.ts';
 
 const MINUTE_MS = 60_000;
 const WARNING = /^n1: \d+ % of the heartbeats on link 1 to n2 are late or lost\.$/;

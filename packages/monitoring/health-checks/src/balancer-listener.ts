@@ -1,8 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '@holdfast/ports';
-import { paceRequests } from '@holdfast/transport/http';
-import { RetryingListener } from '@holdfast/transport/http';
+import { paceRequests, RetryingListener } from '@holdfast/transport/http';
 import { ALIVE, evaluateHealthCheck, type HealthCheckResult, type ServiceView } from './health-check.ts';
 import { type HealthCheckQuery, parseHealthCheck } from './health-check-query.ts';
 

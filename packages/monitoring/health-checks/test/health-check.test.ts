@@ -1,10 +1,6 @@
 import type { CopyReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import {
-  evaluateHealthCheck,
-  type HealthCheckResult,
-  type Replication,
-} from '../src/health-check.ts';
+import { evaluateHealthCheck, type HealthCheckResult, type Replication } from '../src/health-check.ts';
 import { parseHealthCheck } from '../src/health-check-query.ts';
 
 const node = (name: string, more = {}) => ({

@@ -1,7 +1,7 @@
 // @module-tag system
 
-import { expect, test } from 'vitest';
 import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 import { evaluateHealthCheck } from '../src/health-check.ts';
 
 function guestOn(source: string): CrmCluster {

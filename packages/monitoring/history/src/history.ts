@@ -4,10 +4,9 @@ import type { CommittedChange } from '@holdfast/node';
 import type { Logger } from '@holdfast/ports';
 import type { HistoryQuery, MemberFacts, SupportRequest } from '@holdfast/protocol';
 import { Journal, type JournalLine, readLines, readLinesInChunks, SerialQueue } from '@holdfast/store';
-import type { EventSource } from './event-source.ts';
-import { JsonText } from './json-text.ts';
 import { CatchUp } from './catch-up.ts';
 import { EventRecorder } from './event-recorder.ts';
+import type { EventSource } from './event-source.ts';
 import { isAttributesLine, isDrillLine, isQuorumLossLine, QUORUM_WORDS } from './history-line.ts';
 import { decodeHistoryMessage } from './history-messages.ts';
 import {
@@ -19,6 +18,7 @@ import {
 } from './history-peers.ts';
 import { HistoryReplicator, replicaNodesOf } from './history-replicator.ts';
 import { InputArchive } from './input-archive.ts';
+import { JsonText } from './json-text.ts';
 import { unpackText } from './pack-input.ts';
 import { newest, readEvents } from './read-events.ts';
 import { type ArchivedVersion, VersionArchive } from './version-archive.ts';

@@ -1,8 +1,8 @@
 import type { Stats } from 'node:fs';
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { replaceFile } from '@holdfast/store/files';
 import type { SerialQueue } from '@holdfast/store';
+import { replaceFile } from '@holdfast/store/files';
 
 /** The usual size of a block. Some file systems report a file's blocks only once they have written it. */
 const BLOCK_BYTES = 4096;

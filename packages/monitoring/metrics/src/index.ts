@@ -1,7 +1,7 @@
 /** @holdfast/metrics: see README.md. */
 
 export { AgentMeter } from './agent-meter.ts';
-export { type ClusterView } from './cluster-view.ts';
+export type { ClusterView } from './cluster-view.ts';
 export { Counter } from './counter.ts';
 export { DowntimeMeter } from './downtime-meter.ts';
 export { FailoverMeter } from './failover-meter.ts';

@@ -1,7 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '@holdfast/ports';
-import { paceRequests } from '@holdfast/transport/http';
-import { RetryingListener } from '@holdfast/transport/http';
+import { paceRequests, RetryingListener } from '@holdfast/transport/http';
 import { METRICS_CONTENT_TYPE } from './metric-family.ts';
 
 export interface MetricsListenerOptions {

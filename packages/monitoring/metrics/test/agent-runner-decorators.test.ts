@@ -1,7 +1,10 @@
 import type { AgentRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
 import { OutOfBandRunner } from '../../drills/src/out-of-band-runner.ts';
-import { EarlyWarningMonitor, type EarlyWarningOptions } from '../../early-warning/src/early-warning-monitor.ts';
+import {
+  EarlyWarningMonitor,
+  type EarlyWarningOptions,
+} from '../../early-warning/src/early-warning-monitor.ts';
 import { AgentMeter } from '../src/agent-meter.ts';
 
 /** A runner that reports a process exit as soon as it is started. */

@@ -1,9 +1,9 @@
 import { readConfiguration } from '@holdfast/formats';
 import { revisionedConfiguration } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 import { parseLocalConfiguration } from '../../../programs/daemon/src/configuration/local-configuration.ts';
 import { DaemonMetrics, type MeasuredMember } from '../../../programs/daemon/src/lifecycle/daemon-metrics.ts';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 
 /** The local configuration of a node with one link. */
 export const SETTINGS = parseLocalConfiguration('{"name":"n1","links":["10.0.0.1"]}', 'test');

@@ -1,11 +1,12 @@
 // holdfastd: the cluster daemon that runs on every node.
-import { REQUEST_HANDLERS } from '@holdfast/requests';
+
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { raisePriority } from '@holdfast/executor';
 import { EXIT } from '@holdfast/model';
 import { ClusterNode } from '@holdfast/node';
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { DEFAULT_CONFIGURATION_PATH } from './configuration/local-configuration.ts';
 import { GOSSIP_TOPICS } from './lifecycle/gossip-topics.ts';
 import { hostAdapters, type ProgramFiles } from './lifecycle/host-adapters.ts';

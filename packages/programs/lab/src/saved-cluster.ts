@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DevClusterRecord } from '@holdfast/admin';
-import { replaceFileSync } from '@holdfast/store/files';
 import { HoldfastError } from '@holdfast/model';
+import { replaceFileSync } from '@holdfast/store/files';
 import { isFree } from './free-address.ts';
 
 /** A stopped development cluster that can be resumed from the stores in its directory. */

@@ -3,7 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { DevMember } from '../../../libraries/admin/src/dev-cluster/dev-layout.ts';
-import { listMarkedProcesses, signalProcess } from '../../../libraries/admin/src/dev-cluster/marked-processes.ts';
+import {
+  listMarkedProcesses,
+  signalProcess,
+} from '../../../libraries/admin/src/dev-cluster/marked-processes.ts';
 import { killMembers } from '../src/dev-supervisor.ts';
 
 test('processes that a node spawns while it is being killed do not survive it', async () => {

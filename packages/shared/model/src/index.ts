@@ -35,8 +35,8 @@ export {
   bundleOfPart,
   ConfigurationFacts,
   type Definition,
-  holdingSubject,
-  promotedHolding,
+  ownershipSubject,
+  promotedOwnership,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
 export {

@@ -1,9 +1,9 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
+import { policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { ApiRequest, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { expect } from 'vitest';
-import { policyAnswer } from '@holdfast/node';
 import { bootCluster } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
@@ -82,7 +82,7 @@ export class CrmCluster extends InMemoryWorld {
     return this.trail.splice(0).map((line) => line.replace(/^[\d.]+ /, ''));
   }
 
-  holdings(): string[] {
+  ownershipRecords(): string[] {
     const holders = [...(this.leader()?.node?.inspect().holders ?? [])];
     return holders.flatMap(([instance, all]) => all.map(({ node }) => `${instance}@${node}`)).sort();
   }

@@ -1,5 +1,5 @@
-import type { StoredEntry, StoreOperation, TransportPeer } from '@holdfast/ports';
 import type { ClusterNode } from '@holdfast/node';
+import type { StoredEntry, StoreOperation, TransportPeer } from '@holdfast/ports';
 
 /** Returns a value after a round trip through JSON. */
 export function overJson<T>(value: T): T {

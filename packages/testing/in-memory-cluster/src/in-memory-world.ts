@@ -1,4 +1,3 @@
-import { REQUEST_HANDLERS } from '@holdfast/requests';
 import {
   type ClusterInformation,
   type Configuration,
@@ -7,6 +6,15 @@ import {
   entitiesOf,
   HoldfastError,
 } from '@holdfast/model';
+import {
+  ClusterNode,
+  decodePeerEnvelope,
+  type FirstRecord,
+  type NodeInput,
+  type NodeOutput,
+  type PolicyAnswer,
+  policyAnswer,
+} from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { AgentRun, FenceRun } from '@holdfast/ports';
 import {
@@ -17,15 +25,7 @@ import {
   FEATURE_LEVEL,
   type LostService,
 } from '@holdfast/protocol';
-import {
-  ClusterNode,
-  decodePeerEnvelope,
-  type FirstRecord,
-  type NodeInput,
-  type NodeOutput,
-  type PolicyAnswer,
-  policyAnswer,
-} from '@holdfast/node';
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { InMemoryHost, overJson } from './in-memory-host.ts';
 
 type WithoutTime<T> = T extends unknown ? Omit<T, 'nowMs' | 'wallMs'> : never;
@@ -142,21 +142,24 @@ export class InMemoryWorld {
     host.generation++;
     host.exit = undefined;
     host.isOff = false;
-    host.node = new ClusterNode({
-      name,
-      clusterUuid: CLUSTER,
-      clusterName: 'small',
-      peerId: ownPeerId,
-      addresses: [`${name}:1`],
-      heartbeatIntervalMs: 200,
-      detectionTimeoutMs: host.detectionTimeoutMs,
-      randomSeed: host.generation * 7919 + name.charCodeAt(name.length - 1),
-      maxParallelActions: 0,
-      cores: 2,
-      bootId: `${name}-boot-${host.boots}`,
-      incarnationId: `${name}-life-${host.generation}`,
-      featureLevel: this.featureLevels.get(name) ?? FEATURE_LEVEL,
-    }, REQUEST_HANDLERS);
+    host.node = new ClusterNode(
+      {
+        name,
+        clusterUuid: CLUSTER,
+        clusterName: 'small',
+        peerId: ownPeerId,
+        addresses: [`${name}:1`],
+        heartbeatIntervalMs: 200,
+        detectionTimeoutMs: host.detectionTimeoutMs,
+        randomSeed: host.generation * 7919 + name.charCodeAt(name.length - 1),
+        maxParallelActions: 0,
+        cores: 2,
+        bootId: `${name}-boot-${host.boots}`,
+        incarnationId: `${name}-life-${host.generation}`,
+        featureLevel: this.featureLevels.get(name) ?? FEATURE_LEVEL,
+      },
+      REQUEST_HANDLERS,
+    );
     const stored = {
       records: new Map(structuredClone([...host.records])),
       entries: structuredClone(host.entries),
@@ -369,9 +372,9 @@ export class InMemoryWorld {
       case 'prepare':
         this.prepared.push({ node: host.name, input: output.input });
         return;
-      case 'foresee': {
+      case 'computeForecast': {
         const idle = this.forecaster?.(output.input, output.lost);
-        if (idle) this.#later(host, 1, () => ({ kind: 'foreseen', token: output.token, idle }));
+        if (idle) this.#later(host, 1, () => ({ kind: 'forecastComputed', token: output.token, idle }));
         return;
       }
       case 'answer':

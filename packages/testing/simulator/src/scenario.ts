@@ -22,7 +22,7 @@ export interface ScenarioOptions {
   /** Modifies the randomly drawn design. Default: no change. */
   readonly reshape?: (drawn: ClusterDesign) => ClusterDesign;
   /** Computes which services could not run if a node were lost. Default: no forecasts. */
-  readonly foresee?: ForecastLoss;
+  readonly computeForecast?: ForecastLoss;
   /** Hosts that cannot reach the fence device from the start. Default: none. */
   readonly outOfReach?: FenceFaults['outOfReach'];
   /**
@@ -41,7 +41,7 @@ export class Scenario {
   /** @throws Error when the cluster does not come up */
   constructor(options: ScenarioOptions) {
     const random = new SeededRandom(options.seed);
-    const { extras = NO_EXTRAS, reshape = (drawn) => drawn, foresee } = options;
+    const { extras = NO_EXTRAS, reshape = (drawn) => drawn, computeForecast } = options;
     this.world = new World({
       random: random.fork(),
       design: reshape(withExtras(drawClusterDesign(random.fork(), options.design), extras)),
@@ -50,7 +50,7 @@ export class Scenario {
       traceLines: options.traceLines ?? 0,
       extras,
     });
-    this.world.foresee = foresee;
+    this.world.computeForecast = computeForecast;
     const { fencing } = this.world;
     fencing.faults = { ...fencing.faults, outOfReach: options.outOfReach ?? new Set() };
     if (options.isCalm) {

@@ -1,13 +1,13 @@
 import type { AgentRun } from '@holdfast/ports';
 import { describe, expect, it } from 'vitest';
 import { NeedlessStopChecker } from '../src/checkers/l3-needless-stop.ts';
-import { ProofChecker } from '../src/checkers/s10-confirmation.ts';
+import { ConfirmationChecker } from '../src/checkers/s10-confirmation.ts';
 
 describe('S10: the fencing of an incarnation whose number is in use', () => {
-  function findingsWith(identityAtProof: string): string[] {
+  function findingsWith(identityAtConfirmation: string): string[] {
     const findings: string[] = [];
     let [identity, boot] = ['old', 1];
-    const checker = new ProofChecker({
+    const checker = new ConfirmationChecker({
       livingIncarnation: () => 1,
       identityOf: () => identity,
       bootOf: () => boot,
@@ -15,7 +15,7 @@ describe('S10: the fencing of an incarnation whose number is in use', () => {
       report: (name) => findings.push(name),
     });
     checker.admitted('n1', 1);
-    [identity, boot] = [identityAtProof, 2];
+    [identity, boot] = [identityAtConfirmation, 2];
     checker.committed({ target: 'n1', targetIncarnation: 1, method: 'reset' });
     return findings;
   }

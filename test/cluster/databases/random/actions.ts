@@ -46,7 +46,7 @@ function restart({ cluster }: Step): PreparedCommand {
   return {
     words: 'db restart',
     verify: async (startedMs, isDisturbed) =>
-      (await Promise.all(cluster.room.machines.map((node) => check(node, startedMs, isDisturbed)))).flat(),
+      (await Promise.all(cluster.cluster.machines.map((node) => check(node, startedMs, isDisturbed)))).flat(),
   };
 }
 
@@ -58,7 +58,7 @@ async function changeMaxConnections(step: Step, direction: 1 | -1): Promise<Prep
   const value = direction > 0 ? present + choices.between(5, 60) : Math.floor((present + 50) / 2);
   log(`max_connections is set to ${value} on all nodes`);
   cluster.maxConnections = value;
-  for (const node of cluster.room.machines) {
+  for (const node of cluster.cluster.machines) {
     writeSetting(join(node.disk, configurationFile), 'max_connections', value);
     if (reload) await cluster.query(node, reload);
   }

@@ -32,7 +32,7 @@ export class Episode {
   /** Runs the episode and returns the primary afterwards. @throws Error if the database does not recover */
   async run({ steps, holdMs, lossCheck }: EpisodePlan, primary: Machine): Promise<Machine> {
     const cluster = this.#cluster;
-    const replicas = cluster.room.machines.filter((node) => node !== primary);
+    const replicas = cluster.cluster.machines.filter((node) => node !== primary);
     const log = (message: string) => this.#report.log(`  ${message}`);
     const starts: (() => Promise<void>)[] = [];
     for (const { kind, delayMs } of steps) {
@@ -74,7 +74,7 @@ export class Episode {
 
   async #runCommand(kind: string, { words, verify }: PreparedCommand, step: Step): Promise<void> {
     const { cluster, choices, log } = step;
-    const node = choices.shuffle(cluster.room.machines).find(({ poweredOn }) => poweredOn);
+    const node = choices.shuffle(cluster.cluster.machines).find(({ poweredOn }) => poweredOn);
     if (!node) return log(`no node is up to run "${words}"`);
     log(`${node.name} runs "${words}"`);
     const startedMs = Date.now();
@@ -107,7 +107,7 @@ export class Episode {
     const report = this.#report;
     const choices = this.#choices.fork('loss');
     await pauseUntil(this.#noticedMs);
-    const order = choices.shuffle(cluster.room.machines);
+    const order = choices.shuffle(cluster.cluster.machines);
     const readClaim = async () => {
       const status = await cluster.databaseStatus(order);
       const primary = status.copies.find(({ role }) => role === 'primary')?.node ?? '';
@@ -119,7 +119,7 @@ export class Episode {
       ? await until('a primary that is safe to lose', RECOVERY_MS, readClaim)
       : await readClaim().catch(() => undefined);
     if (!claim) return report.count('"safe to lose" named no node');
-    await cluster.room.losePower(cluster.room.machine(claim.name));
+    await cluster.cluster.losePower(cluster.cluster.machine(claim.name));
     this.#lastFaultMs = Date.now();
     report.log(`  ${claim.name} loses power; safe to lose: ${claim.status.safeToLose.join(', ')}`);
     report.count('"safe to lose" tested');
@@ -143,11 +143,12 @@ export class Episode {
   }
 
   async #repair(): Promise<void> {
-    const { room } = this.#cluster;
+    const { cluster: namespaceCluster } = this.#cluster;
     this.#report.log('  the faults are repaired');
     await runAll(this.#repairs.hardware);
     await runAll(this.#repairs.transient);
-    for (const node of this.#choices.fork('boot').shuffle(room.machines)) await room.restorePower(node);
+    for (const node of this.#choices.fork('boot').shuffle(namespaceCluster.machines))
+      await namespaceCluster.restorePower(node);
     await runAll(this.#repairs.manual);
   }
 }

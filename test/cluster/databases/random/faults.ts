@@ -72,24 +72,24 @@ async function runningServer({ cluster }: Step, node: Machine): Promise<string> 
 
 /** Cuts the power of a node, or of all, and boots the node with `substitute` in place of its data directory. */
 async function bootWith(step: Step, repairs: Repairs, node: Machine, substitute: string): Promise<void> {
-  const { room, engine, commits } = step.cluster;
+  const { cluster: namespaceCluster, engine, commits } = step.cluster;
   const data = join(node.disk, engine.dataDirectory);
   const volume = `${substitute}, replaced`;
-  const affected = step.choices.pick([[node], room.machines]);
+  const affected = step.choices.pick([[node], namespaceCluster.machines]);
   step.log(`${namesOf(affected)} lose power, and ${node.name} boots with ${basename(substitute)}`);
-  await Promise.all(affected.map((each) => room.losePower(each)));
+  await Promise.all(affected.map((each) => namespaceCluster.losePower(each)));
   await pause(LATE_ACKNOWLEDGEMENT_MS);
   const count = commits.length;
   renameSync(data, volume);
   renameSync(substitute, data);
   repairs.hardware.push(async () => {
     // Once the database has gone on without the volume, mounting it again would be a second fault.
-    if (commits.length === count) await room.losePower(node);
+    if (commits.length === count) await namespaceCluster.losePower(node);
     if (commits.length > count) return rmSync(volume, { recursive: true });
     rmSync(data, { recursive: true });
     renameSync(volume, data);
   });
-  for (const each of step.choices.shuffle(affected)) await room.restorePower(each);
+  for (const each of step.choices.shuffle(affected)) await namespaceCluster.restorePower(each);
   await pause(WRONG_PROMOTION_MS);
 }
 
@@ -98,18 +98,18 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     inject: async (step) => {
       const node = anyNode(step);
       step.log(`${node.name} loses power`);
-      await step.cluster.room.losePower(node);
+      await step.cluster.cluster.losePower(node);
     },
   },
   'power loss of all nodes': {
-    inject: async ({ cluster: { room }, choices, log }) => {
-      const order = choices.shuffle(room.machines);
+    inject: async ({ cluster: { cluster: namespaceCluster }, choices, log }) => {
+      const order = choices.shuffle(namespaceCluster.machines);
       log(`all nodes lose power, and boot in the order ${namesOf(order)}`);
-      await Promise.all(order.map((node) => room.losePower(node)));
+      await Promise.all(order.map((node) => namespaceCluster.losePower(node)));
       // The last node is powered on by the repairs.
       for (const node of order.slice(0, -1)) {
         await pause(choices.between(0, 5000));
-        await room.restorePower(node);
+        await namespaceCluster.restorePower(node);
       }
     },
   },
@@ -162,16 +162,18 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   },
   partition: {
     inject: async (step, repairs) => {
-      const { room } = step.cluster;
+      const { cluster: namespaceCluster } = step.cluster;
       const node = anyNode(step);
       const networks = step.choices.pick(PARTITIONS);
-      room.power.delayMs = step.choices.pick([0, 3000]);
-      step.log(`${node.name} is cut off from ${networks.join(', ')}; fencing takes ${room.power.delayMs} ms`);
+      namespaceCluster.power.delayMs = step.choices.pick([0, 3000]);
+      step.log(
+        `${node.name} is cut off from ${networks.join(', ')}; fencing takes ${namespaceCluster.power.delayMs} ms`,
+      );
       repairs.hardware.push(async () => {
-        room.power.delayMs = 0;
-        await room.network.heal(node, networks);
+        namespaceCluster.power.delayMs = 0;
+        await namespaceCluster.network.heal(node, networks);
       });
-      await room.network.cut(node, networks);
+      await namespaceCluster.network.cut(node, networks);
     },
   },
   'lagging replica': {
@@ -209,9 +211,9 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       const freeBytes = step.choices.pick(FREE_BYTES);
       step.log(`the disk of ${node.name} has ${freeBytes} bytes left`);
       const cleanup = `resource cleanup ${cluster.database.resource}`;
-      repairs.hardware.push(() => cluster.room.freeDisk(node));
+      repairs.hardware.push(() => cluster.cluster.freeDisk(node));
       repairs.manual.push(() => until(cleanup, RECOVERY_MS, () => cluster.command(node, cleanup)));
-      await cluster.room.fillDisk(node, freeBytes);
+      await cluster.cluster.fillDisk(node, freeBytes);
     },
   },
 };

@@ -34,7 +34,7 @@ export interface DatabaseStatus {
 
 /** A replicated database on three nodes, with clients that record every acknowledged commit. */
 export class TestedCluster extends DatabaseCluster {
-  override readonly room = new SmallDiskCluster();
+  override readonly cluster = new SmallDiskCluster();
   readonly engine: Engine;
   readonly commits: AcknowledgedWrite[] = [];
   /** The `max_connections` in the configuration files, once the test has set it. */
@@ -56,8 +56,8 @@ export class TestedCluster extends DatabaseCluster {
 
   override async open(): Promise<void> {
     await super.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: DETECTION_MS });
-    await this.query(this.room.machine(await this.ready()), this.engine.schema);
-    this.#observer = new WriteObserver(this.room.machines, this.database);
+    await this.query(this.cluster.machine(await this.ready()), this.engine.schema);
+    this.#observer = new WriteObserver(this.cluster.machines, this.database);
     this.#writers = CLIENT_TIMEOUTS_MS.map((timeoutMs) =>
       this.startWriter(this.commits, WRITE_PAUSE_MS, timeoutMs),
     );
@@ -81,7 +81,7 @@ export class TestedCluster extends DatabaseCluster {
   }
 
   /** Returns the database status from the first node that responds. */
-  async databaseStatus(nodes: readonly Machine[] = this.room.machines): Promise<DatabaseStatus> {
+  async databaseStatus(nodes: readonly Machine[] = this.cluster.machines): Promise<DatabaseStatus> {
     let problem: unknown = 'no database is listed';
     for (const node of nodes) {
       try {
@@ -125,7 +125,7 @@ export class TestedCluster extends DatabaseCluster {
 
   /** Removes the data directories that the agents have set aside, as the manual advises. Returns their number. */
   removeSetAside(): number {
-    const paths = this.room.machines.flatMap(({ disk }) => {
+    const paths = this.cluster.machines.flatMap(({ disk }) => {
       const data = join(disk, this.engine.dataDirectory);
       const names = readdirSync(dirname(data)).filter((name) => name.startsWith(`${basename(data)}.aside-`));
       return names.map((name) => join(dirname(data), name));
@@ -135,13 +135,13 @@ export class TestedCluster extends DatabaseCluster {
   }
 
   async #checkHealth(): Promise<Machine> {
-    const { room } = this;
-    await room.settled(2000);
+    const { cluster } = this;
+    await cluster.settled(2000);
     const earlier = this.commits.length;
     await this.awaitCommit(3000);
     const latest = Math.max(...this.commits.slice(earlier).map(({ value }) => value));
     const newest = `${this.engine.readValues} where value = ${latest}`;
-    for (const node of room.machines)
+    for (const node of cluster.machines)
       await until(
         `the newest commit on ${node.name}`,
         3000,
@@ -156,8 +156,8 @@ export class TestedCluster extends DatabaseCluster {
     );
     if (primary === undefined || replicas.length !== 2 || status.safeToLose.length !== 3)
       throw new Error(JSON.stringify(status));
-    if (!(await this.isWritable(room.machine(primary)))) throw new Error(`${primary} is read-only`);
-    await room.settled(2000);
-    return room.machine(primary);
+    if (!(await this.isWritable(cluster.machine(primary)))) throw new Error(`${primary} is read-only`);
+    await cluster.settled(2000);
+    return cluster.machine(primary);
   }
 }

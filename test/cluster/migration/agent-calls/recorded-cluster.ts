@@ -1,6 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ConfigurationDraft, formatCib, readStatements } from '../../../../packages/shared/formats/src/index.ts';
+import {
+  ConfigurationDraft,
+  formatCib,
+  readStatements,
+} from '../../../../packages/shared/formats/src/index.ts';
 import { TEST_AGENTS } from '../../../harness/paths.ts';
 import type { ResourceCluster } from '../../../harness/products/product-cluster.ts';
 import { PRODUCTS } from '../../../harness/products/products.ts';

@@ -1,4 +1,4 @@
 /** @holdfast/transport/http: the listeners of HTTP servers, without loading libp2p. */
 
 export { paceRequests, socketOf } from './pace-requests.ts';
-export { RetryingListener, type ListenAddress } from './retrying-listener.ts';
+export { type ListenAddress, RetryingListener } from './retrying-listener.ts';

@@ -1,12 +1,6 @@
 import { escapeAttribute, escapeText } from '@holdfast/formats';
 import type { NodeInstance, ResourceInstance } from '@holdfast/policy-engine';
-import {
-  nodeCondition,
-  nodeHealth,
-  nodeTitle,
-  type StatusContext,
-  type StatusLine,
-} from '@holdfast/what-if';
+import { nodeCondition, nodeHealth, nodeTitle, type StatusContext, type StatusLine } from '@holdfast/what-if';
 
 /** A piece of text and its CSS class. */
 export type Span = readonly [text: string, className?: string];

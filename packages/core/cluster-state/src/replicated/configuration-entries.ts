@@ -6,8 +6,8 @@ import {
   HoldfastError,
 } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
-import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
+import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import { failed } from './command-outcome.ts';
 import { ALL_OWNERS_LEVEL } from './possibly-active.ts';
 import type { ReplicatedState } from './replicated-state.ts';

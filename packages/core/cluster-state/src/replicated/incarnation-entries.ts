@@ -47,7 +47,7 @@ export function applyIncarnationEntry(
       if (member.status === 'admitted')
         state.updateMember(member, { status: 'lost', probed: false, leaving: false });
       if (command.unsafe) {
-        state.holdings.releaseNode(member.name, incarnation, command.keeps);
+        state.ownershipRecords.releaseNode(member.name, incarnation, command.keeps);
         state.claims.releaseNode(member.name, incarnation);
         state.audits.add({
           action: 'unsafe-recovery',
@@ -59,7 +59,7 @@ export function applyIncarnationEntry(
       return DONE;
     case 'left':
       // A start may have been granted since the leader checked, and a node that owns an instance has not left (S2).
-      if (state.holdings.mayHold(member.name, command.keeps)) return VOID;
+      if (state.ownershipRecords.mayHold(member.name, command.keeps)) return VOID;
       state.updateMember(member, { status: 'left', probed: false, leaving: false });
       return DONE;
   }
@@ -98,7 +98,8 @@ function admit(
   // A node that left in maintenance keeps its `sinceMs`: it does not count as absent, because its services kept
   // running.
   const wasAway =
-    member.status !== 'admitted' && !(member.status === 'left' && state.holdings.mayHold(member.name));
+    member.status !== 'admitted' &&
+    !(member.status === 'left' && state.ownershipRecords.mayHold(member.name));
   const since = wasAway && atMs !== undefined ? { sinceMs: atMs } : {};
   state.updateMember(member, { status: 'admitted', ...fresh, ...watchdog, ...since });
   return DONE;
@@ -139,7 +140,7 @@ export function markOutdated(
 }
 
 /** Applies a fencing confirmation, which releases everything that the incarnation owned. */
-export function applyProof(
+export function applyConfirmation(
   state: ReplicatedState,
   index: number,
   command: Extract<ReplicatedCommand, { kind: 'proof' }>,
@@ -151,10 +152,10 @@ export function applyProof(
   if (member.incarnation > targetIncarnation) return VOID;
   // Rule 11: a watchdog timeout confirms nothing unless the log records an armed watchdog.
   if (command.method === 'watchdog' && member.watchdogMs === null) return VOID;
-  const { kind: _, keeps, ...proof } = command;
-  const tookMs = proof.tookMs ?? state.proofs.get(target)?.tookMs;
-  state.proofs.set(target, tookMs === undefined ? proof : { ...proof, tookMs });
-  state.holdings.releaseNode(target, targetIncarnation, keeps);
+  const { kind: _, keeps, ...confirmation } = command;
+  const tookMs = confirmation.tookMs ?? state.confirmations.get(target)?.tookMs;
+  state.confirmations.set(target, tookMs === undefined ? confirmation : { ...confirmation, tookMs });
+  state.ownershipRecords.releaseNode(target, targetIncarnation, keeps);
   // Rule 18: a node that is only cut off from a fabric keeps running everything else, and keeps its claims and locks.
   if (command.method !== 'fabric') {
     state.claims.releaseNode(target, targetIncarnation);
@@ -171,10 +172,13 @@ export function applyPoweredOn(
   state: ReplicatedState,
   { target, atMs, error }: Extract<ReplicatedCommand, { kind: 'poweredOn' }>,
 ): CommandOutcome {
-  const known = state.proofs.get(target);
+  const known = state.confirmations.get(target);
   if (known?.atMs !== atMs) return VOID;
-  const { powerOn: _, ...proof } = known;
-  state.proofs.set(target, error === undefined ? proof : { ...proof, powerOnError: error });
+  const { powerOn: _, ...confirmation } = known;
+  state.confirmations.set(
+    target,
+    error === undefined ? confirmation : { ...confirmation, powerOnError: error },
+  );
   return DONE;
 }
 

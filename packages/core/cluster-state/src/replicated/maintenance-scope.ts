@@ -1,4 +1,4 @@
-import { type ClusterInformation, holdingSubject, type NodeState, type Resource } from '@holdfast/model';
+import { type ClusterInformation, type NodeState, ownershipSubject, type Resource } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { NEVER } from '@holdfast/ports';
 import type { ReplicatedState } from './replicated-state.ts';
@@ -60,7 +60,7 @@ export class MaintenanceScope {
   coversInstance(instance: string, node: string): boolean {
     if (this.coversNode(node)) return true;
     const { managed, stopsRemoved } = this.#read('whole');
-    return !(managed.get(holdingSubject(instance).resource) ?? stopsRemoved);
+    return !(managed.get(ownershipSubject(instance).resource) ?? stopsRemoved);
   }
 
   /** When a date rule may next change a result that was returned, in epoch milliseconds. */
@@ -130,7 +130,7 @@ export class MaintenanceScope {
 
 function managedById(resources: Unpacked['resources'], found: Map<string, boolean>): Map<string, boolean> {
   for (const { id, managed, children } of resources) {
-    found.set(holdingSubject(id).resource, managed);
+    found.set(ownershipSubject(id).resource, managed);
     managedById(children, found);
   }
   return found;

@@ -93,7 +93,7 @@ export function removeMember(
   const isDown = member.status === 'new' || member.status === 'left' || member.status === 'fenced';
   if (!isDown || state.mayBeInUse(node)) return VOID;
   state.members.delete(node);
-  state.proofs.delete(node);
+  state.confirmations.delete(node);
   state.claims.releaseNode(node, member.incarnation);
   state.dlm.drop(index, node, member.incarnation);
   state.removed.add(node, member.incarnation);

@@ -112,7 +112,7 @@ export interface Invitation {
 }
 
 /** The newest fencing confirmation of a node. */
-export interface ProofRecord {
+export interface FencingConfirmation {
   readonly target: string;
   readonly targetIncarnation: number;
   readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator';
@@ -132,6 +132,6 @@ export interface ProofRecord {
 export const POWER_ON_LEVEL = 8;
 
 /** Returns true if a confirmation shows that its target runs no resources, but not that the host was switched. */
-export function isMerelyExpired(proof: ProofRecord | undefined): boolean {
-  return proof?.method === 'watchdog' && proof.wasReset !== true;
+export function isMerelyExpired(confirmation: FencingConfirmation | undefined): boolean {
+  return confirmation?.method === 'watchdog' && confirmation.wasReset !== true;
 }

@@ -1,8 +1,8 @@
-import { bundleOfPart, type Definition, holdingSubject } from '@holdfast/model';
-import type { Holder, Holding } from '@holdfast/protocol/log';
+import { bundleOfPart, type Definition, ownershipSubject } from '@holdfast/model';
+import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
 
 /** The ownership records: the node incarnations that may be running each instance and promoted role (S2). */
-export class Holdings {
+export class OwnershipRecords {
   /** Per instance, the incarnations that may be running it. An instance without owners has no entry. */
   readonly holders = new Map<string, readonly Holder[]>();
   /** Exclusive instances that an owner may receive by live migration. */
@@ -31,7 +31,7 @@ export class Holdings {
   }
 
   /** Returns the ownership records of a primitive's instances and roles, or of a bundle's containers and IPs. */
-  of({ kind, id }: Definition): Holding[] {
+  of({ kind, id }: Definition): OwnershipRecord[] {
     const instances =
       kind === 'bundle'
         ? [...this.holders.keys()].filter((each) => bundleOfPart(each) === id)
@@ -56,7 +56,7 @@ export class Holdings {
   }
 
   /** Adds an ownership record. `index` is the log index of the grant. */
-  add(index: number, { instance, node, incarnation, arriving, from }: Holding): void {
+  add(index: number, { instance, node, incarnation, arriving, from }: OwnershipRecord): void {
     const holders = this.holders.get(instance) ?? [];
     const known = holders.find((each) => each.node === node && each.incarnation === incarnation);
     if (known && !from && (known.arriving || !arriving)) return;
@@ -69,7 +69,7 @@ export class Holdings {
     this.#set(instance, [...holders.filter((each) => each !== known), holder]);
   }
 
-  remove({ instance, node, incarnation }: Holding): void {
+  remove({ instance, node, incarnation }: OwnershipRecord): void {
     this.#keep(instance, (each) => each.node !== node || each.incarnation !== incarnation);
   }
 
@@ -89,7 +89,7 @@ export class Holdings {
   }
 
   #set(instance: string, holders: readonly Holder[]): void {
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     for (const { node } of this.holders.get(instance) ?? []) take(this.#heldAt, node, instance);
     for (const { node } of holders) put(this.#heldAt, node, instance);
     if (holders.some(({ arriving }) => arriving)) this.arriving.add(instance);

@@ -1,4 +1,4 @@
-import { type ConfigurationFacts, holdingSubject, promotedHolding } from '@holdfast/model';
+import { type ConfigurationFacts, ownershipSubject, promotedOwnership } from '@holdfast/model';
 import type { MaintenanceScope } from './maintenance-scope.ts';
 import { isMerelyExpired, type MemberRecord } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';
@@ -10,12 +10,12 @@ export const ALL_OWNERS_LEVEL = 8;
 export function instanceLimit(
   { members }: Pick<ReplicatedState, 'members'>,
   facts: ConfigurationFacts,
-  holding: string,
+  ownershipRecord: string,
 ): number {
-  const limit = facts.limitOf(holding);
+  const limit = facts.limitOf(ownershipRecord);
   if (limit === 1 || !Number.isFinite(limit)) return limit;
   // A node can have several promoted instances of a unique clone.
-  if (facts.primitives.get(holdingSubject(holding).resource)?.unique) return limit;
+  if (facts.primitives.get(ownershipSubject(ownershipRecord).resource)?.unique) return limit;
   const hosts = [...members.values()].filter(({ witness }) => !witness);
   return limit < hosts.length ? limit : Number.POSITIVE_INFINITY;
 }
@@ -24,9 +24,9 @@ export function instanceLimit(
 export function isLimited(
   state: Pick<ReplicatedState, 'members'>,
   facts: ConfigurationFacts,
-  holding: string,
+  ownershipRecord: string,
 ): boolean {
-  return Number.isFinite(instanceLimit(state, facts, holding));
+  return Number.isFinite(instanceLimit(state, facts, ownershipRecord));
 }
 
 /**
@@ -34,16 +34,18 @@ export function isLimited(
  * These are its ownership records. If the records of a lost node may be incomplete, it may run whatever they omit.
  */
 export function possiblyActiveOn(
-  { members, holdings, recovery, proofs, featureLevel }: ReplicatedState,
+  { members, ownershipRecords, recovery, confirmations, featureLevel }: ReplicatedState,
   facts: ConfigurationFacts,
   node: string,
 ): string[] {
-  const found = [...holdings.heldAt(node)];
+  const found = [...ownershipRecords.heldAt(node)];
   const member = members.get(node);
   if (member === undefined || member.witness) return found;
   // An older daemon keeps its anonymous instances running beyond its watchdog timeout.
   const outlastsWatchdog =
-    member.status === 'fenced' && member.featureLevel < ALL_OWNERS_LEVEL && isMerelyExpired(proofs.get(node));
+    member.status === 'fenced' &&
+    member.featureLevel < ALL_OWNERS_LEVEL &&
+    isMerelyExpired(confirmations.get(node));
   if (member.status !== 'lost' && !outlastsWatchdog) return found;
   // A lost node may have taken these over without any record (rule 30).
   for (const [id, { prefersAvailability }] of facts.primitives) if (prefersAvailability) found.push(id);
@@ -53,7 +55,7 @@ export function possiblyActiveOn(
   for (const [id, { primitive, exclusive, promotedMax }] of facts.primitives) {
     if (primitive.class === 'stonith' || (exclusive && !isBarred)) continue;
     found.push(id);
-    if (promotedMax > 0) found.push(promotedHolding(id));
+    if (promotedMax > 0) found.push(promotedOwnership(id));
   }
   return found;
 }

@@ -4,29 +4,39 @@ import {
   type RevisionedConfiguration,
   revisionedConfigurationText,
 } from '@holdfast/model';
+import {
+  AUDITED_LEVEL,
+  AuditTrail,
+  auditOf,
+  authorOf,
+  DashboardCredentials,
+  DrainLock,
+} from '@holdfast/operator-state';
 import type { RecoveryReport } from '@holdfast/protocol';
+import type { CommandOutcome, Holder, ReplicatedCommand, StopFencingRecord } from '@holdfast/protocol/log';
 import type { PreparedChange } from './apply-queue.ts';
-import { AUDITED_LEVEL, AuditTrail, auditOf, authorOf } from '@holdfast/operator-state';
 import { Claims } from './claims.ts';
 import { applyClusterTiming, NO_CLUSTER_TIMING } from './cluster-timing.ts';
-import type { CommandOutcome, Holder, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, VOID } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
 import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
-import { DashboardCredentials } from '@holdfast/operator-state';
-import { DrainLock } from '@holdfast/operator-state';
 import {
+  applyConfirmation,
   applyDlmBatch,
   applyIncarnationEntry,
   applyPoweredOn,
-  applyProof,
   markOutdated,
   recover,
 } from './incarnation-entries.ts';
 import { addMember, invite, moveMember, removeMember, setVote } from './member-list-entries.ts';
-import { commonFeatureLevel, type Invitation, type MemberRecord, type ProofRecord } from './member-record.ts';
+import {
+  commonFeatureLevel,
+  type FencingConfirmation,
+  type Invitation,
+  type MemberRecord,
+} from './member-record.ts';
 import { nodeAttributeChange } from './node-attribute-change.ts';
-import { Holdings } from './ownership-records.ts';
+import { OwnershipRecords } from './ownership-records.ts';
 import { RemovedMembers } from './removed-members.ts';
 import { ReplacedIdentities } from './replaced-identities.ts';
 import { ReplicatedAttributes } from './replicated-attributes.ts';
@@ -36,23 +46,22 @@ import { applyTicketChange, SiteTickets } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH, rollHash } from './state-hash.ts';
-import type { StopFencingRecord } from '@holdfast/protocol/log';
 
 /** The state that every node builds from the log (DESIGN section 5). Equal index implies equal state (S5). */
 export class ReplicatedState {
   readonly members = new Map<string, MemberRecord>();
   readonly invitations = new Map<string, Invitation>();
-  readonly holdings = new Holdings();
+  readonly ownershipRecords = new OwnershipRecords();
   /** Per instance, the incarnations that may be running it. An instance without owners has no entry. */
-  readonly holders: ReadonlyMap<string, readonly Holder[]> = this.holdings.holders;
-  readonly proofs = new Map<string, ProofRecord>();
+  readonly holders: ReadonlyMap<string, readonly Holder[]> = this.ownershipRecords.holders;
+  readonly confirmations = new Map<string, FencingConfirmation>();
   /** By resource. */
   readonly stopFencings = new Map<string, StopFencingRecord>();
   readonly removed = new RemovedMembers();
   readonly audits = new AuditTrail();
   readonly attributes = new ReplicatedAttributes();
   readonly replaced = new ReplacedIdentities();
-  readonly pageTokens = new DashboardCredentials();
+  readonly dashboardTokens = new DashboardCredentials();
   readonly siteTickets = new SiteTickets();
   readonly claims = new Claims();
   readonly dlm = new ReplicatedDlm();
@@ -106,11 +115,11 @@ export class ReplicatedState {
       members: [...this.members.values()],
       tickets: [...this.invitations.values()],
       holders: [...this.holders],
-      proofs: [...this.proofs.values()],
+      proofs: [...this.confirmations.values()],
       ...removed,
       audits: this.audits.records,
       replaced: this.replaced.list,
-      ...this.pageTokens.toSnapshot(),
+      ...this.dashboardTokens.toSnapshot(),
       ...this.siteTickets.toSnapshot(),
       ...this.claims.toSnapshot(),
       ...(dlm ? { dlm } : {}),
@@ -143,16 +152,16 @@ export class ReplicatedState {
       });
     this.invitations.clear();
     for (const each of data.tickets) this.invitations.set(each.peerId, each);
-    this.holdings.restore(data.holders);
-    this.proofs.clear();
-    for (const proof of data.proofs) this.proofs.set(proof.target, proof);
+    this.ownershipRecords.restore(data.holders);
+    this.confirmations.clear();
+    for (const confirmation of data.proofs) this.confirmations.set(confirmation.target, confirmation);
     this.stopFencings.clear();
     for (const each of data.stopFencings ?? []) this.stopFencings.set(each.resource, each);
     this.removed.restore(data.removed);
     this.audits.restore(data.audits);
     this.attributes.restore(data.attributes);
     this.replaced.list = data.replaced ?? [];
-    this.pageTokens.restore(data);
+    this.dashboardTokens.restore(data);
     this.siteTickets.restore(data.siteTickets);
     this.claims.restore(data);
     this.dlm.restore(data.dlm);
@@ -205,7 +214,7 @@ export class ReplicatedState {
       case 'pageTokenEnd':
       case 'pageAuthority':
       case 'pageAuthorityEnd':
-        return { ok: true, value: this.pageTokens.apply(command) };
+        return { ok: true, value: this.dashboardTokens.apply(command) };
       case 'siteTicket':
         return applyTicketChange(this, command);
       case 'claim':
@@ -221,13 +230,13 @@ export class ReplicatedState {
         this.memberVersion++;
         return DONE;
       case 'grant':
-        for (const holding of command.holdings) this.holdings.add(index, holding);
+        for (const ownershipRecord of command.holdings) this.ownershipRecords.add(index, ownershipRecord);
         return DONE;
       case 'release':
-        for (const holding of command.holdings) this.holdings.remove(holding);
+        for (const ownershipRecord of command.holdings) this.ownershipRecords.remove(ownershipRecord);
         return DONE;
       case 'proof':
-        return applyProof(this, index, command);
+        return applyConfirmation(this, index, command);
       case 'poweredOn':
         return applyPoweredOn(this, command);
       case 'shutdownLocks':
@@ -266,7 +275,7 @@ export class ReplicatedState {
 
   /** Returns true if any incarnation of a node may own an instance or use a cluster filesystem. */
   mayBeInUse(node: string): boolean {
-    return this.holdings.mayHold(node) || this.dlm.lockspacesOf(node).length > 0;
+    return this.ownershipRecords.mayHold(node) || this.dlm.lockspacesOf(node).length > 0;
   }
 
   /** Updates a node's record, and drops its transient attributes if it is no longer admitted. */

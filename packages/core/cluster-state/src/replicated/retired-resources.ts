@@ -5,9 +5,9 @@ import {
   type Definition,
   type Resource,
 } from '@holdfast/model';
-import type { Holding } from '@holdfast/protocol/log';
+import type { OwnershipRecord } from '@holdfast/protocol/log';
 import { isAbsent, type MemberRecord } from './member-record.ts';
-import type { Holdings } from './ownership-records.ts';
+import type { OwnershipRecords } from './ownership-records.ts';
 import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';
 import { definitionsOf, serviceKeys, strongKeys } from './service-identity.ts';
 
@@ -20,7 +20,7 @@ const UNHELD = { retirements: 32, definitions: 500 } as const;
 
 /** The parts of the replicated state that show which nodes may still run a definition. */
 export interface Ownership {
-  readonly holdings: Holdings;
+  readonly ownershipRecords: OwnershipRecords;
   readonly members: ReadonlyMap<string, MemberRecord>;
 }
 
@@ -52,10 +52,10 @@ export class RetiredResources {
   }
 
   /** Yields every removed definition that may still be active, with its ownership records. */
-  *held(holdings: Holdings): Generator<readonly [Retired, readonly Holding[]]> {
+  *held(ownershipRecords: OwnershipRecords): Generator<readonly [Retired, readonly OwnershipRecord[]]> {
     for (const retirement of this.#retirements)
       for (const retired of entriesOf(retirement)) {
-        const all = holdingsOf(retired, holdings);
+        const all = ownershipRecordsOf(retired, ownershipRecords);
         if (all.length > 0) yield [retired, all];
       }
   }
@@ -85,7 +85,7 @@ export class RetiredResources {
     const next = this.#retirements.flatMap((each) => withoutReusedIds(each, named, ownership));
     if (redefined.length > 0) next.push(superseded(retire(before, redefined), ownership));
     if (deleted.length > 0) next.push(retire(before, deleted));
-    const kept = pruned(next, ownership.holdings);
+    const kept = pruned(next, ownership.ownershipRecords);
     const known = this.#retirements;
     if (kept.length !== known.length || kept.some((each, at) => each !== known[at])) this.restore(kept);
   }
@@ -114,8 +114,11 @@ function withTops(resources: readonly Resource[]): Pick<Retired, 'definition' | 
   return resources.flatMap((top) => definitionsOf(top).map((definition) => ({ definition, top })));
 }
 
-function holdingsOf({ definition, retirement: { holders } }: Retired, holdings: Holdings): Holding[] {
-  const all = holdings.of(definition);
+function ownershipRecordsOf(
+  { definition, retirement: { holders } }: Retired,
+  ownershipRecords: OwnershipRecords,
+): OwnershipRecord[] {
+  const all = ownershipRecords.of(definition);
   if (holders === undefined) return all;
   return all.filter(({ instance, node, incarnation }) =>
     holders.some(
@@ -124,12 +127,12 @@ function holdingsOf({ definition, retirement: { holders } }: Retired, holdings: 
   );
 }
 
-function absentHolders(definition: Definition, { holdings, members }: Ownership): Holding[] {
-  return holdings.of(definition).filter((holder) => isAbsent(members, holder));
+function absentHolders(definition: Definition, { ownershipRecords, members }: Ownership): OwnershipRecord[] {
+  return ownershipRecords.of(definition).filter((holder) => isAbsent(members, holder));
 }
 
-function hasAbsentOwner({ holdings, members }: Ownership): boolean {
-  for (const holders of holdings.holders.values())
+function hasAbsentOwner({ ownershipRecords, members }: Ownership): boolean {
+  for (const holders of ownershipRecords.holders.values())
     if (holders.some((each) => isAbsent(members, each))) return true;
   return false;
 }
@@ -152,7 +155,7 @@ function withoutReusedIds(
 }
 
 /** Drops the definitions that have no owner, except for the most recently deleted ones. */
-function pruned(retirements: readonly Retirement[], holdings: Holdings): Retirement[] {
+function pruned(retirements: readonly Retirement[], ownershipRecords: OwnershipRecords): Retirement[] {
   const kept: Retirement[] = [];
   let room: number = UNHELD.definitions;
   for (const retirement of retirements.toReversed()) {
@@ -163,7 +166,7 @@ function pruned(retirements: readonly Retirement[], holdings: Holdings): Retirem
       continue;
     }
     const ids = entriesOf(retirement)
-      .filter((each) => holdingsOf(each, holdings).length > 0 || (isRecent && room-- > 0))
+      .filter((each) => ownershipRecordsOf(each, ownershipRecords).length > 0 || (isRecent && room-- > 0))
       .map(({ definition }) => definition.id);
     if (ids.length > 0) kept.push(narrowed(retirement, ids));
   }

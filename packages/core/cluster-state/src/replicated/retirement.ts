@@ -5,7 +5,7 @@ import {
   type OrderConstraint,
   type Resource,
 } from '@holdfast/model';
-import type { Holding } from '@holdfast/protocol/log';
+import type { OwnershipRecord } from '@holdfast/protocol/log';
 import { definitionsOf, enabledDefinitions, serviceKeys, strongKeys } from './service-identity.ts';
 
 /**
@@ -28,7 +28,7 @@ export interface Retirement {
    * Set if the ids have since been given another definition. Only these owners, which were absent when that change was
    * made, can still run the old definition.
    */
-  readonly holders?: readonly Holding[];
+  readonly holders?: readonly OwnershipRecord[];
 }
 
 /** One removed definition. */

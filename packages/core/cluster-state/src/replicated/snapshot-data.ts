@@ -5,16 +5,15 @@ import {
   readConfigurationInSlices,
   type TicketState,
 } from '@holdfast/model';
+import type { DrainSnapshot } from '@holdfast/operator-state';
 import type { AuditRecord, PageAuthority, PageToken, RecoveryReport } from '@holdfast/protocol';
+import type { Holder, StopFencingRecord } from '@holdfast/protocol/log';
 import type { ClaimsSnapshot } from './claims.ts';
 import type { ClusterTiming } from './cluster-timing.ts';
-import type { Holder } from '@holdfast/protocol/log';
-import type { DrainSnapshot } from '@holdfast/operator-state';
-import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
+import type { FencingConfirmation, Invitation, MemberRecord } from './member-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
 import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
-import type { StopFencingRecord } from '@holdfast/protocol/log';
 
 /** Content of a snapshot of the replicated state, as JSON. */
 export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot {
@@ -22,7 +21,7 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot
   /** Invitations that have not been used yet. */
   readonly tickets: readonly Invitation[];
   readonly holders: readonly (readonly [string, readonly Holder[]])[];
-  readonly proofs: readonly ProofRecord[];
+  readonly proofs: readonly FencingConfirmation[];
   readonly audits: readonly AuditRecord[];
   /** Absent in snapshots of version 0.1.0. */
   readonly replaced?: readonly ReplacedIdentity[];

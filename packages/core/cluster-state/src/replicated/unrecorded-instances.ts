@@ -9,7 +9,7 @@ import {
   type Configuration,
   parseBoolean,
   primitivesOf,
-  promotedHolding,
+  promotedOwnership,
   type Resource,
   resourceBlocks,
 } from '@holdfast/model';
@@ -31,7 +31,7 @@ export function guardUnrecordedInstances(state: ReplicatedState, index: number, 
     if (was.exclusive) continue;
     const is = kinds.get(id);
     if (is?.exclusive) exclusive.push(id);
-    else if (is?.singlePromoted && !was.singlePromoted) exclusive.push(promotedHolding(id));
+    else if (is?.singlePromoted && !was.singlePromoted) exclusive.push(promotedOwnership(id));
     if (state.featureLevel < CLONE_OWNERS_LEVEL) continue;
     if (is?.single && !was.single) exclusive.push(id);
     if (!was.unique && !was.device && (is === undefined || is.unique)) removed.push(id);
@@ -42,7 +42,7 @@ export function guardUnrecordedInstances(state: ReplicatedState, index: number, 
     if (exclusive.length > 0 && member.watchdogMs !== null) state.updateMember(member, { watchdogMs: null });
     if (status !== 'lost' || member.witness) continue;
     for (const instance of [...exclusive, ...removed])
-      state.holdings.add(index, { instance, node, incarnation });
+      state.ownershipRecords.add(index, { instance, node, incarnation });
   }
 }
 

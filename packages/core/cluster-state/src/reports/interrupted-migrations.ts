@@ -4,7 +4,7 @@ import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { isNotInstalled, newestRecord, provesStopped } from './history-records.ts';
 import { progressOf } from './migration-progress.ts';
 
-type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members'>;
+type OwnedState = Pick<ReplicatedState, 'holders' | 'ownershipRecords' | 'members'>;
 
 /** Returns true if the history on a migration target ends with a successful `migrate_from` or `start`. */
 export function hasArrived({ operations }: ResourceHistory): boolean {
@@ -80,9 +80,9 @@ export function withFailedMigration(history: ResourceHistory, source: string): R
 /** Yields the instances whose live migration is not known to be complete, with the target's ownership record. */
 export function* openMigrations({
   holders,
-  holdings,
+  ownershipRecords,
 }: OwnedState): Generator<[string, Required<Pick<Holder, 'from'>> & Holder]> {
-  for (const instance of holdings.arriving)
+  for (const instance of ownershipRecords.arriving)
     for (const { from, ...holder } of holders.get(instance) ?? [])
       if (from) yield [instance, { ...holder, from }];
 }

@@ -1,9 +1,9 @@
 import {
   hasFailed,
-  holdingSubject,
   OCF,
   OP_STATUS,
   type OperationRecord,
+  ownershipSubject,
   type ResourceHistory,
 } from '@holdfast/model';
 import type { MemberRecord } from '../replicated/member-record.ts';
@@ -26,13 +26,13 @@ const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
  * failed stop indicates only a problem with the agent or its parameters.
  */
 export function neverRan(
-  { holdings }: Pick<ReplicatedState, 'holdings'>,
+  { ownershipRecords }: Pick<ReplicatedState, 'ownershipRecords'>,
   { name, featureLevel }: Pick<MemberRecord, 'name' | 'featureLevel'>,
   { bootSince }: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): boolean {
   if (featureLevel < REPORTS_INSTANCES_LEVEL || history.copy !== undefined) return false;
-  return !holdings.wasGranted(holdingSubject(history.id).resource, name, bootSince);
+  return !ownershipRecords.wasGranted(ownershipSubject(history.id).resource, name, bootSince);
 }
 
 /** Returns the failed stop or probe which shows that the agent cannot manage the resource on this node, if any. */
@@ -67,7 +67,7 @@ export function asNeverRan(history: ResourceHistory): ResourceHistory {
 
 /** Returns why the agent cannot manage a resource on a node where it never ran, or undefined if it can. */
 export function whyUnusable(
-  state: Pick<ReplicatedState, 'holdings'>,
+  state: Pick<ReplicatedState, 'ownershipRecords'>,
   member: Pick<MemberRecord, 'name' | 'featureLevel'>,
   entry: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,

@@ -1,4 +1,4 @@
-import { holdingSubject, type ResourceHistory } from '@holdfast/model';
+import { ownershipSubject, type ResourceHistory } from '@holdfast/model';
 import { isNotInstalled, provesNotPromoted, provesStopped } from './history-records.ts';
 import type { ReportedState } from './report-registry.ts';
 
@@ -10,14 +10,14 @@ import type { ReportedState } from './report-registry.ts';
  */
 export function assessOwnership(
   entry: ReportedState,
-  holding: string,
+  ownershipRecord: string,
   ownerIncarnation = entry.incarnation,
 ): 'held' | 'released' | 'unknown' {
   const isAbsent = (history: ResourceHistory) =>
     isNotInstalled(history) && ownerIncarnation < entry.bootSince;
-  const { resource, promotedRole } = holdingSubject(holding);
+  const { resource, promotedRole } = ownershipSubject(ownershipRecord);
   if (!promotedRole) {
-    const history = entry.histories.get(holding);
+    const history = entry.histories.get(ownershipRecord);
     if (!history) return 'unknown';
     if (provesStopped(history) || isAbsent(history)) return 'released';
     if (isNotInstalled(history)) return 'unknown';
@@ -33,10 +33,10 @@ export function assessOwnership(
 }
 
 /** Returns true if a node has reported a history for the owned instance or role. */
-export function hasRecord({ histories }: ReportedState, holding: string): boolean {
-  const { resource, promotedRole } = holdingSubject(holding);
-  if (!promotedRole) return histories.has(holding);
-  return [...histories.keys()].some((id) => holdingSubject(id).resource === resource);
+export function hasRecord({ histories }: ReportedState, ownershipRecord: string): boolean {
+  const { resource, promotedRole } = ownershipSubject(ownershipRecord);
+  if (!promotedRole) return histories.has(ownershipRecord);
+  return [...histories.keys()].some((id) => ownershipSubject(id).resource === resource);
 }
 
 function isConclusive(history: ResourceHistory): boolean {

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { parseStatements } from '@holdfast/formats';
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const DB = `${service('db')}\nlocation home db 100: n3`;
 const APPS = `${service('app')}\nclone apps app`;

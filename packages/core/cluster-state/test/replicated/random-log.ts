@@ -1,8 +1,8 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { applyChange, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
 import { type DlmBatch, FEATURE_LEVEL } from '@holdfast/protocol';
-import type { Holding, ReplicatedCommand } from '../../../../shared/protocol/src/log/command.ts';
 import type { DrainEvent } from '@holdfast/protocol/log';
+import type { OwnershipRecord, ReplicatedCommand } from '../../../../shared/protocol/src/log/command.ts';
 import type { ReplicatedState } from '../../src/replicated/replicated-state.ts';
 
 export const NODES = ['n1', 'n2', 'n3'];
@@ -54,9 +54,9 @@ export class RandomLog {
     const peerId = `peer-${node}`;
     const member = { node, incarnation };
     const author = { origin: 'test', atMs };
-    const held = [...state.holdings.heldAt(node)];
+    const held = [...state.ownershipRecords.heldAt(node)];
     const migration = flag ? {} : ({ arriving: true, from: { node: 'n1', incarnation: 1 } } as const);
-    const holding: Holding = { instance: this.#pick(INSTANCES), ...member, ...migration };
+    const ownershipRecord: OwnershipRecord = { instance: this.#pick(INSTANCES), ...member, ...migration };
     return {
       configure: () => ({ change: this.#change(), ...author }),
       stage: () => ({ id, part: state.staged.count(id), operations: [{ id }] }),
@@ -116,7 +116,7 @@ export class RandomLog {
         atMs,
       }),
       left: () => ({ ...member, keeps: held }),
-      grant: () => ({ holdings: [holding] }),
+      grant: () => ({ holdings: [ownershipRecord] }),
       release: () => ({
         holdings: held.slice(0, 1).map((instance) => ({ instance, ...member })),
         evidence: 'stopped',
@@ -132,7 +132,7 @@ export class RandomLog {
       }),
       poweredOn: () => ({
         target: node,
-        atMs: state.proofs.get(node)?.atMs ?? 0,
+        atMs: state.confirmations.get(node)?.atMs ?? 0,
         ...(flag && { error: id }),
       }),
       audit: () => ({ action: id, who: 'ann', reason: id, atMs }),

@@ -1,9 +1,9 @@
+import { primitive } from '@holdfast/in-memory-cluster';
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { Holdings } from '../../src/replicated/ownership-records.ts';
-import { RetiredResources } from '../../src/replicated/retired-resources.ts';
 import { withRemoved } from '../../../planning/src/engine-input/removed-resources.ts';
-import { primitive } from '@holdfast/in-memory-cluster';
+import { OwnershipRecords } from '../../src/replicated/ownership-records.ts';
+import { RetiredResources } from '../../src/replicated/retired-resources.ts';
 
 function address(id: string, values: Record<string, string>): Primitive {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));
@@ -14,7 +14,7 @@ function address(id: string, values: Record<string, string>): Primitive {
 function orderingsAfter(before: readonly Primitive[], after: readonly Primitive[]): string[] {
   const [old, next] = [before, after].map((resources) => ({ ...EMPTY_CONFIGURATION, resources }));
   const retired = new RetiredResources();
-  retired.update(old!, next!, { holdings: new Holdings(), members: new Map() });
+  retired.update(old!, next!, { ownershipRecords: new OwnershipRecords(), members: new Map() });
   const { constraints } = withRemoved(next!, new Map(retired.entries()));
   return constraints.flatMap((each) => (each.kind === 'order' ? [`${each.first} ${each.then}`] : []));
 }

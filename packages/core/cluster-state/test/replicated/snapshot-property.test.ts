@@ -3,10 +3,10 @@
 import { Session } from 'node:inspector';
 import { runToCompletion } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { ReplicatedState } from '../../src/replicated/replicated-state.ts';
-import { readSnapshot } from '../../src/replicated/snapshot-data.ts';
 import { ConfigurationFacts } from '../../../../shared/model/src/configuration/configuration-facts.ts';
 import { rivalsOf } from '../../../node/src/replicated/start-gate.ts';
+import { ReplicatedState } from '../../src/replicated/replicated-state.ts';
+import { readSnapshot } from '../../src/replicated/snapshot-data.ts';
 import { INSTANCES, NODES, RandomLog } from './random-log.ts';
 
 /** Fields on whose values no decision depends: change counters, the current log index, and a waiting lock's cache. */

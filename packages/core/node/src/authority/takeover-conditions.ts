@@ -28,7 +28,7 @@ export class TakeoverConditions {
   }
 
   /** Whether other nodes recover resources as soon as this node's lease has expired (the opt-out of rule 17). */
-  get withoutProof(): boolean {
+  get withoutConfirmation(): boolean {
     const { consensus, facts, state } = this.#context.replica;
     if (!facts.value('unsafe-recovery') || consensus.isIndispensable) return false;
     return facts.unsafeRecoverySettings !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
@@ -36,7 +36,7 @@ export class TakeoverConditions {
 
   /** Whether other nodes may take over without fencing, or after fencing that leaves this node running. */
   get needsStop(): boolean {
-    if (this.withoutProof) return true;
+    if (this.withoutConfirmation) return true;
     return !this.#context.replica.consensus.isIndispensable && this.#isFencedByFabric();
   }
 

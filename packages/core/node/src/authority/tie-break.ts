@@ -1,9 +1,9 @@
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import { refusal } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
@@ -24,7 +24,7 @@ interface JointAuthority {
   readonly wasLeader: boolean;
 }
 
-type Proof = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
+type Confirmation = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
 
 /**
  * The tiebreaker for two voters: the node that confirms its peer powered off or reset continues alone (rule 9). This is
@@ -42,7 +42,7 @@ export class TieBreak {
   readonly #startedAtMs: number;
   readonly #settled = new SettledCommits();
   #jointAuthority: JointAuthority | undefined;
-  #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
+  #confirmation: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
   /** Whether fencing of the peer may be in progress. */
   #isFencing = false;
   #yields = false;
@@ -84,7 +84,7 @@ export class TieBreak {
       Object.assign(tie, { ...none, mayGoOn: false, holdsBack: false });
       return;
     }
-    this.#seekProof();
+    this.#seekConfirmation();
     tie.sinceMs ??= wallMs;
     tie.mayGoOn =
       this.#jointAuthority !== undefined &&
@@ -119,7 +119,7 @@ export class TieBreak {
       isSilent(joint.peer) &&
       !this.#fencing.isBusy &&
       !fenceRuns.isBusy(joint.peer) &&
-      !this.#isProven(joint) &&
+      !this.#isConfirmed(joint) &&
       this.#context.replica.consensus.soleVoterNeeds?.proof === true &&
       this.#mayFence(joint) &&
       !this.#requests.first &&
@@ -195,7 +195,7 @@ export class TieBreak {
     outbox.log('warn', 'sole-voter', text, { target: other });
   }
 
-  #seekProof(): void {
+  #seekConfirmation(): void {
     if (this.#advanceClaim()) return;
     const joint = this.#jointAuthority;
     if (!joint) return;
@@ -203,7 +203,7 @@ export class TieBreak {
       this.#windDownFencing();
       return;
     }
-    if (!this.#fencing.isInFlight && this.#isProvenAlready(joint)) return;
+    if (!this.#fencing.isInFlight && this.#isConfirmedAlready(joint)) return;
     this.#isFencing = true;
     const outcomes = this.#fencing.advance(joint.peer, () => this.#fenceOrderFor(joint));
     for (const outcome of outcomes) this.#handleOutcome(joint, outcome);
@@ -213,14 +213,14 @@ export class TieBreak {
    * Returns true if a fence agent that ran on this node, for any leader, has fenced the peer or is still running.
    * Otherwise the peer would be fenced again merely because the result could not be committed.
    */
-  #isProvenAlready(joint: JointAuthority): boolean {
+  #isConfirmedAlready(joint: JointAuthority): boolean {
     const { fenceRuns } = this.#context;
     const { peer: target } = joint;
     const targetIncarnation = this.#newestIncarnation(joint);
-    const known = fenceRuns.proofOf(target, targetIncarnation);
+    const known = fenceRuns.confirmationOf(target, targetIncarnation);
     if (!known?.method || !breaksTie(known.method)) return fenceRuns.isBusy(target);
     const { method, device } = known;
-    this.#proven(joint, { target, targetIncarnation, method, device }, known);
+    this.#confirmed(joint, { target, targetIncarnation, method, device }, known);
     return true;
   }
 
@@ -332,10 +332,10 @@ export class TieBreak {
   }
 
   /** Returns and clears the fencing confirmation that the sole voter must commit first as leader. */
-  takeProof(): Extract<ReplicatedCommand, { kind: 'proof' }> | undefined {
-    const proof = this.#proof;
-    this.#proof = undefined;
-    return proof;
+  takeConfirmation(): Extract<ReplicatedCommand, { kind: 'proof' }> | undefined {
+    const confirmation = this.#confirmation;
+    this.#confirmation = undefined;
+    return confirmation;
   }
 
   nextDeadlineMs(): number {
@@ -406,7 +406,7 @@ export class TieBreak {
   #mayFence(joint: JointAuthority): boolean {
     const { fenceSetup, autonomy } = this.#context;
     // A fencing that has already succeeded counts in maintenance too. An operator has asked a leader for it.
-    const isRequested = this.#requests.first || this.#isProven(joint);
+    const isRequested = this.#requests.first || this.#isConfirmed(joint);
     const isAllowed = isRequested ? autonomy.mayBreakTie : autonomy.mayFenceInTie;
     return (
       isAllowed &&
@@ -416,8 +416,8 @@ export class TieBreak {
     );
   }
 
-  #isProven(joint: JointAuthority): boolean {
-    const known = this.#context.fenceRuns.proofOf(joint.peer, this.#newestIncarnation(joint));
+  #isConfirmed(joint: JointAuthority): boolean {
+    const known = this.#context.fenceRuns.confirmationOf(joint.peer, this.#newestIncarnation(joint));
     return breaksTie(known?.method ?? 'fabric');
   }
 
@@ -431,7 +431,7 @@ export class TieBreak {
     // The order dates from an earlier tie, so its result proves nothing about the peer's newer incarnation.
     if (targetIncarnation < this.#newestIncarnation(joint)) return;
     if (ok && breaksTie(method)) {
-      this.#proven(joint, { target, targetIncarnation, method, device }, outcome);
+      this.#confirmed(joint, { target, targetIncarnation, method, device }, outcome);
       return;
     }
     this.#requests.failed(ok ? 'the node was only cut off from a fabric, which breaks no tie' : reason);
@@ -441,14 +441,14 @@ export class TieBreak {
     });
   }
 
-  #proven(
+  #confirmed(
     joint: JointAuthority,
-    proof: Proof,
+    confirmation: Confirmation,
     { tookMs, powerOn }: Pick<FenceOutcome, 'tookMs' | 'powerOn'>,
   ): void {
     const { outbox, wallMs } = this.#context;
-    const { target, device } = proof;
-    const problem = this.#becomeSoleVoter(joint, proof);
+    const { target, device } = confirmation;
+    const problem = this.#becomeSoleVoter(joint, confirmation);
     if (problem !== undefined) {
       outbox.log('error', 'tie-unbroken', `this node cannot continue as the only voter: ${problem}`, {
         target,
@@ -456,14 +456,14 @@ export class TieBreak {
       this.#requests.failed(problem);
       return;
     }
-    this.#requests.proven();
+    this.#requests.confirmed();
     outbox.log('warn', 'sole-voter', `${target} was fenced: continuing as the only voter`, {
       target,
       device,
     });
-    this.#proof = {
+    this.#confirmation = {
       kind: 'proof',
-      ...proof,
+      ...confirmation,
       atMs: wallMs,
       ...(tookMs === undefined ? {} : { tookMs }),
       ...(powerOn && { powerOn }),
@@ -471,15 +471,18 @@ export class TieBreak {
   }
 
   /** Makes this node the sole voter. Returns the reason if the consensus layer refuses. */
-  #becomeSoleVoter({ membersIndex, peerIncarnation }: JointAuthority, proof: Proof): string | undefined {
+  #becomeSoleVoter(
+    { membersIndex, peerIncarnation }: JointAuthority,
+    confirmation: Confirmation,
+  ): string | undefined {
     const { replica, incarnation, wallMs, nowMs, witnessObjects, wonObjects } = this.#context;
     const authority = { incarnation, membersIndex, peerIncarnation };
     const objects = replica.consensus.soleVoterNeeds?.objects ?? [];
     const claims = objects.filter((object) => witnessObjects.isOwn(object)).map(({ name }) => name);
-    const facts = { incarnation, authority, proof: { ...proof, confirmedAt: String(wallMs) }, claims };
+    const facts = { incarnation, authority, proof: { ...confirmation, confirmedAt: String(wallMs) }, claims };
     const answer = replica.consensus.commitSoleVoter(facts, nowMs);
     if (!answer.ok) return answer.reason;
-    wonObjects.record({ objects, loser: proof.target, index: answer.index });
+    wonObjects.record({ objects, loser: confirmation.target, index: answer.index });
     this.#isFencing = false;
     this.#fencing.cancelAll();
     this.#jointAuthority = undefined;

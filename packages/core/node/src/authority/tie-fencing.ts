@@ -164,7 +164,7 @@ export class TieFencing {
 
   /** Estimates how long the device normally takes, from the target's last fencing or else from the timeout. */
   #usualDurationMs(target: string, timeoutMs: number): number {
-    const tookMs = this.#context.replica.state.proofs.get(target)?.tookMs ?? 0;
+    const tookMs = this.#context.replica.state.confirmations.get(target)?.tookMs ?? 0;
     return (
       Math.ceil(1.25 * (tookMs || Math.min(ASSUMED_FENCING_MS, timeoutMs))) + detectionSkewMs(this.#context)
     );

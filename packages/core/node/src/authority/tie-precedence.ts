@@ -9,7 +9,7 @@ import {
   targetCheckMs,
   variantsOf,
 } from '@holdfast/fencing';
-import { FENCE_SBD, holdingSubject, isTrue, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
+import { FENCE_SBD, isTrue, ownershipSubject, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 import { detectionTimeouts } from '../timing.ts';
@@ -42,7 +42,8 @@ export function tieDelayMs(
   ownLevels: readonly DeviceLevel[],
   ownAttributes: Attributes,
 ): number {
-  if (context.replica.state.holdings.mayHold(peer.peer) && !canTakeOver(context, ownAttributes)) return NEVER;
+  if (context.replica.state.ownershipRecords.mayHold(peer.peer) && !canTakeOver(context, ownAttributes))
+    return NEVER;
   const operatorsMs = Math.max(
     context.replica.facts.value('priority-fencing-delay'),
     headStartMs(context.fenceSetup.devices, peer.peer),
@@ -91,15 +92,15 @@ export function detectionSkewMs({ replica, timing }: NodeContext): number {
 function longestFencingMs(context: NodeContext, levels: readonly DeviceLevel[]): number {
   const { replica, options, fenceSetup } = context;
   const [only, ...more] = levels.flat();
-  const proof = replica.state.proofs.get(options.name);
-  const isFixed = more.length === 0 && only?.agent === FENCE_SBD && proof?.device === only.id;
+  const confirmation = replica.state.confirmations.get(options.name);
+  const isFixed = more.length === 0 && only?.agent === FENCE_SBD && confirmation?.device === only.id;
   const steps = levels.flatMap((level) => levelSteps(level, fenceSetup.action));
   const timeoutsMs = steps.reduce((sumMs, step) => {
     const runMs = (device: FenceDevice) =>
       settingsOf({ ...step, device }).timeoutMs + targetCheckMs(device, options.name);
     return sumMs + Math.max(...variantsOf(step.device).map(runMs));
   }, 0);
-  const longestMs = isFixed ? (proof.tookMs ?? timeoutsMs) : timeoutsMs;
+  const longestMs = isFixed ? (confirmation.tookMs ?? timeoutsMs) : timeoutsMs;
   return Math.ceil(longestMs * TIMEOUT_MARGIN) + 2 * detectionSkewMs(context);
 }
 
@@ -118,10 +119,12 @@ function isStandby({ replica }: NodeContext, name: string, transient: Attributes
 
 /** Returns true if the log shows that a node is to stop everything that it runs. */
 function isBeingVacated(context: NodeContext, name: string): boolean {
-  const { attributes, holdings } = context.replica.state;
+  const { attributes, ownershipRecords } = context.replica.state;
   return (
     isStandby(context, name, attributes.of(name)) &&
-    ![...holdings.heldAt(name)].some((instance) => context.maintenanceScope.coversInstance(instance, name))
+    ![...ownershipRecords.heldAt(name)].some((instance) =>
+      context.maintenanceScope.coversInstance(instance, name),
+    )
   );
 }
 
@@ -129,16 +132,16 @@ function isBeingVacated(context: NodeContext, name: string): boolean {
 function comparePrecedence(context: NodeContext, peer: string, wasLeader: boolean): number {
   const { replica, options, fenceSetup } = context;
   const { state, facts } = replica;
-  const { holders, holdings, members } = state;
+  const { holders, ownershipRecords, members } = state;
   // Both nodes must reach the same result. An older peer counts every record, and reads no template, default or rule.
   const mayBeOlder = state.featureLevel < ALL_OWNERS_LEVEL;
   const resolved = mayBeOlder
     ? ResolvedResources.of({ ...state.configuration.configuration, templates: [], resourceDefaults: [] })
     : facts.resolved;
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
-  for (const [holding, owners] of holders) {
-    if (!mayBeOlder && !isLimited(state, facts, holding)) continue;
-    const { resource, promotedRole } = holdingSubject(holding);
+  for (const [ownershipRecord, owners] of holders) {
+    if (!mayBeOlder && !isLimited(state, facts, ownershipRecord)) continue;
+    const { resource, promotedRole } = ownershipSubject(ownershipRecord);
     const priority = scoreOr(resolved.meta(resource).get('priority'), 0);
     // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);
@@ -154,7 +157,7 @@ function comparePrecedence(context: NodeContext, peer: string, wasLeader: boolea
   const { devices } = fenceSetup;
   const leaves = (name: string) => Number(members.get(name)?.leaving === true);
   const isVacated = (name: string) => Number(!mayBeOlder && isBeingVacated(context, name));
-  const serves = (name: string) => Number(!mayBeOlder && holdings.mayHold(name));
+  const serves = (name: string) => Number(!mayBeOlder && ownershipRecords.mayHold(name));
   return (
     leaves(peer) - leaves(options.name) ||
     isVacated(peer) - isVacated(options.name) ||

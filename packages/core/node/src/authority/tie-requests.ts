@@ -1,7 +1,7 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { recordRequest } from '../replicated/authorship.ts';
 import type { NodeContext } from '../node-context.ts';
+import { recordRequest } from '../replicated/authorship.ts';
 
 export type FenceRequest = Extract<ApiRequest, { kind: 'fence' }>;
 
@@ -10,7 +10,7 @@ export class TieRequests {
   readonly #context: NodeContext;
   readonly #waiting = new Map<number, FenceRequest>();
   /** Whether the fencing is confirmed, so that this node is about to be the leader. */
-  #isProven = false;
+  #isConfirmed = false;
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -25,8 +25,8 @@ export class TieRequests {
     this.#waiting.set(requestId, request);
   }
 
-  proven(): void {
-    this.#isProven = this.#waiting.size > 0;
+  confirmed(): void {
+    this.#isConfirmed = this.#waiting.size > 0;
   }
 
   failed(problem: string): void {
@@ -35,7 +35,7 @@ export class TieRequests {
 
   /** Responds once the tie is over. Only a leader can add a request to the audit record. */
   tieEnded(): void {
-    if (!this.#isProven) {
+    if (!this.#isConfirmed) {
       this.failed('the node is reachable again');
       return;
     }
@@ -50,6 +50,6 @@ export class TieRequests {
     for (const [requestId, request] of this.#waiting)
       this.#context.outbox.emit({ kind: 'answer', requestId, response: responseTo(request) });
     this.#waiting.clear();
-    this.#isProven = false;
+    this.#isConfirmed = false;
   }
 }

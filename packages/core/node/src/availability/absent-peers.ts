@@ -55,9 +55,9 @@ export function findAbsent(context: NodeContext, bootMs: number, hasAuthority: b
 }
 
 /** Returns true if a node has stopped its resources or was switched off. Other kinds of fencing leave it running. */
-function isDown({ proofs }: ReplicatedState, { name, status, incarnation }: MemberRecord): boolean {
+function isDown({ confirmations }: ReplicatedState, { name, status, incarnation }: MemberRecord): boolean {
   if (status !== 'fenced') return status === 'left';
-  const proof = proofs.get(name);
-  if (proof === undefined || proof.targetIncarnation < incarnation) return false;
-  return proof.method !== 'fabric' && !isMerelyExpired(proof);
+  const confirmation = confirmations.get(name);
+  if (confirmation === undefined || confirmation.targetIncarnation < incarnation) return false;
+  return confirmation.method !== 'fabric' && !isMerelyExpired(confirmation);
 }

@@ -1,9 +1,9 @@
-import type { CreateDrains } from './drains.ts';
 import type { NewestReport } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { TieBreak } from '../authority/tie-break.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
+import type { CreateDrains } from './drains.ts';
 import { Leadership } from './leadership.ts';
 
 /** The node components that the leader role uses. */
@@ -49,10 +49,10 @@ export class LeaderRole {
     }
     if (!replica.isLeader || this.#leadership) return;
     this.#leadership = new Leadership(this.#context, this.#leases, this.#createDrains, this.#newest.report);
-    const proof = this.#tieBreak.takeProof();
-    if (proof) {
-      this.#leadership.planner.unannounced.remember(proof.target, proof.targetIncarnation);
-      this.#leadership.fencing.record(proof);
+    const confirmation = this.#tieBreak.takeConfirmation();
+    if (confirmation) {
+      this.#leadership.planner.unannounced.remember(confirmation.target, confirmation.targetIncarnation);
+      this.#leadership.fencing.record(confirmation);
     }
     this.extendLease();
     dirtyFlags.dirty = true;

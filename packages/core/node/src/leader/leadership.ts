@@ -1,4 +1,3 @@
-import type { CreateDrains, Drains } from './drains.ts';
 import {
   type ReadOnlyLeader,
   ReportRegistry,
@@ -35,6 +34,7 @@ import type { LeaseGranter } from '../authority/lease-granter.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
+import type { CreateDrains, Drains } from './drains.ts';
 import { DeviceHealth } from './fencing/device-health.ts';
 import { DeviceHealthChecks } from './fencing/device-health-checks.ts';
 import { FenceCoordinator } from './fencing/fence-coordinator.ts';
@@ -89,7 +89,12 @@ export class Leadership {
   #ended = false;
 
   /** @param earlier the newest status report that this node has from before this term */
-  constructor(context: NodeContext, leases: LeaseGranter, createDrains: CreateDrains, earlier?: StatusReport) {
+  constructor(
+    context: NodeContext,
+    leases: LeaseGranter,
+    createDrains: CreateDrains,
+    earlier?: StatusReport,
+  ) {
     this.#context = context;
     this.term = context.replica.consensus.term;
     const { reports } = this;
@@ -130,7 +135,7 @@ export class Leadership {
     const forecast: ForecastSources = {
       ...kernel,
       planner: plans,
-      foresee: (query) => outbox.emit({ kind: 'foresee', ...query }),
+      computeForecast: (query) => outbox.emit({ kind: 'computeForecast', ...query }),
     };
     this.#losses = new LossForecaster(readOnly(context), forecast);
     this.view = {
@@ -249,7 +254,7 @@ export class Leadership {
   }
 
   /** Passes on the result of a forecast. */
-  foreseen(token: number, idle: readonly LostService[]): void {
+  forecastComputed(token: number, idle: readonly LostService[]): void {
     const { boundaries } = this.#context;
     boundaries.attempt(FORECAST, () => this.#losses.handleResult(token, idle));
     boundaries.attempt(DRAINS, () => this.drains.forecast.handleResult(token, idle));

@@ -1,4 +1,4 @@
-import { type ConfigurationFacts, type GraphAction, holdingSubject } from '@holdfast/model';
+import { type ConfigurationFacts, type GraphAction, ownershipSubject } from '@holdfast/model';
 
 /** Adds the meta attributes that the executor and `ocf:holdfast:vip` read. The policy engine passes on none of them. */
 export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): GraphAction {
@@ -7,7 +7,7 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
   const added: Record<string, string> = {};
   if (facts.prefersAvailability(resource.id)) added.CRM_meta_guarantee = 'availability';
   if (resource.provider === 'holdfast' && resource.type === 'vip') {
-    const interval = facts.resolved.meta(holdingSubject(resource.id).resource).get('start-retry-interval');
+    const interval = facts.resolved.meta(ownershipSubject(resource.id).resource).get('start-retry-interval');
     if (interval !== undefined) added.CRM_meta_start_retry_interval = interval;
   }
   return Object.keys(added).length === 0

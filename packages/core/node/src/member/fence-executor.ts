@@ -108,11 +108,11 @@ export class FenceExecutor {
   #settle(order: RebootOrder): void {
     const { fenceRuns, replica, membership, clock, outbox, options, nowMs } = this.#context;
     const { target, targetIncarnation, device, powerOn = [], endsAtMs } = order;
-    const proof = replica.state.proofs.get(target);
+    const confirmation = replica.state.confirmations.get(target);
     const isClosed =
-      proof !== undefined &&
-      proof.targetIncarnation >= targetIncarnation &&
-      (proof.method === 'operator' || (proof.method === 'off' && !proof.powerOn));
+      confirmation !== undefined &&
+      confirmation.targetIncarnation >= targetIncarnation &&
+      (confirmation.method === 'operator' || (confirmation.method === 'off' && !confirmation.powerOn));
     const isMember = (replica.state.members.get(target)?.status ?? 'left') !== 'left';
     const isAbsent = isMember && target !== options.name && membership.stateOf(target) !== 'alive';
     const isNeeded = isAbsent && replica.consensus.leader === undefined;

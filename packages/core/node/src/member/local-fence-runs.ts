@@ -1,5 +1,5 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
-import type { ProofMethod } from '@holdfast/fencing';
+import type { ConfirmationMethod } from '@holdfast/fencing';
 import type { StoreOperation } from '@holdfast/ports';
 import type { FencingNote } from '@holdfast/protocol';
 import type { ClusterClock } from '../cluster-clock.ts';
@@ -8,7 +8,7 @@ interface Run {
   readonly target: string;
   readonly targetIncarnation: number;
   /** The fencing method that a successful run confirms; null if this run alone is not sufficient. */
-  readonly method: ProofMethod | null;
+  readonly method: ConfirmationMethod | null;
   readonly device: string;
   /** The devices that must be switched on after a successful run. */
   readonly powerOn?: readonly string[];
@@ -98,13 +98,13 @@ export class LocalFenceRuns {
     for (const [runId, run] of this.#runs) {
       const { target, targetIncarnation, done } = run;
       const member = state.members.get(target);
-      const known = (state.proofs.get(target)?.targetIncarnation ?? -1) >= targetIncarnation;
+      const known = (state.confirmations.get(target)?.targetIncarnation ?? -1) >= targetIncarnation;
       if (done && (known || !member || member.incarnation > targetIncarnation)) this.#runs.delete(runId);
     }
   }
 
   /** Returns a successful run that fenced this incarnation of the target, or a later one. */
-  proofOf(target: string, incarnation: number): Readonly<Run> | undefined {
+  confirmationOf(target: string, incarnation: number): Readonly<Run> | undefined {
     return [...this.#runs.values()].find(
       (run) => run.done && run.target === target && run.targetIncarnation >= incarnation,
     );

@@ -1,5 +1,5 @@
 import { ALL_OWNERS_LEVEL, type MemberRecord } from '@holdfast/cluster-state';
-import { type GraphAction, holdingSubject } from '@holdfast/model';
+import { type GraphAction, ownershipSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type {
   Barrier,
@@ -13,7 +13,7 @@ import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
-import { requiredHolding } from '../replicated/start-gate.ts';
+import { requiredOwnership } from '../replicated/start-gate.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { withAgentMeta } from './agent-meta.ts';
@@ -75,7 +75,7 @@ export class LocalMember implements MemberFacts {
     this.#reporter = new Reporter(this.operations, context.timing.repeatMs);
     const takeover = new TakeoverConditions(context);
     this.#quorumLoss = new QuorumLoss(context, this.operations, this.lease, {
-      withoutProof: () => takeover.withoutProof,
+      withoutConfirmation: () => takeover.withoutConfirmation,
       byWatchdog: () => this.#watchdog.mayBeReliedOn && takeover.watchdogCounts,
       needsStop: () => takeover.needsStop,
     });
@@ -103,7 +103,7 @@ export class LocalMember implements MemberFacts {
   }
 
   monitorRetries(resource: string): number {
-    const meta = this.#context.replica.facts.resolved.meta(holdingSubject(resource).resource);
+    const meta = this.#context.replica.facts.resolved.meta(ownershipSubject(resource).resource);
     const value = Number(meta.get('monitor-retries') ?? 0);
     return Number.isInteger(value) ? value : 0;
   }
@@ -121,7 +121,7 @@ export class LocalMember implements MemberFacts {
   }
 
   isConfigured(instance: string): boolean {
-    return this.#context.replica.facts.definitionOf(holdingSubject(instance).resource) !== undefined;
+    return this.#context.replica.facts.definitionOf(ownershipSubject(instance).resource) !== undefined;
   }
 
   checksMigration(instance: string): boolean {
@@ -140,10 +140,10 @@ export class LocalMember implements MemberFacts {
   notGranted(action: GraphAction): string | null {
     const { facts, state } = this.#context.replica;
     const { operation, attributes } = action;
-    const instance = requiredHolding(action);
+    const instance = requiredOwnership(action);
     if (instance === undefined) return null;
     // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.
-    const isCloned = facts.primitives.get(holdingSubject(instance).resource)?.exclusive === false;
+    const isCloned = facts.primitives.get(ownershipSubject(instance).resource)?.exclusive === false;
     const isAssigned = facts.isExclusive(instance) && state.holders.has(instance);
     if (state.featureLevel < ALL_OWNERS_LEVEL && isCloned && !isAssigned) return null;
     const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
@@ -154,7 +154,7 @@ export class LocalMember implements MemberFacts {
   }
 
   mayHold(resource: string): boolean {
-    return this.#context.replica.state.holdings.wasGranted(resource, this.name, this.#bootSince);
+    return this.#context.replica.state.ownershipRecords.wasGranted(resource, this.name, this.#bootSince);
   }
 
   /** This node's record in the replicated state, once it exists. */
@@ -320,10 +320,10 @@ export class LocalMember implements MemberFacts {
   /** Persists state for later incarnations on this boot, and discards the attributes that fencing has invalidated. */
   #persistState(): void {
     const { nowMs, replica, options } = this.#context;
-    const proof = replica.state.proofs.get(options.name);
+    const confirmation = replica.state.confirmations.get(options.name);
     const { writtenBy } = this.#memory;
-    const fenced = proof !== undefined && writtenBy > 0 && proof.targetIncarnation >= writtenBy;
-    if (fenced && proof.targetIncarnation < this.#context.incarnation) {
+    const fenced = confirmation !== undefined && writtenBy > 0 && confirmation.targetIncarnation >= writtenBy;
+    if (fenced && confirmation.targetIncarnation < this.#context.incarnation) {
       this.#memory.forgetAttributes();
       this.operations.attributes.clear();
     }
@@ -339,9 +339,9 @@ export class LocalMember implements MemberFacts {
     const status = this.record?.status;
     if (status === 'left' || status === 'fenced') return false;
     if (this.operations.slots.inherited().length > 0) return true;
-    const { holdings } = this.#context.replica.state;
-    return [...holdings.heldAt(this.name)].some((instance) =>
-      this.mayHold(holdingSubject(instance).resource),
+    const { ownershipRecords } = this.#context.replica.state;
+    return [...ownershipRecords.heldAt(this.name)].some((instance) =>
+      this.mayHold(ownershipSubject(instance).resource),
     );
   }
 
@@ -382,9 +382,9 @@ export class LocalMember implements MemberFacts {
    */
   #expectArrivals(): void {
     const { state } = this.#context.replica;
-    if (state.holdings.arriving.size === 0 && this.#expected.size === 0) return;
+    if (state.ownershipRecords.arriving.size === 0 && this.#expected.size === 0) return;
     const expected = new Map<string, number>();
-    for (const instance of state.holdings.arriving) {
+    for (const instance of state.ownershipRecords.arriving) {
       for (const { node, incarnation, arriving, since = 0 } of state.holders.get(instance) ?? []) {
         if (!arriving || node !== this.name || incarnation > this.incarnation) continue;
         expected.set(instance, Math.max(since, expected.get(instance) ?? 0));
@@ -410,7 +410,7 @@ export class LocalMember implements MemberFacts {
     // The leader never probes an instance that is no longer configured, such as one above a lowered clone-max.
     const notProbed = new Set(probed ? [...this.#memory.untaken()].map(({ id }) => id) : []);
     const isProbedByLeader = (id: string) =>
-      primitives.has(holdingSubject(id).resource) && !notProbed.has(id);
+      primitives.has(ownershipSubject(id).resource) && !notProbed.has(id);
     this.operations.probeOrphans(isProbedByLeader, wallMs);
   }
 
@@ -421,7 +421,7 @@ export class LocalMember implements MemberFacts {
     this.#confirmedIndex = state.configIndex;
     for (const slot of this.operations.slots.all()) {
       if (slot.instance === undefined || slot.instance.privateCounts) continue;
-      const configured = facts.resolved.params(holdingSubject(slot.id).resource);
+      const configured = facts.resolved.params(ownershipSubject(slot.id).resource);
       if (slot.confirmParameters(Object.fromEntries(configured))) this.operations.changes.changed(slot.id);
     }
   }

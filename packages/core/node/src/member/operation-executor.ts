@@ -1,4 +1,4 @@
-import { hasFailed, holdingSubject, OCF, OP_STATUS } from '@holdfast/model';
+import { hasFailed, OCF, OP_STATUS, ownershipSubject } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
@@ -140,7 +140,7 @@ export class OperationExecutor {
 
   /** Marks a resource as failed on request, so that it is recovered. Returns false if it is not running here. */
   declareFailed(resource: string, by: string, wallMs: number): boolean {
-    const slot = this.slots.get(resource) ?? this.slots.get(holdingSubject(resource).resource);
+    const slot = this.slots.get(resource) ?? this.slots.get(ownershipSubject(resource).resource);
     if (!slot || slot.activeSince === 0) return false;
     const wallSeconds = Math.floor(wallMs / 1000);
     const { name } = this.#facts;
@@ -458,7 +458,7 @@ export class OperationExecutor {
   }
 
   #mayHold(slot: ResourceSlot): boolean {
-    return this.#facts.mayHold(holdingSubject(slot.id).resource);
+    return this.#facts.mayHold(ownershipSubject(slot.id).resource);
   }
 
   #noteActivity(slot: ResourceSlot, job: Job, result: AgentResult): void {

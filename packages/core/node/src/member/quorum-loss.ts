@@ -14,7 +14,7 @@ const TICKET_POLL_MS = 500;
 /** The conditions under which other nodes may take over this node's resources. */
 export interface TakeoverChecks {
   /** Returns true if other nodes recover without fencing as soon as this node's lease has expired. */
-  readonly withoutProof: () => boolean;
+  readonly withoutConfirmation: () => boolean;
   /** Returns true if other nodes count everything here as stopped once the watchdog timeout has passed. */
   readonly byWatchdog: () => boolean;
   /** Returns true if other nodes may recover in another way that does not itself stop the resources here. */
@@ -74,7 +74,7 @@ export class QuorumLoss {
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
     // If other nodes recover without fencing, this stop replaces fencing, so it includes unmanaged resources too.
-    const sparesUnmanaged = !this.#takeover.withoutProof();
+    const sparesUnmanaged = !this.#takeover.withoutConfirmation();
     const stopsAll = hasLostTicket || this.#takeover.byWatchdog();
     const active = slots
       .possiblyActive()
@@ -116,7 +116,9 @@ export class QuorumLoss {
   #resourceAction(policy: Policy): 'keep' | 'stop' | 'demote' {
     const { autonomy, maintenanceScope, options } = this.#context;
     const isSpared =
-      !autonomy.mustStopAll && maintenanceScope.coversNode(options.name) && !this.#takeover.withoutProof();
+      !autonomy.mustStopAll &&
+      maintenanceScope.coversNode(options.name) &&
+      !this.#takeover.withoutConfirmation();
     if (policy === 'leave' || isSpared) return 'keep';
     return policy === 'demote' && !this.#takeover.byWatchdog() ? 'demote' : 'stop';
   }
@@ -164,7 +166,7 @@ export class QuorumLoss {
       case 'ignore':
         return hasLostTicket || this.#takeover.byWatchdog() || this.#takeover.needsStop() ? 'stop' : 'leave';
       case 'freeze':
-        return hasLostTicket || this.#takeover.withoutProof() ? 'stop' : 'leave';
+        return hasLostTicket || this.#takeover.withoutConfirmation() ? 'stop' : 'leave';
       case 'demote':
         return 'demote';
       case 'fence':

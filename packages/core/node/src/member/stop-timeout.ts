@@ -1,5 +1,5 @@
 import { utcOffsetOf } from '@holdfast/cluster-state';
-import { holdingSubject } from '@holdfast/model';
+import { ownershipSubject } from '@holdfast/model';
 import { endingTimeoutMs } from '@holdfast/policy-engine';
 import type { NodeContext } from '../node-context.ts';
 
@@ -10,7 +10,7 @@ export function stopOrDemoteTimeoutMs(
   task: 'stop' | 'demote',
 ): number {
   const { replica, wallMs } = context;
-  const { resource } = holdingSubject(instance);
+  const { resource } = ownershipSubject(instance);
   const nowSeconds = Math.floor(wallMs / 1000);
   const utcOffsetSeconds = utcOffsetOf(context);
   const query = { resource, task, nowSeconds, utcOffsetSeconds };

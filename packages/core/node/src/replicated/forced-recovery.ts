@@ -1,8 +1,8 @@
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { forceRecovery, newestMembers } from '@holdfast/consensus';
 import { HoldfastError } from '@holdfast/model';
 import type { StoredEntry, StoredState, StoreOperation } from '@holdfast/ports';
 import { epochOf, raiseEpoch } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { FIRST_RECORD_KEY, type FirstRecord } from '../first-record.ts';
 import { readConsensus, VOTE_KEY } from './stored-consensus.ts';
 

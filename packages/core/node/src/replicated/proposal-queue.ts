@@ -1,5 +1,5 @@
-import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { NEVER } from '@holdfast/ports';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 
 /**
  * Group commit: how long a configuration change may wait for the round in flight, in milliseconds, so that concurrent

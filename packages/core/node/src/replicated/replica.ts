@@ -1,5 +1,12 @@
-import { ApplyQueue, commandText, MAX_STAGED_TOGETHER_CHARS, type PreparedChange, type ReadSnapshot, ReplicatedState, readSnapshot } from '@holdfast/cluster-state';
-import { type CommandOutcome, type ReplicatedCommand } from '@holdfast/protocol/log';
+import {
+  ApplyQueue,
+  commandText,
+  MAX_STAGED_TOGETHER_CHARS,
+  type PreparedChange,
+  type ReadSnapshot,
+  ReplicatedState,
+  readSnapshot,
+} from '@holdfast/cluster-state';
 import {
   bootstrapState,
   Consensus,
@@ -25,6 +32,7 @@ import {
 } from '@holdfast/model';
 import type { StoredState, StoreOperation } from '@holdfast/ports';
 import type { AuditRecord } from '@holdfast/protocol';
+import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { FirstRecord } from '../first-record.ts';
 import type { Outbox } from '../outbox.ts';
 import { consensusOptions } from '../timing.ts';

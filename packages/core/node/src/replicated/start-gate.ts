@@ -1,12 +1,23 @@
-import { type Holding } from '@holdfast/protocol/log';
-import { instanceLimit, isAbsent, mayBeRenamedTo, type ReplicatedState, serviceKeys } from '@holdfast/cluster-state';
-import { type ConfigurationFacts, type GraphAction, holdingSubject, promotedHolding } from '@holdfast/model';
+import {
+  instanceLimit,
+  isAbsent,
+  mayBeRenamedTo,
+  type ReplicatedState,
+  serviceKeys,
+} from '@holdfast/cluster-state';
+import {
+  type ConfigurationFacts,
+  type GraphAction,
+  ownershipSubject,
+  promotedOwnership,
+} from '@holdfast/model';
+import type { OwnershipRecord } from '@holdfast/protocol/log';
 
 /** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */
-export function requiredHolding({ operation, resource }: GraphAction): string | undefined {
+export function requiredOwnership({ operation, resource }: GraphAction): string | undefined {
   // A fence device has no process.
   if (resource === undefined || resource.class === 'stonith') return undefined;
-  return operation === 'promote' ? promotedHolding(holdingSubject(resource.id).resource) : resource.id;
+  return operation === 'promote' ? promotedOwnership(ownershipSubject(resource.id).resource) : resource.id;
 }
 
 /**
@@ -17,23 +28,23 @@ export function requiredHolding({ operation, resource }: GraphAction): string | 
  * @param source the source node of a live migration, which co-owns the instance with the target
  */
 export function rivalsOf(
-  state: Pick<ReplicatedState, 'holdings' | 'members' | 'retired' | 'configuration'>,
+  state: Pick<ReplicatedState, 'ownershipRecords' | 'members' | 'retired' | 'configuration'>,
   facts: ConfigurationFacts,
-  wanted: Holding,
+  wanted: OwnershipRecord,
   source?: string,
-): Holding[] {
-  const { holdings, members, retired } = state;
-  const { resource, promotedRole } = holdingSubject(wanted.instance);
+): OwnershipRecord[] {
+  const { ownershipRecords, members, retired } = state;
+  const { resource, promotedRole } = ownershipSubject(wanted.instance);
   const limit = instanceLimit(state, facts, wanted.instance);
   if (!Number.isFinite(limit)) return [];
-  const rivals: Holding[] = [];
-  for (const instance of [...holdings.instancesOf(resource)].sort()) {
+  const rivals: OwnershipRecord[] = [];
+  for (const instance of [...ownershipRecords.instancesOf(resource)].sort()) {
     // `db` and `db:0` are the same service before and after a change of `globally-unique`, or of being cloned.
     const isOtherForm =
       !promotedRole &&
-      !holdingSubject(instance).promotedRole &&
+      !ownershipSubject(instance).promotedRole &&
       (instance === resource) !== (wanted.instance === resource);
-    for (const holder of holdings.holders.get(instance) ?? []) {
+    for (const holder of ownershipRecords.holders.get(instance) ?? []) {
       const { node, incarnation } = holder;
       const isOther = node !== source && (node !== wanted.node || incarnation !== wanted.incarnation);
       if (instance === wanted.instance ? isOther : isOtherForm && isAbsent(members, holder))
@@ -41,10 +52,11 @@ export function rivalsOf(
     }
   }
   const id = facts.definitionOf(resource)?.id ?? resource;
-  for (const [former, held] of retired.held(holdings)) {
+  for (const [former, held] of retired.held(ownershipRecords)) {
     if (!mayBeRenamedTo(former, id, serviceKeys(state.configuration.configuration, id))) continue;
     // Unpromoted instances under the old name do not block a promotion under the new name.
-    const counts = ({ instance }: Holding) => !promotedRole || holdingSubject(instance).promotedRole;
+    const counts = ({ instance }: OwnershipRecord) =>
+      !promotedRole || ownershipSubject(instance).promotedRole;
     rivals.push(...(former.top.kind === 'clone' ? held.filter(counts) : held));
   }
   if (new Set(rivals.map(({ node }) => node)).size >= limit) return rivals;

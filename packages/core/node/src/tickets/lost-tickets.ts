@@ -1,5 +1,11 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
-import { type Configuration, holdingSubject, isGrantOverdue, isTrue, promotedHolding } from '@holdfast/model';
+import {
+  type Configuration,
+  isGrantOverdue,
+  isTrue,
+  ownershipSubject,
+  promotedOwnership,
+} from '@holdfast/model';
 import { readCluster, type TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceSlots } from '../member/resource-slots.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -48,10 +54,10 @@ export function withdrawnTicketUses(
   if (!configuration.constraints.some((each) => each.kind === 'ticket' && isWithdrawn(each.ticket)))
     return [];
   return slots.possiblyActive().flatMap((instance) => {
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     // The grant of the role precedes the withdrawal in the log, so a node that knows of the one knows of the other.
     const mayBePromoted = () =>
-      holders.get(promotedHolding(resource))?.some(({ node }) => node === options.name) &&
+      holders.get(promotedOwnership(resource))?.some(({ node }) => node === options.name) &&
       slots.mayBePromoted(instance);
     return (ticketNeeds(configuration).get(resource) ?? [])
       .filter(

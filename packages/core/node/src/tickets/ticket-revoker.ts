@@ -1,5 +1,4 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import {
   isGrantOverdue,
   isTrue,
@@ -10,6 +9,7 @@ import {
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { Hello, MemberReport } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { NodeContext } from '../node-context.ts';
 import { ticketTimeMs } from './lost-tickets.ts';
 

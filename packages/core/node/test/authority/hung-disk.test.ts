@@ -1,8 +1,14 @@
+import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  fenceDevice,
+  InMemoryWorld,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
 import type { NodeOutput } from '../../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -143,7 +149,7 @@ test('no live migration begins from a node whose disk hangs', () => {
   const release = hangDisk(cluster, 'n3');
   cluster.load('property cluster-recheck-interval=5min', 8000);
   cluster.load('location place vm 100: n2', 0);
-  expect(cluster.run(15_000, () => cluster.holdings().includes('vm@n2'))).toBe(false);
+  expect(cluster.run(15_000, () => cluster.ownershipRecords().includes('vm@n2'))).toBe(false);
   release();
   expect(cluster.run(60_000, () => cluster.where('vm').join() === 'n2')).toBe(true);
 });

@@ -1,8 +1,6 @@
+import { bootCluster, configure, InMemoryWorld, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 import { type StoreReply, type StoreRequest, witnessExchange } from '../../src/index.ts';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { configure, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Two nodes with watchdogs and a witness object; `db` runs on n1. */
 class Pair extends InMemoryWorld {

@@ -1,8 +1,8 @@
 // @module-tag system
 
-import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, POWER, resets, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
 import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { clusterWith, configure, POWER, resets, serviceOn, shutDown } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=2s';
 const CLUSTER_WIDE = {

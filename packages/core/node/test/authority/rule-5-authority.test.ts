@@ -1,9 +1,8 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 import { AuthorityLease } from '../../src/authority/authority-lease.ts';
 import { LeaseGranter, leaseBaseMs } from '../../src/authority/lease-granter.ts';
 import { deriveTiming } from '../../src/timing.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 describe('rule 5: the authority lease', () => {
   test('starts when the node sent its request, not when the grant arrived', () => {

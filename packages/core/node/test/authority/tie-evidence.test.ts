@@ -1,8 +1,7 @@
 // @module-tag system
 
+import { NODES, PowerCluster, powerDevice, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { NODES, service } from '@holdfast/in-memory-cluster';
-import { PowerCluster, powerDevice } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster whose leader is n1, with one service on the given node. */
 function serving(node: string, settings = '', nodes = ['n1', 'n2']): PowerCluster {

@@ -1,5 +1,5 @@
-import { describe, expect, test } from 'vitest';
 import { clusterWith, configure, serviceOn } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none ip=${id}`;
 

@@ -1,9 +1,8 @@
 // @module-tag system
 
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function deviceWithDelays(delays: Readonly<Record<string, string>>): Primitive {
   const pairs = Object.entries({ ipport: '1', ...delays }).map(([name, value]) => ({

@@ -1,7 +1,6 @@
+import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function options(values: Record<string, string>): AttributeBlock[] {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `o-${name}`, name, value }));

@@ -1,7 +1,6 @@
+import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../../src/index.ts';
-import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function running(): InMemoryWorld {
   const world = new InMemoryWorld();

@@ -1,7 +1,7 @@
 // @module-tag system
 
-import { describe, expect, test } from 'vitest';
 import { FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 import { AVAILABLE, FLOATING, FloatingCluster, MONITOR, PAIR } from './floating-cluster.ts';
 
 const THREE = `${FLOATING}\nlocation second vip 50: n3`;

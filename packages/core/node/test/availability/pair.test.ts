@@ -1,8 +1,8 @@
 // @module-tag system
 
+import { service } from '@holdfast/in-memory-cluster';
 import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { service } from '@holdfast/in-memory-cluster';
 import { AVAILABLE, FLOATING, FloatingCluster, PAIR, PREFERS_N1, VIP, WEB } from './floating-cluster.ts';
 
 const GROUP = `${VIP}\n${WEB}\ngroup shop vip web ${AVAILABLE}\n${PREFERS_N1}`;
@@ -109,7 +109,7 @@ describe('a pair without fencing', () => {
     expect(cluster.announced.slice(before)).toEqual(['n1']);
     expect(cluster.takeChanges()).toEqual(['n2 stop vip']);
     expect(cluster.logged('overlap')).toEqual([expect.stringContaining('vip ran on n1 and n2')]);
-    expect(cluster.holdings()).toEqual(['vip@n1', 'web@n1', 'web@n2']);
+    expect(cluster.ownershipRecords()).toEqual(['vip@n1', 'web@n1', 'web@n2']);
   });
 
   test('sees no overlap in an address that was lost while the daemon of its holder was down', () => {

@@ -1,6 +1,6 @@
+import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
 import { OCF } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
 
 const shop = (meta = '') => `${FENCING}
 primitive vip ocf:holdfast:vip params ip=192.0.2.10 op monitor interval=1s

@@ -1,5 +1,6 @@
 // @module-tag system
 
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import {
   type AttributeBlock,
   type Clone,
@@ -12,8 +13,6 @@ import { computeTransition } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../../src/index.ts';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,9 +1,8 @@
 import { assess } from '@holdfast/health';
+import type { InMemoryHost, TimelessInput } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 import { warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
-import type { InMemoryHost } from '@holdfast/in-memory-cluster';
-import type { TimelessInput } from '@holdfast/in-memory-cluster';
 
 const ERROR = '/agents/App exited with 2: 9: Syntax error: end of file unexpected';
 const dummy = (id: string) => `primitive ${id} ocf:test:Dummy op monitor interval=1s`;

@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const OPTIONS = { id: 'o', rules: [], pairs: [{ name: 'unsafe-recovery', value: 'true' }] };
 

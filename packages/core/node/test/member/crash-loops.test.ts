@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { setTargetRole } from '@holdfast/formats';
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const monitored = (id: string, rest = '') => `primitive ${id} ocf:test:Dummy op monitor interval=1s ${rest}`;
 /** Without the threshold, the service would move to another node instead of waiting. */
@@ -146,7 +146,7 @@ describe('a service that keeps failing soon after its start', () => {
       order after-primary Mandatory: top:promote vip:start`.replace(/^ +/gm, ''),
       'db',
     ).reachLongWait();
-    expect(cluster.holdings()).toEqual(expect.arrayContaining(['db#promoted@n2', 'vip@n2']));
+    expect(cluster.ownershipRecords()).toEqual(expect.arrayContaining(['db#promoted@n2', 'vip@n2']));
     expect(cluster.where('db')).toEqual(['n1', 'n2']);
     expect(cluster.resource('db')?.lacking).toBe(1);
     expect(cluster.where('vip')).toEqual(['n2']);
@@ -200,7 +200,7 @@ location first top rule role=Promoted 100: #uname eq n3\nlocation second top rul
       cluster.awaitStart(17_000);
       cluster.isBroken = false;
       cluster.load('location away top rule role=Promoted -inf: #uname ne n3', 2000);
-      expect(cluster.holdings()).toContain('db#promoted@n3');
+      expect(cluster.ownershipRecords()).toContain('db#promoted@n3');
     });
   });
 
@@ -231,7 +231,7 @@ location first top rule role=Promoted 100: #uname eq n3\nlocation second top rul
       25_000,
     );
     expect(cluster.takeOperations().filter((each) => each === 'n3 promote db').length).toBeLessThan(10);
-    expect(cluster.holdings()).toContain('db#promoted@n2');
+    expect(cluster.ownershipRecords()).toContain('db#promoted@n2');
   });
 
   test('stays monitored, and is not stopped, if its failures are handled by a demotion', () => {

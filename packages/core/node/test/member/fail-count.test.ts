@@ -1,5 +1,5 @@
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 /** Returns a cluster in which the recovery of `web` waits 5 s for the stop of a dependant, and the node of `web`. */
 function cluster(onFail = 'restart') {

@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ResourceSlot } from '../../src/member/resource-slot.ts';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const RESOURCES = 40;
 

@@ -1,9 +1,8 @@
 // @module-tag system
 
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Configuration, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const INTERVAL_MS = 30_000;
 

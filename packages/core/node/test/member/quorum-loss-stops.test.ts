@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const MEMBERS = [primitive('data'), primitive('web')];
 const SITE: Group = { kind: 'group', id: 'site', params: [], meta: [], members: MEMBERS };

@@ -1,8 +1,14 @@
+import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  fenceDevice,
+  InMemoryWorld,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };
@@ -49,5 +55,5 @@ test('S2: a start that follows a stop on the same node does not rely on the gran
   };
   cluster.load(service('web', 'port=81'), 0);
   expect(cluster.run(3000, () => isStarting)).toBe(true);
-  expect(cluster.run(3000, () => !cluster.holdings().includes('web@n3'))).toBe(false);
+  expect(cluster.run(3000, () => !cluster.ownershipRecords().includes('web@n3'))).toBe(false);
 });

@@ -1,11 +1,10 @@
 // @module-tag system
 
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { changeToJson, type Primitive } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import { assessResource } from '@holdfast/health';
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 /** The wall clock of an in-memory cluster at its start. */
 const EPOCH_MS = 1_900_000_000_000;

@@ -1,10 +1,9 @@
 // @module-tag system
 
+import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
 import { changeToJson, OPERATIONS_PER_SLICE } from '@holdfast/model';
 import { type ApiRequest, type ApiResponse, encodeEnvelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const MANY = 12 * OPERATIONS_PER_SLICE;

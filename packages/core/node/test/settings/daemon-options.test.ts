@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ApiRequest, CONTROL_PATHS, type TypedEvent } from '@holdfast/protocol';
 import { afterEach, beforeEach, vi } from 'vitest';
-import { AccessControl } from '../../../../programs/daemon/src/access/access-control.ts';
-import type { AccessThread } from '../../../../programs/daemon/src/access/access-thread.ts';
+import type { Cluster } from '../../../../compat/pacemaker-tools/src/cluster.ts';
 import { AlertDispatcher } from '../../../../monitoring/alerts/src/alert-dispatcher.ts';
 import { AlertSender } from '../../../../monitoring/alerts/src/alert-sender.ts';
-import { EarlyWarningMonitor } from '../../../../monitoring/early-warning/src/early-warning-monitor.ts';
 import { IncidentManager } from '../../../../monitoring/alerts/src/incidents/incident-manager.ts';
-import type { Cluster } from '../../../../compat/pacemaker-tools/src/cluster.ts';
+import { EarlyWarningMonitor } from '../../../../monitoring/early-warning/src/early-warning-monitor.ts';
+import { AccessControl } from '../../../../programs/daemon/src/access/access-control.ts';
+import type { AccessThread } from '../../../../programs/daemon/src/access/access-thread.ts';
 import { compare, DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from './observed-cluster.ts';
 
 // These options are read by parts of the daemon around the node core. Each test attaches that part to the leader.

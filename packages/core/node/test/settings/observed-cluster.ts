@@ -1,6 +1,6 @@
+import { CrmCluster } from '@holdfast/in-memory-cluster';
 import type { AgentRun, FenceRun } from '@holdfast/ports';
 import { expect, test } from 'vitest';
-import { CrmCluster } from '@holdfast/in-memory-cluster';
 
 export const PAIR = ['n1', 'n2'];
 export const DEVICE = 'primitive power stonith:fence_test params pcmk_host_list="n1 n2 n3 n4 n5"';

@@ -1,7 +1,7 @@
 // @module-tag system
 
-import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { resets } from '@holdfast/in-memory-cluster';
+import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { compare, DEVICE, EPOCH_MS, ObservedCluster, PAIR, web } from './observed-cluster.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];

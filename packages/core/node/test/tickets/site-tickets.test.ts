@@ -1,11 +1,10 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { ApiRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { ReplicatedState } from '../../../cluster-state/src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../../cluster-state/src/replicated/snapshot-data.ts';
 import { siteTicketCommand } from '../../../requests/src/site-ticket-changes.ts';
 import type { NodeContext } from '../../src/node-context.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const grant = { kind: 'siteTicket', id: 'siteA', change: { granted: 'true' }, origin: 'ann' } as const;
 

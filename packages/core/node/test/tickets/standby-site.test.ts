@@ -1,10 +1,9 @@
+import { headlineOf, levelOf, problemsOf } from '@holdfast/client';
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Configuration, Constraint, Resource } from '@holdfast/model';
 import { type ApiRequest, type StatusReport, warningsOf } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { explainTickets } from '../../../../libraries/admin/src/status/explain-tickets.ts';
-import { headlineOf, levelOf, problemsOf } from '@holdfast/client';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NODES = ['n1', 'n2', 'n3'];
 const NEEDS: Constraint = { kind: 'ticket', id: 'needs', ticket: 'main', resource: 'db', sets: [] };

@@ -1,10 +1,16 @@
 // @module-tag system
 
+import {
+  bootCluster,
+  CrmCluster,
+  fenceDevice,
+  InMemoryWorld,
+  joinMember,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
 import type { ApiRequest, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const THREE = ['n1', 'n2', 'n3'];
 

@@ -4,9 +4,9 @@ import {
   type Configuration,
   type ConfigurationFacts,
   type Definition,
-  holdingSubject,
+  ownershipSubject,
   primitivesOf,
-  promotedHolding,
+  promotedOwnership,
 } from '@holdfast/model';
 import type { ClusterViewOptions, ViewedState } from './cluster-view.ts';
 import { mapPrimitives, override } from './map-primitives.ts';
@@ -22,7 +22,7 @@ export function withBlockedUnmanaged(
 ): Configuration {
   const blocked = new Set([
     ...(fencing ? [] : heldBy(state, facts, 'lost')),
-    ...sentByLostNodes(state).map((instance) => holdingSubject(instance).resource),
+    ...sentByLostNodes(state).map((instance) => ownershipSubject(instance).resource),
     ...blockedByFormerNames(state, facts, fencing ? ['left'] : ['left', 'lost']).keys(),
   ]);
   if (blocked.size === 0) return configuration;
@@ -49,12 +49,14 @@ export function withoutLostInstances(
 function lowerLimits(clone: Clone, state: ViewedState, facts: ConfigurationFacts): Clone {
   const ids = primitivesOf(clone).map(({ id }) => id);
   let lowered = clone;
-  for (const [name, holdings] of [
+  for (const [name, ownershipRecords] of [
     ['clone-max', ids],
-    ['promoted-max', ids.map(promotedHolding)],
+    ['promoted-max', ids.map(promotedOwnership)],
   ] as const) {
-    const limit = instanceLimit(state, facts, holdings[0] ?? '');
-    const owners = new Set(holdings.flatMap((each) => state.holders.get(each) ?? []).map(({ node }) => node));
+    const limit = instanceLimit(state, facts, ownershipRecords[0] ?? '');
+    const owners = new Set(
+      ownershipRecords.flatMap((each) => state.holders.get(each) ?? []).map(({ node }) => node),
+    );
     const lost = [...owners].filter((node) => state.members.get(node)?.status === 'lost').length;
     if (lost > 0 && limit > 1 && Number.isFinite(limit))
       lowered = override(lowered, name, String(Math.max(0, limit - lost)));
@@ -67,19 +69,19 @@ function lowerLimits(clone: Clone, state: ViewedState, facts: ConfigurationFacts
  * fenced yet, or all that nodes have `left` running in maintenance.
  */
 export function heldBy(
-  state: Pick<ViewedState, 'holdings' | 'members'>,
+  state: Pick<ViewedState, 'ownershipRecords' | 'members'>,
   facts: ConfigurationFacts,
   absence: 'lost' | 'left',
 ): Set<string> {
   const held = new Set<string>();
   for (const { name, status } of state.members.values()) {
-    for (const instance of status === absence ? state.holdings.heldAt(name) : []) {
+    for (const instance of status === absence ? state.ownershipRecords.heldAt(name) : []) {
       if (absence === 'lost' && (!facts.isExclusive(instance) || facts.prefersAvailability(instance)))
         continue;
       held.add(instance);
       // The policy engine manages a clone as a whole, so one instance or role on an absent node makes all of it
       // unmanaged.
-      held.add(holdingSubject(instance).resource);
+      held.add(ownershipSubject(instance).resource);
     }
   }
   return held;

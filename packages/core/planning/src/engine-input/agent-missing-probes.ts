@@ -5,11 +5,11 @@ import {
   type ReportedState,
 } from '@holdfast/cluster-state';
 import {
-  holdingSubject,
   OCF,
   OP_STATUS,
   type OperationRecord,
-  promotedHolding,
+  ownershipSubject,
+  promotedOwnership,
   type ResourceHistory,
 } from '@holdfast/model';
 
@@ -32,9 +32,9 @@ export function withAgentMissingFailures(
   const held = new Set<string>();
   for (const [instance, holders] of state.holders)
     if (holders.some((each) => each.node === node && each.incarnation >= bootSince))
-      held.add(holdingSubject(instance).resource);
+      held.add(ownershipSubject(instance).resource);
   return histories.map((history) => {
-    const mayBeRunning = isNotInstalled(history) && held.has(holdingSubject(history.id).resource);
+    const mayBeRunning = isNotInstalled(history) && held.has(ownershipSubject(history.id).resource);
     return mayBeRunning ? { ...history, operations: history.operations.map(failed) } : history;
   });
 }
@@ -48,7 +48,7 @@ export function withGrantedRole(
   const isUnprobed = (record: OperationRecord) =>
     isBrokenAgentRecord(record) && record.operation === 'monitor' && record.rcCode === OCF.error;
   if (!history.operations.some(isUnprobed)) return history;
-  const owners = holders.get(promotedHolding(holdingSubject(history.id).resource)) ?? [];
+  const owners = holders.get(promotedOwnership(ownershipSubject(history.id).resource)) ?? [];
   if (!owners.some((each) => each.node === node)) return history;
   const operations = history.operations.map((each) =>
     isUnprobed(each) ? { ...each, rcCode: OCF.promoted } : each,

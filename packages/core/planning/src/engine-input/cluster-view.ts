@@ -17,7 +17,7 @@ import { unattendedHistories } from './unattended-instances.ts';
 /** The parts of the replicated state from which the policy engine's input is built. */
 export type ViewedState = Pick<
   ReplicatedState,
-  'configuration' | 'members' | 'holders' | 'holdings' | 'stopAll' | 'retired' | 'siteTickets'
+  'configuration' | 'members' | 'holders' | 'ownershipRecords' | 'stopAll' | 'retired' | 'siteTickets'
 >;
 
 export interface ClusterViewOptions {

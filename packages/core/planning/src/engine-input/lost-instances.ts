@@ -2,9 +2,9 @@ import type { ReadOnlyNode } from '@holdfast/cluster-state';
 import {
   type ActionGraph,
   type ClusterInformation,
-  holdingSubject,
   isTrue,
   type NodeState,
+  ownershipSubject,
   type ResourceHistory,
 } from '@holdfast/model';
 import type { GraphWalker } from '@holdfast/transition';
@@ -66,7 +66,7 @@ export class UnannouncedLosses {
       // Repeat only what an abort has cut short. A notification that follows the promotion would mislead the agent.
       if (this.#walk?.nodes.includes(node)) {
         const unsent = unsentAbout(node, this.#walk.graph, this.#walk.walker);
-        loss.instances = loss.instances.filter(({ id }) => unsent.has(holdingSubject(id).resource));
+        loss.instances = loss.instances.filter(({ id }) => unsent.has(ownershipSubject(id).resource));
       }
       if (loss.instances.length === 0 || (members.get(node)?.incarnation ?? Infinity) > loss.incarnation)
         this.#losses.delete(node);
@@ -105,11 +105,11 @@ export class UnannouncedLosses {
     const recovered = new Set(
       synapses
         .filter(({ action }) => action.operation === 'promote' || action.operation === 'start')
-        .map(({ action }) => holdingSubject(action.resource?.id ?? '').resource),
+        .map(({ action }) => ownershipSubject(action.resource?.id ?? '').resource),
     );
     for (const [node, loss] of this.#losses)
       if (this.#context.replica.state.members.get(node)?.status === 'fenced')
-        loss.instances = loss.instances.filter(({ id }) => !recovered.has(holdingSubject(id).resource));
+        loss.instances = loss.instances.filter(({ id }) => !recovered.has(ownershipSubject(id).resource));
   }
 }
 
@@ -119,14 +119,14 @@ function unsentAbout(node: string, { synapses }: ActionGraph, walker: Walker): S
   for (const { id, operation, attributes, resource } of synapses.map(({ action }) => action)) {
     if (operation !== 'notify' || resource === undefined || walker.stateOf(id) === 'done') continue;
     const subjects = attributes[`CRM_meta_notify_${attributes.CRM_meta_notify_operation}_uname`];
-    if (subjects?.split(' ').includes(node)) resources.add(holdingSubject(resource.id).resource);
+    if (subjects?.split(' ').includes(node)) resources.add(ownershipSubject(resource.id).resource);
   }
   return resources;
 }
 
 function notifyingInstances({ state, facts }: Sources, node: string): ResourceHistory[] {
   return unattendedHistories(state, facts, node).filter(({ id }) => {
-    const placed = facts.primitives.get(holdingSubject(id).resource);
+    const placed = facts.primitives.get(ownershipSubject(id).resource);
     const [clone] = placed?.parents ?? [];
     return (
       placed?.exclusive === false && clone !== undefined && isTrue(facts.resolved.meta(clone).get('notify'))

@@ -5,7 +5,7 @@ import {
   ReportRegistry,
   utcOffsetOf,
 } from '@holdfast/cluster-state';
-import { bundleOfPart, type ClusterInformation, holdingSubject, primitivesOf } from '@holdfast/model';
+import { bundleOfPart, type ClusterInformation, ownershipSubject, primitivesOf } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { type FenceBans, fenceBans } from '../answer/fence-bans.ts';
 import { engineInput } from '../pipeline.ts';
@@ -83,7 +83,7 @@ export function partOf(view: ClusterInformation, ids: ReadonlySet<string>): Clus
   const inside = new Set([...ids, ...resources.flatMap(primitivesOf).map(({ id }) => id)]);
   const nodes = status.nodes.map((node) => ({
     ...node,
-    resources: node.resources.filter(({ id }) => inside.has(id) || inside.has(holdingSubject(id).resource)),
+    resources: node.resources.filter(({ id }) => inside.has(id) || inside.has(ownershipSubject(id).resource)),
   }));
   return {
     ...view,

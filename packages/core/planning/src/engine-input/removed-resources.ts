@@ -16,8 +16,8 @@ import {
   type AttributeBlock,
   type Configuration,
   type Constraint,
-  holdingSubject,
   type OrderConstraint,
+  ownershipSubject,
   type Primitive,
   type Resource,
   removalMarkerId,
@@ -51,13 +51,13 @@ export function activeRetired(
   for (const { name, status, incarnation } of members.values()) {
     if (status !== 'admitted') continue;
     for (const history of reports.current(name, incarnation)?.histories.values() ?? []) {
-      const { resource } = holdingSubject(history.id);
+      const { resource } = ownershipSubject(history.id);
       const known = retired.get(resource);
       if (known && history.copy !== undefined && !provesStopped(history)) add(known);
     }
   }
   for (const [instance, all] of holders) {
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     const known = retired.get(resource);
     if (known && all.some(({ node }) => reportsNoHistory(members.get(node), reports, instance)))
       add({ ...known, needsProbe: true });
@@ -69,10 +69,10 @@ export function activeRetired(
 function reportsNoHistory(
   member: MemberRecord | undefined,
   reports: ReportRegistry,
-  holding: string,
+  ownershipRecord: string,
 ): boolean {
   const entry = member?.status === 'admitted' && reports.current(member.name, member.incarnation);
-  return entry ? !hasRecord(entry, holding) : false;
+  return entry ? !hasRecord(entry, ownershipRecord) : false;
 }
 
 /**
@@ -147,7 +147,7 @@ export function withoutProbesOfRenamed(
   const newNamesOf = renameFinder(stored.configuration, active);
   const running = new Map<string, Set<string>>();
   const note = (instance: string, node: string) => {
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     running.set(resource, (running.get(resource) ?? new Set()).add(node));
   };
   for (const { name, incarnation } of members.values())

@@ -9,7 +9,7 @@ import {
   bundleOfPart,
   type ClusterInformation,
   type Constraint,
-  holdingSubject,
+  ownershipSubject,
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
@@ -57,7 +57,7 @@ export class StalledMembers {
 
   #bansFrom({ configuration }: ClusterInformation, node: string): Constraint[] {
     const { state, facts } = this.#context.replica;
-    const held = [...state.holdings.heldAt(node)].map(holdingSubject);
+    const held = [...state.ownershipRecords.heldAt(node)].map(ownershipSubject);
     const idsOf = (subjects: typeof held) =>
       new Set(subjects.flatMap(({ resource }) => [resource, bundleOfPart(resource)]));
     const [owned, promoted] = [idsOf(held), idsOf(held.filter(({ promotedRole }) => promotedRole))];

@@ -1,6 +1,6 @@
-import { type ReadOnlyNode, type ReportRegistry } from '@holdfast/cluster-state';
+import type { ReadOnlyNode, ReportRegistry } from '@holdfast/cluster-state';
+import { type ClusterInformation, hasFailed, OCF, ownershipSubject } from '@holdfast/model';
 import { type ReplicatedCommand, STOP_FENCING_LEVEL, type StopFencingRecord } from '@holdfast/protocol/log';
-import { type ClusterInformation, hasFailed, holdingSubject, OCF } from '@holdfast/model';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
 
 /**
@@ -43,7 +43,7 @@ export class StopFencings {
   /** Takes note of an operator's cleanup of these history ids. Null stands for all. */
   cleanUp(ids: readonly (string | null)[]): void {
     for (const { resource } of this.#records())
-      if (ids.some((id) => id === null || holdingSubject(id).resource === resource))
+      if (ids.some((id) => id === null || ownershipSubject(id).resource === resource))
         this.#cleanedUp.add(resource);
   }
 
@@ -81,7 +81,7 @@ export class StopFencings {
       const entry = status === 'admitted' ? this.#reports.current(name, incarnation) : undefined;
       return [...(entry?.histories.values() ?? [])].some(
         ({ id, operations }) =>
-          holdingSubject(id).resource === resource &&
+          ownershipSubject(id).resource === resource &&
           operations.some(
             (each) => each.operation === 'stop' && hasFailed(each.opStatus, each.rcCode, OCF.ok),
           ),

@@ -1,17 +1,27 @@
-import { type Holding } from '@holdfast/protocol/log';
-import { type MemberRecord, type ReplicatedState, type Retirement, serviceKeys, wasPeer, withFailedMigration } from '@holdfast/cluster-state';
+import {
+  type MemberRecord,
+  type ReplicatedState,
+  type Retirement,
+  serviceKeys,
+  wasPeer,
+  withFailedMigration,
+} from '@holdfast/cluster-state';
 import {
   bundleOfPart,
   type ConfigurationFacts,
-  holdingSubject,
   OCF,
   OP_STATUS,
   type OperationRecord,
-  promotedHolding,
+  ownershipSubject,
+  promotedOwnership,
   type ResourceHistory,
 } from '@holdfast/model';
+import type { OwnershipRecord } from '@holdfast/protocol/log';
 
-type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 'retired' | 'configuration'>;
+type OwnedState = Pick<
+  ReplicatedState,
+  'holders' | 'ownershipRecords' | 'members' | 'retired' | 'configuration'
+>;
 
 /**
  * Returns policy engine histories for the instances that keep running on a node whose daemon was stopped in
@@ -22,18 +32,18 @@ export function unattendedHistories(
   facts: ConfigurationFacts,
   node: string,
 ): ResourceHistory[] {
-  const held = [...state.holdings.heldAt(node)].sort();
-  const instances = held.filter((each) => !holdingSubject(each).promotedRole);
+  const held = [...state.ownershipRecords.heldAt(node)].sort();
+  const instances = held.filter((each) => !ownershipSubject(each).promotedRole);
   const promoted = new Set<string>();
-  for (const { resource } of held.map(holdingSubject).filter(({ promotedRole }) => promotedRole)) {
+  for (const { resource } of held.map(ownershipSubject).filter(({ promotedRole }) => promotedRole)) {
     // The log does not say which instance of a unique clone is promoted, so take any. Version 0.9.0 recorded only the
     // role.
-    const instance = instances.find((each) => holdingSubject(each).resource === resource);
+    const instance = instances.find((each) => ownershipSubject(each).resource === resource);
     if (instance === undefined) instances.push(resource);
     promoted.add(instance ?? resource);
   }
   return instances.map((id) => {
-    const { resource } = holdingSubject(id);
+    const { resource } = ownershipSubject(id);
     const retired = state.retired.get(resource);
     const definition = facts.definitionOf(resource) ?? retired?.definition;
     const { operations } = foundOn(state, { id, node, promoted: promoted.has(id) });
@@ -91,29 +101,29 @@ export function blockedByFormerNames(
   const keepsRunning = (node: string) =>
     away.some(({ name }) => name === node) || (isKept && state.members.get(node)?.status === 'admitted');
   const reason = (node: string, instance: string) =>
-    `it may still be active on ${node} as ${instance.replace(promotedHolding(''), '')}`;
+    `it may still be active on ${node} as ${instance.replace(promotedOwnership(''), '')}`;
   // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
   // one.
-  const byKey = new Map<string, Map<Retirement, Holding>>();
-  for (const [{ keys, retirement }, held] of state.retired.held(state.holdings))
-    for (const holding of held.filter(({ node }) => keepsRunning(node)))
+  const byKey = new Map<string, Map<Retirement, OwnershipRecord>>();
+  for (const [{ keys, retirement }, held] of state.retired.held(state.ownershipRecords))
+    for (const ownershipRecord of held.filter(({ node }) => keepsRunning(node)))
       for (const key of keys) {
-        const known = byKey.get(key) ?? new Map<Retirement, Holding>();
-        if (!known.has(retirement) || holdingSubject(holding.instance).promotedRole)
-          known.set(retirement, holding);
+        const known = byKey.get(key) ?? new Map<Retirement, OwnershipRecord>();
+        if (!known.has(retirement) || ownershipSubject(ownershipRecord.instance).promotedRole)
+          known.set(retirement, ownershipRecord);
         byKey.set(key, known);
       }
   for (const definition of byKey.size > 0 ? facts.definitions() : [])
     for (const key of serviceKeys(state.configuration.configuration, definition.id))
       for (const [retirement, { node, instance }] of byKey.get(key) ?? []) {
-        const { resource, promotedRole } = holdingSubject(instance);
+        const { resource, promotedRole } = ownershipSubject(instance);
         if (resource === definition.id || wasPeer(retirement, key, definition.id)) continue;
         if (promotedRole || !facts.runsEverywhere(definition.id))
           blocked.set(definition.id, reason(node, instance));
       }
   for (const { name } of away)
-    for (const instance of state.holdings.heldAt(name)) {
-      const { resource, promotedRole } = holdingSubject(instance);
+    for (const instance of state.ownershipRecords.heldAt(name)) {
+      const { resource, promotedRole } = ownershipSubject(instance);
       const placed = facts.primitives.get(resource);
       if (placed === undefined || promotedRole || facts.runsEverywhere(resource)) continue;
       // The resource changed between unique clone and single instance. The engine would regard the old instance as

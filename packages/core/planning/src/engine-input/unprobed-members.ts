@@ -1,5 +1,5 @@
 import { isLimited, type ReadOnlyNode, type ReportRegistry } from '@holdfast/cluster-state';
-import { type ActionGraph, type Constraint, type GraphAction, holdingSubject } from '@holdfast/model';
+import { type ActionGraph, type Constraint, type GraphAction, ownershipSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { TrackedInstances } from './tracked-instances.ts';
 
@@ -54,7 +54,7 @@ export function isNonBlockingProbe(
   // clone-max.
   const entry = reports.get(member);
   const hasBooted = entry !== undefined && entry.bootSince === entry.incarnation;
-  return hasBooted || replica.facts.runsEverywhere(holdingSubject(resource.id).resource);
+  return hasBooted || replica.facts.runsEverywhere(ownershipSubject(resource.id).resource);
 }
 
 /** Returns the graph without the edges that make actions on other nodes wait for the selected probes. */

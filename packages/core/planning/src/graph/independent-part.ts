@@ -2,7 +2,7 @@ import {
   type ActionGraph,
   type Configuration,
   type GraphAction,
-  holdingSubject,
+  ownershipSubject,
   primitivesOf,
   type Resource,
   resourceIdOf,
@@ -43,7 +43,7 @@ export class ResourceFamilies {
 
   /** Returns the family of a resource or instance, or undefined if it is not in the configuration. */
   of(instance: string): string | undefined {
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     const known =
       [instance, resource, resourceIdOf(resource)].find((id) => this.#parents.has(id)) ??
       this.#bundles.find((id) => resource.startsWith(`${id}-`));

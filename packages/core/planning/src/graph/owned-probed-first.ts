@@ -1,5 +1,5 @@
 import type { ReplicatedState, ReportRegistry } from '@holdfast/cluster-state';
-import { type ActionGraph, holdingSubject } from '@holdfast/model';
+import { type ActionGraph, ownershipSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import { ResourceFamilies } from './independent-part.ts';
 import { dependsOn } from './renamed-probed-last.ts';
@@ -14,14 +14,14 @@ import { dependsOn } from './renamed-probed-last.ts';
  */
 export function withOwnedProbedFirst(
   graph: ActionGraph,
-  { holdings, members, configuration }: ReplicatedState,
+  { ownershipRecords, members, configuration }: ReplicatedState,
   reports: ReportRegistry,
 ): ActionGraph {
   const probes = graph.synapses.filter(
     ({ action }) =>
       isProbe(action) &&
       action.resource !== undefined &&
-      holdings.wasGranted(holdingSubject(action.resource.id).resource, executingNode(action), 0),
+      ownershipRecords.wasGranted(ownershipSubject(action.resource.id).resource, executingNode(action), 0),
   );
   if (probes.length === 0) return graph;
   const families = new ResourceFamilies(configuration.configuration);

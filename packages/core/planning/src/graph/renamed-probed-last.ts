@@ -1,5 +1,5 @@
 import { mayBeRenamedTo, type ReplicatedState, serviceKeys } from '@holdfast/cluster-state';
-import { type ActionGraph, type ConfigurationFacts, holdingSubject, type Synapse } from '@holdfast/model';
+import { type ActionGraph, type ConfigurationFacts, ownershipSubject, type Synapse } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 
 /**
@@ -38,7 +38,7 @@ export function withRenamedProbedLast(
 }
 
 function subjectOf({ resource }: Synapse['action']): string {
-  return resource === undefined ? '' : holdingSubject(resource.id).resource;
+  return resource === undefined ? '' : ownershipSubject(resource.id).resource;
 }
 
 /** Returns true if an action waits for another one, directly or transitively. */

@@ -1,5 +1,5 @@
 import type { ReadOnlyNode, ReportRegistry } from '@holdfast/cluster-state';
-import { type ClusterInformation, holdingSubject, type ResourceHistory } from '@holdfast/model';
+import { type ClusterInformation, ownershipSubject, type ResourceHistory } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { RestartBackoff } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
@@ -71,7 +71,7 @@ export class CrashLoops {
       .filter((each) => this.#needsProbation(each))
       .map(({ node, instance }) => {
         const [clone = instance] =
-          replica.facts.primitives.get(holdingSubject(instance).resource)?.parents ?? [];
+          replica.facts.primitives.get(ownershipSubject(instance).resource)?.parents ?? [];
         return { ...ban(`holdfast-${instance}-keeps-failing-on-${node}`, clone, node), role: 'Promoted' };
       });
     const waiting = streaks.filter(({ untilMs }) => untilMs > nowMs);
@@ -116,8 +116,8 @@ export class CrashLoops {
   /** Returns the waits of a primitive's instances, soonest first. */
   waitsOf(resource: string): RestartBackoff[] {
     const { nowMs, wallMs } = this.#context;
-    return this.#holding()
-      .filter(({ instance }) => holdingSubject(instance).resource === resource)
+    return this.#ownershipRecord()
+      .filter(({ instance }) => ownershipSubject(instance).resource === resource)
       .map(({ node, failures, untilMs }) => ({
         node,
         failures,
@@ -126,7 +126,7 @@ export class CrashLoops {
       .sort((a, b) => a.untilMs - b.untilMs);
   }
 
-  #holding(): Streak[] {
+  #ownershipRecord(): Streak[] {
     return [...this.#streaks.values()].filter(({ isHolding }) => isHolding);
   }
 
@@ -182,7 +182,7 @@ export class CrashLoops {
 
   #revisionsOf(instance: string): string {
     const { state, facts } = this.#context.replica;
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     const ids = [
       facts.definitionOf(instance)?.id ?? resource,
       ...(facts.primitives.get(resource)?.parents ?? []),

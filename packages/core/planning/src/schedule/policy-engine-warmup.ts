@@ -51,8 +51,8 @@ export class PolicyEngineWarmup implements TimedPart {
     const members = new Map(state.members);
     const leader = members.get(consensus.leader ?? '');
     if (leader && leader.name !== consensus.self) members.set(leader.name, { ...leader, status: 'lost' });
-    const { configuration, holders, holdings, stopAll, retired, siteTickets } = state;
-    return { configuration, members, holders, holdings, stopAll, retired, siteTickets };
+    const { configuration, holders, ownershipRecords, stopAll, retired, siteTickets } = state;
+    return { configuration, members, holders, ownershipRecords, stopAll, retired, siteTickets };
   }
 
   nextDeadlineMs(): number {

@@ -1,5 +1,5 @@
 import type { Log, ReadOnlyNode } from '@holdfast/cluster-state';
-import { type ClusterInformation, holdingSubject, parseDurationMs } from '@holdfast/model';
+import { type ClusterInformation, ownershipSubject, parseDurationMs } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
 import { revisedInput } from '../pipeline.ts';
@@ -108,7 +108,7 @@ export class StartRetries {
 
   /** Returns the next retry of a primitive or of one of its instances, or undefined if none is scheduled. */
   next(resource: string): PlannedRetry | undefined {
-    const isInstance = (id: string) => holdingSubject(id).resource === resource;
+    const isInstance = (id: string) => ownershipSubject(id).resource === resource;
     const retry =
       this.#retries.get(resource) ??
       (this.#context.replica.facts.primitives.get(resource)?.unique
@@ -216,7 +216,7 @@ export class StartRetries {
   }
 
   #firstPauseMs(id: string): number {
-    const meta = this.#context.replica.facts.resolved.meta(holdingSubject(id).resource);
+    const meta = this.#context.replica.facts.resolved.meta(ownershipSubject(id).resource);
     return parseDurationMs(meta.get('start-retry-interval') ?? '') ?? 0;
   }
 

@@ -1,6 +1,6 @@
+import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 import { OCF } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 
 test('a resource starts again at once when a mistyped agent is corrected', () => {
   const cluster = new CrmCluster(`${FENCING}\nprimitive web ocf:test:Dummy op monitor interval=1s`);

@@ -1,7 +1,7 @@
 // @module-tag system
 
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const monitored = (id: string, interval = '1s') =>
   `primitive ${id} ocf:test:Dummy op monitor interval=${interval}`;

@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
 import { clusterWith, serviceOn } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 
 test('the status omits the failures of a fenced node, because no cleanup could clear them', () => {
   const world = clusterWith(3, 'property fencing-enabled=false', serviceOn('db', 'n3'));

@@ -1,8 +1,7 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootRecord } from '../../../node/src/incarnations/boot-record.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const NOT_INSTALLED = 5;

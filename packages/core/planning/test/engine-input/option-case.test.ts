@@ -1,6 +1,5 @@
+import { bootCluster, fenceDevice, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 import { computeTransition, parameterDigest } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { writeInput } from '../../../../monitoring/history/src/pack-input.ts';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
 const METADATA = `<resource-agent name="Dummy"><parameters>
 <parameter name="at"><content type="string"/></parameter>

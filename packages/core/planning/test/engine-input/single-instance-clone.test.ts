@@ -1,6 +1,6 @@
-import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, resets } from '@holdfast/in-memory-cluster';
 import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { clusterWith, configure, resets } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const NO_DEVICE = 'property fencing-enabled=false';
 

@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 
 const prefer = (node: string) => `location primary top rule role=Promoted 100: #uname eq ${node}`;
 

@@ -1,7 +1,7 @@
 // @module-tag system
 
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 /** Returns a cluster in which `db` is promoted on one node, and the notifications that another receives from now on. */
 function promotedOn(primary: string, notify: boolean, others = 0) {
@@ -122,7 +122,7 @@ location successor top rule role=Promoted 50: #uname eq ${survivor}`,
       const promotion = notices.indexOf('pre-promote');
       expect(notices.slice(promotion - 4, promotion)).toEqual(DEPARTURE);
       expect(notices.slice(promotion).filter((each) => DEPARTURE.includes(each))).toEqual([]);
-      expect(cluster.holdings()).toContain('db#promoted@n2');
+      expect(cluster.ownershipRecords()).toContain('db#promoted@n2');
       expect(cluster.status().fencing.history).toHaveLength(1);
     },
   );
@@ -159,7 +159,7 @@ location successor top rule role=Promoted 50: #uname eq ${survivor}`,
     cluster.run(20_000);
     expect(notices).toEqual([]);
     cluster.maintenance(false);
-    expect(cluster.holdings()).toEqual(['db#promoted@n2', 'db@n2']);
+    expect(cluster.ownershipRecords()).toEqual(['db#promoted@n2', 'db@n2']);
     expect(cluster.fenceRuns).toHaveLength(1);
   });
 

@@ -1,8 +1,7 @@
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Group } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const site: Group = {
   kind: 'group',

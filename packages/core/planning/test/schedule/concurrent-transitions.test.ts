@@ -1,8 +1,7 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION, type Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { ResourceFamilies } from '../../src/graph/independent-part.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,9 +1,8 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import { policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { policyAnswer } from '@holdfast/node';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const SERVICES = ['a', 'b', 'c', 'd', 'e', 'f'];
 

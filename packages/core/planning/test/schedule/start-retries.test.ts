@@ -1,10 +1,15 @@
 // @module-tag system
 
+import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  InMemoryWorld,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

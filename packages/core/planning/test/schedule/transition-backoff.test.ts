@@ -1,10 +1,16 @@
+import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  fenceDevice,
+  InMemoryWorld,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
+import { policyAnswer } from '@holdfast/node';
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
-import { policyAnswer } from '@holdfast/node';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns a primitive whose monitor has `on-fail=ignore`. */
 function tolerant(id: string): Primitive {

@@ -1,9 +1,10 @@
-import type { DrainSources } from '@holdfast/node';
-import { type Drain, type DrainEvent } from '@holdfast/protocol/log';
-import { dueEvent, nextDrain } from '@holdfast/operator-state';
 import { refusal } from '@holdfast/cluster-state';
+import type { DrainSources, Respond } from '@holdfast/node';
+import { authorshipOf, type NodeContext, readOnly } from '@holdfast/node';
+import { dueEvent, nextDrain } from '@holdfast/operator-state';
 import { NEVER } from '@holdfast/ports';
 import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
+import type { Drain, DrainEvent } from '@holdfast/protocol/log';
 import {
   type DrainView,
   drainView,
@@ -17,9 +18,6 @@ import {
   statusReport,
 } from '@holdfast/status';
 import { commitResponse } from '../commit-response.ts';
-import type { Respond } from '@holdfast/node';
-import { authorshipOf } from '@holdfast/node';
-import { type NodeContext, readOnly } from '@holdfast/node';
 
 /** Lowest feature level that supports drains. */
 const DRAIN_LEVEL = 7;

@@ -1,7 +1,6 @@
+import { CrmCluster, FENCING, forecastLoss, NODES, service } from '@holdfast/in-memory-cluster';
 import type { DrainAnswer, DrainRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 function clusterOf(text: string): CrmCluster {
   const cluster = new CrmCluster(`${FENCING}\n${text}`);

@@ -1,12 +1,16 @@
 // @module-tag system
 
 import { ConfigurationDraft, readStatements, setClusterMaintenance } from '@holdfast/formats';
+import {
+  bootCluster,
+  fenceDevice,
+  forecastLoss,
+  InMemoryWorld,
+  primitive,
+} from '@holdfast/in-memory-cluster';
 import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster in which `web` runs, and the node that runs it. */
 function running(names = ['n1', 'n2', 'n3'], isFenced = true, featureLevel?: number) {

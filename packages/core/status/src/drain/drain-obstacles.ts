@@ -1,4 +1,3 @@
-import type { Drain } from '@holdfast/protocol/log';
 import { assessResource, isService } from '@holdfast/health';
 import {
   isStoppedOnPurpose,
@@ -9,6 +8,7 @@ import {
   type StatusWarning,
   warningsOf,
 } from '@holdfast/protocol';
+import type { Drain } from '@holdfast/protocol/log';
 
 /** What the leader knows about the cluster when it decides whether a drain may go on. */
 export interface DrainView {

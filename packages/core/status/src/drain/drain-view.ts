@@ -6,7 +6,7 @@ import {
   replicationRecordName,
 } from '@holdfast/model';
 import type { ResourceReport, StatusReport } from '@holdfast/protocol';
-import { copyReportsOf } from '../database-health.ts';
+import { instanceReportsOf } from '../database-health.ts';
 import type { LeaderView } from '../leader-view.ts';
 import { afterLeave } from '../quorum-scenario.ts';
 import type { StatusView } from '../status-view.ts';
@@ -56,7 +56,7 @@ function laggingReplicas(
   if (!record || maintenance) return [];
   // A standby site has no primary that its replicas could follow.
   if (promotionAwaitsTicket !== undefined) return [];
-  const reports = copyReportsOf(replica.state, leader.reports, id);
+  const reports = instanceReportsOf(replica.state, leader.reports, id);
   return nodes
     .filter((node) => node !== record.primary)
     .flatMap((node) => {

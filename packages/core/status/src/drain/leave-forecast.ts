@@ -32,7 +32,7 @@ export class LeaveForecast {
         viewWithout: (member) => planner.viewWithout(member, true),
       },
       // Negative tokens keep these simulations apart from those of the status.
-      foresee: (query) => sources.foresee({ ...query, token: -query.token }),
+      computeForecast: (query) => sources.computeForecast({ ...query, token: -query.token }),
     });
   }
 

@@ -1,7 +1,7 @@
-import type { Drain } from '@holdfast/protocol/log';
 import { assessResource } from '@holdfast/health';
 import { INFINITY_SCORE, resourceIdOf } from '@holdfast/model';
 import type { FailureReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import type { Drain } from '@holdfast/protocol/log';
 import { impairedServices } from './drain-obstacles.ts';
 
 /** How long a service may be down with nothing planned for it, although no operation has failed. Milliseconds. */

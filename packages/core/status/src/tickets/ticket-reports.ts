@@ -1,5 +1,5 @@
 import { isInRole, possiblyActiveOn } from '@holdfast/cluster-state';
-import { holdingSubject, isBoothTicket, isTrue, ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import { isBoothTicket, isTrue, ownershipSubject, ticketExpiryMs, ticketLapse } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/planning';
 import type { TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceReport, TicketReport } from '@holdfast/protocol';
@@ -55,8 +55,8 @@ function ticketUsers(
     for (const need of needsOf(resource))
       if (instances.some((instance) => isInRole(instance, need))) add(need.id, resource);
   for (const { name } of state.members.values())
-    for (const holding of possiblyActiveOn(state, facts, name)) {
-      const { resource, promotedRole } = holdingSubject(holding);
+    for (const ownershipRecord of possiblyActiveOn(state, facts, name)) {
+      const { resource, promotedRole } = ownershipSubject(ownershipRecord);
       // The constraints of a deleted resource are gone, so it may need any ticket.
       if (facts.definitionOf(resource) === undefined)
         for (const { id } of state.siteTickets.list) add(id, resource);

@@ -2,9 +2,9 @@ import { IMAGE_RUNTIMES, type ImageRequest } from '@holdfast/client';
 import {
   type Configuration,
   type GraphAction,
-  holdingSubject,
   INFINITY_SCORE,
   isTrue,
+  ownershipSubject,
   plainValue,
   resourceParts,
 } from '@holdfast/model';
@@ -71,7 +71,7 @@ function actionsOf({ graph }: PolicyResult, operation: string): GraphAction[] {
 }
 
 function resourceOf({ resource }: GraphAction): string {
-  return holdingSubject(resource?.id ?? '').resource;
+  return ownershipSubject(resource?.id ?? '').resource;
 }
 
 function startKey(start: GraphAction): string {
@@ -86,7 +86,7 @@ function allowedNodes(
 ): string[] {
   const locations = constraints.flatMap((each) => (each.kind === 'location' ? [each.id] : []));
   const lasting = new Set(['#not-allowed', ...locations]);
-  const own = explanation.find(({ resource }) => holdingSubject(resource).resource === resourceOf(start));
+  const own = explanation.find(({ resource }) => ownershipSubject(resource).resource === resourceOf(start));
   return (own?.nodes ?? [])
     .filter(({ node }) => state.nodesByName.get(node)?.online)
     .filter(({ contributions }) =>

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { replaceFileSync } from '@holdfast/store/files';
 import { HoldfastError } from '@holdfast/model';
+import { replaceFileSync } from '@holdfast/store/files';
 import { processStartTime } from './marked-processes.ts';
 
 /** One node of a development cluster on this host. */

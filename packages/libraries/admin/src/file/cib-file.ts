@@ -1,6 +1,5 @@
 import { realpathSync, statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
-import { replaceFileSync } from '@holdfast/store/files';
 import {
   decodeText,
   formatCib,
@@ -15,6 +14,7 @@ import {
   type RevisionedConfiguration,
   revisionedConfiguration,
 } from '@holdfast/model';
+import { replaceFileSync } from '@holdfast/store/files';
 import { readFileBytes } from '../configuration/read-input.ts';
 
 /** Matches the schemas that can express everything Holdfast writes. Older ones lack the current role names. */

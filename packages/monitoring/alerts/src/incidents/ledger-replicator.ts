@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { replaceFile } from '@holdfast/store/files';
 import { IncidentLedger, type LedgerEntry, parseLedger } from '@holdfast/health';
 import { type StatusWarning, warningKey } from '@holdfast/protocol';
+import { replaceFile } from '@holdfast/store/files';
 
 /** Gossip topic on which nodes exchange their incident ledgers. */
 export const INCIDENTS_TOPIC = 'incidents';

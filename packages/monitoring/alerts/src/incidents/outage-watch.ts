@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { replaceFile } from '@holdfast/store/files';
 import { type StatusReport, type TypedEvent, warningsOf } from '@holdfast/protocol';
+import { replaceFile } from '@holdfast/store/files';
 import {
   type ClusterOutage,
   OutageDetector,

@@ -10,10 +10,10 @@ import {
   warningFields,
 } from '@holdfast/protocol';
 import { vi } from 'vitest';
+import { clusterOf, node, statusOf } from '../../../metrics/test/cluster-fixtures.ts';
 import { AlertDispatcher } from '../../src/alert-dispatcher.ts';
 import { AlertSender } from '../../src/alert-sender.ts';
 import { IncidentManager } from '../../src/incidents/incident-manager.ts';
-import { clusterOf, node, statusOf } from '../../../metrics/test/cluster-fixtures.ts';
 
 export const NAMES = ['n1', 'n2', 'n3'] as const;
 const HOOK = 'alert hook webhook meta send=incidents to http://127.0.0.1/';

@@ -9,9 +9,9 @@ import {
   warningFields,
 } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { node, resource, statusOf } from '../../../metrics/test/cluster-fixtures.ts';
 import type { ClusterOutage } from '../../src/incidents/outage-detector.ts';
 import { OutageWatch } from '../../src/incidents/outage-watch.ts';
-import { node, resource, statusOf } from '../../../metrics/test/cluster-fixtures.ts';
 
 const disk = vi.hoisted(() => ({ writes: 0 }));
 vi.mock('node:fs/promises', () => ({

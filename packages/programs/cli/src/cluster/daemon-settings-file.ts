@@ -3,8 +3,8 @@ import { isIP, SocketAddress } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
-import { replaceFileSync } from '@holdfast/store/files';
 import { HoldfastError, isMemberName, withoutPort } from '@holdfast/model';
+import { replaceFileSync } from '@holdfast/store/files';
 
 /** Path of the installed daemon's node-local configuration. */
 export const LOCAL_CONFIGURATION = '/etc/holdfast/holdfast.json';

@@ -1,4 +1,3 @@
-import { builtProgram } from '../lifecycle/built-program.ts';
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -16,6 +15,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { quoteForShell } from '@holdfast/model';
 import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
+import { builtProgram } from '../lifecycle/built-program.ts';
 
 /** Name of the FIFO to which callers write their PID. */
 export const CALLS = 'calls';

@@ -11,9 +11,9 @@ import {
   SILENCE_TOLERANCE_MS,
   timingFor,
 } from '@holdfast/model';
-import type { ListenAddress } from '@holdfast/transport/http';
 import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
+import type { ListenAddress } from '@holdfast/transport/http';
 
 /** The default port of a cluster link. */
 const DEFAULT_PORT = 7420;

@@ -4,9 +4,8 @@ import type { Socket } from 'node:net';
 import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
-import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import { JsonText } from '@holdfast/history';
-import { paceRequests, socketOf } from '@holdfast/transport/http';
+import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import type { Logger } from '@holdfast/ports';
 import {
   type ApiResponse,
@@ -15,6 +14,7 @@ import {
   httpStatus,
   type PageVisitor,
 } from '@holdfast/protocol';
+import { paceRequests, socketOf } from '@holdfast/transport/http';
 import { BodyReader } from './body-reader.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { identifyPeer, type PeerIdentity, prepareToIdentify } from './peer-identity.ts';

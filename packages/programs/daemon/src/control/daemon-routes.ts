@@ -1,5 +1,5 @@
-import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import type { History } from '@holdfast/history';
+import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import { currentState } from '@holdfast/pacemaker-tools';
 import {
   type AgentsReport,

@@ -1,10 +1,10 @@
-import { builtProgram } from '../lifecycle/built-program.ts';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dropOomProtection, restorePriority } from '@holdfast/executor';
-import { RetryingListener } from '@holdfast/transport/http';
 import type { Logger } from '@holdfast/ports';
+import { RetryingListener } from '@holdfast/transport/http';
 import type { DashboardSettings, LocalConfiguration } from '../configuration/local-configuration.ts';
+import { builtProgram } from '../lifecycle/built-program.ts';
 
 export interface DashboardListenerOptions {
   readonly settings: DashboardSettings;

@@ -1,8 +1,8 @@
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, freemem, loadavg, release, totalmem, uptime, version } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { type Configuration, secretsToSearchFor, textRedactor, withoutSecrets } from '@holdfast/model';
 import type { FactsRequest } from '@holdfast/history';
+import { type Configuration, secretsToSearchFor, textRedactor, withoutSecrets } from '@holdfast/model';
 import type { MemberFacts } from '@holdfast/protocol';
 import { SerialQueue } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';

@@ -1,6 +1,6 @@
+import type { OutOfBandRunner } from '@holdfast/drills';
 import { EMPTY_REVISIONED_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
-import type { OutOfBandRunner } from '@holdfast/drills';
 import { type Cluster, type FenceQueryRunner, lastChangeIn } from '@holdfast/pacemaker-tools';
 import { type ApiRequest, type ApiResponse, errorResponse, type MemberReach } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';

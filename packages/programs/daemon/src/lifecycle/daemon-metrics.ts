@@ -1,6 +1,20 @@
-import { ConfigurationFacts } from '@holdfast/model';
-import { AgentMeter, type ClusterView, Counter, DowntimeMeter, FailoverMeter, Histogram, haClusterExporterMetrics, holdfastMetrics, linkMetrics, type MetricFamily, measuredStore, type Sample, writeMetrics } from '@holdfast/metrics';
 import { logOutages } from '@holdfast/alerts';
+import {
+  AgentMeter,
+  type ClusterView,
+  Counter,
+  DowntimeMeter,
+  FailoverMeter,
+  Histogram,
+  haClusterExporterMetrics,
+  holdfastMetrics,
+  linkMetrics,
+  type MetricFamily,
+  measuredStore,
+  type Sample,
+  writeMetrics,
+} from '@holdfast/metrics';
+import { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, LogRecord, Store } from '@holdfast/ports';
 import type { AuditRecord, StatusReport, TypedEvent } from '@holdfast/protocol';

@@ -1,6 +1,6 @@
-import { STATUS_TOPIC } from '@holdfast/node';
 import { ALERTS_TOPIC, INCIDENTS_TOPIC } from '@holdfast/alerts';
 import { WARNINGS_TOPIC } from '@holdfast/early-warning';
+import { STATUS_TOPIC } from '@holdfast/node';
 import { FAULTS_TOPIC } from './node-faults.ts';
 
 /** The gossip topics that nodes subscribe to. Messages on any other topic are not delivered. */

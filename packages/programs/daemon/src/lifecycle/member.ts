@@ -1,9 +1,8 @@
+import { OutOfBandRunner } from '@holdfast/drills';
+import { EarlyWarningMonitor } from '@holdfast/early-warning';
+import type { EventSource, History } from '@holdfast/history';
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { type FirstRecord, hasBootedSince } from '@holdfast/node';
-import { secretReferenceError } from '@holdfast/requests';
-import { EarlyWarningMonitor } from '@holdfast/early-warning';
-import { type EventSource, type History } from '@holdfast/history';
-import { OutOfBandRunner } from '@holdfast/drills';
 import { type Cluster, FenceQueryRunner } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
 import {
@@ -24,6 +23,7 @@ import {
   type StoreTrialRequest,
   type StoreTrialsReport,
 } from '@holdfast/protocol';
+import { secretReferenceError } from '@holdfast/requests';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
@@ -126,7 +126,7 @@ export class Member implements MeasuredMember {
       onDone: (token, result) => this.#driver.feed({ kind: 'computed', nowMs: now(), token, result }),
       onInputPacked: (transition, packed) => options.history.storeInput(transition, packed),
       privateNames: (applied) => this.#privateParameters.of(applied),
-      onForecast: (token, idle) => this.#driver.feed({ kind: 'foreseen', nowMs: now(), token, idle }),
+      onForecast: (token, idle) => this.#driver.feed({ kind: 'forecastComputed', nowMs: now(), token, idle }),
     });
     this.#peers = new EnvelopePort({
       transport,

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '@holdfast/alerts';
 import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
-import { type EarlyWarningMonitor } from '@holdfast/early-warning';
-import { type Observer } from './observer.ts';
+import type { EarlyWarningMonitor } from '@holdfast/early-warning';
+import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
 import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
@@ -14,6 +13,7 @@ import type { NodeCore } from '../member/node-core.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
 import type { MemberOptions } from './member.ts';
+import type { Observer } from './observer.ts';
 
 /** The parts of the running node that the observers use. */
 export interface ObservedNode {

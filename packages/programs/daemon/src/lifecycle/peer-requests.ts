@@ -1,6 +1,6 @@
-import { type Configuration, HoldfastError, isOwnUnit } from '@holdfast/model';
 import type { DrillCoordinator } from '@holdfast/drills';
 import type { History } from '@holdfast/history';
+import { type Configuration, HoldfastError, isOwnUnit } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Transport, TransportPeer } from '@holdfast/ports';
 import {

@@ -1,7 +1,7 @@
 import { type Configuration, describeUnitRisk, namedAgents, type UnitRisk } from '@holdfast/model';
-import type { Observer } from '../lifecycle/observer.ts';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import type { Observer } from '../lifecycle/observer.ts';
 
 /** Interval of the check, which runs systemctl up to three times. A warning appears and clears that much later. */
 const POLL_MS = 15_000;

@@ -52,7 +52,7 @@ const AFFECTS_STATUS: ReadonlySet<string> = new Set([
   'agentResult',
   'fenceResult',
   'computed',
-  'foreseen',
+  'forecastComputed',
   'status',
   'persist',
   'runAgent',
@@ -74,7 +74,7 @@ const SIDE_OUTPUTS: ReadonlyMap<NodeOutput['kind'], string> = new Map([
   ['log', 'the log'],
   ['configured', 'the history'],
   ['keepInput', 'the history'],
-  ['foresee', 'the forecast'],
+  ['computeForecast', 'the forecast'],
   ['prepare', 'the preparation of failovers'],
 ]);
 
@@ -91,7 +91,7 @@ export interface DriverPorts {
   readonly policy: {
     compute(token: number, input: ClusterInformation): void;
     prepare(input: ClusterInformation): void;
-    foresee(token: number, input: ClusterInformation, lost: string | null): void;
+    computeForecast(token: number, input: ClusterInformation, lost: string | null): void;
     keep(token: number, transition: string): void;
   };
   readonly peers: {
@@ -318,8 +318,8 @@ export class MemberDriver {
       case 'prepare':
         ports.policy.prepare(output.input);
         break;
-      case 'foresee':
-        ports.policy.foresee(output.token, output.input, output.lost);
+      case 'computeForecast':
+        ports.policy.computeForecast(output.token, output.input, output.lost);
         break;
       case 'keepInput':
         ports.policy.keep(output.token, output.transition);

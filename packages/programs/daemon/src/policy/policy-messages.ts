@@ -1,6 +1,6 @@
+import type { SimulationJob, SimulationResult } from '@holdfast/drills';
 import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
-import type { SimulationJob, SimulationResult } from '@holdfast/drills';
 import type { LostService } from '@holdfast/protocol';
 import type { SentLists } from './configuration-transfer.ts';
 import type { SentStatus } from './status-transfer.ts';

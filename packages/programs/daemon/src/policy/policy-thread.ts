@@ -77,7 +77,7 @@ export class PolicyThread {
    * Requests a forecast of the resources that could not run anywhere. The forecast delays a computation by at most one
    * forecast step, and is dropped if the thread exits.
    */
-  foresee(token: number, input: ClusterInformation, lost: string | null): void {
+  computeForecast(token: number, input: ClusterInformation, lost: string | null): void {
     if (this.#worker) this.#post({ kind: 'forecast', token, ...this.#pack(input), lost });
   }
 

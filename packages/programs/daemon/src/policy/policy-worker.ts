@@ -1,9 +1,9 @@
 // Entry point of the policy thread. It replies to each computation; forecasts yield to computations.
 import { parentPort } from 'node:worker_threads';
 import { restorePriority } from '@holdfast/executor';
+import { packText, writeInput } from '@holdfast/history';
 import type { ClusterInformation } from '@holdfast/model';
 import { failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/node';
-import { packText, writeInput } from '@holdfast/history';
 import { assert } from '@holdfast/ports';
 import {
   computePreview,

@@ -1,7 +1,7 @@
 import { privateParameterNames } from '@holdfast/formats';
 import { agentsIn, type Configuration, isSecretName, namedAgents, objectsIn } from '@holdfast/model';
-import { operationsOf } from '@holdfast/requests';
 import type { AgentsReport, AgentsRequest, ApiRequest } from '@holdfast/protocol';
+import { operationsOf } from '@holdfast/requests';
 
 /** How long a request waits for agent metadata. The command line has usually had it read just before. */
 const WAIT_MS = 2000;

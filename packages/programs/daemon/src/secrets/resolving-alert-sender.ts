@@ -1,6 +1,6 @@
+import { AlertSender } from '@holdfast/alerts';
 import { resolveSecrets } from '@holdfast/executor';
 import { redactOutput, secretValuesOf } from '@holdfast/model';
-import { AlertSender } from '@holdfast/alerts';
 
 type Delivery = Parameters<AlertSender['deliver']>;
 

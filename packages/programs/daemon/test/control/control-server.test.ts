@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ControlClient } from '@holdfast/client';
 import {
   applyChange,
   EMPTY_REVISIONED_CONFIGURATION,
@@ -13,7 +14,6 @@ import {
 } from '@holdfast/model';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ControlClient } from '@holdfast/client';
 import { API_REQUESTS } from '../../src/control/api-requests.ts';
 import { BODY_LIMIT_BYTES } from '../../src/control/body-reader.ts';
 import { ControlServer } from '../../src/control/control-server.ts';

@@ -5,9 +5,9 @@ import { type AddressInfo, connect, createServer, type NetConnectOpts } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ControlClient } from '@holdfast/client';
 import { BalancerListener } from '../../../../monitoring/health-checks/src/balancer-listener.ts';
 import { MetricsListener } from '../../../../monitoring/metrics/src/metrics-listener.ts';
 import { ControlServer, type ControlServerOptions } from '../../src/control/control-server.ts';

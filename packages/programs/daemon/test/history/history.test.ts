@@ -20,9 +20,9 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { EventSource } from '../../../../monitoring/history/src/event-source.ts';
 import { History } from '../../../../monitoring/history/src/history.ts';
 import { replicaNodesOf } from '../../../../monitoring/history/src/history-replicator.ts';
+import type { JsonText } from '../../../../monitoring/history/src/json-text.ts';
 import { packText, writeInput } from '../../../../monitoring/history/src/pack-input.ts';
 import { readEvents } from '../../../../monitoring/history/src/read-events.ts';
-import type { JsonText } from '../../../../monitoring/history/src/json-text.ts';
 
 /** The nodes and their histories. A node that is not in this map does not respond. */
 const members = new Map<string, Member>();

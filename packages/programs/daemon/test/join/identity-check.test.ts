@@ -1,7 +1,11 @@
 import { DEFAULT_TIMING, timingFor } from '@holdfast/model';
 import type { IdentityStanding } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { identityStatusOf, ReplacementWatch, refuseDuplicateIdentity } from '../../src/join/identity-check.ts';
+import {
+  identityStatusOf,
+  ReplacementWatch,
+  refuseDuplicateIdentity,
+} from '../../src/join/identity-check.ts';
 
 const FACTS = { name: 'n2', stateDir: '/state' };
 

@@ -1,17 +1,17 @@
 // @module-tag system
 
-import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClusterNode } from '@holdfast/node';
 import { AlertDispatcher, IncidentManager } from '@holdfast/alerts';
-import { DowntimeMeter } from '@holdfast/metrics';
+import { ControlClient } from '@holdfast/client';
 import { EarlyWarningMonitor } from '@holdfast/early-warning';
 import { History } from '@holdfast/history';
+import { DowntimeMeter } from '@holdfast/metrics';
+import { ClusterNode } from '@holdfast/node';
 import { warningsOf } from '@holdfast/protocol';
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ControlClient } from '@holdfast/client';
 import { parseLocalConfiguration } from '../../src/configuration/local-configuration.ts';
 import { WatchStreams } from '../../src/control/watch-streams.ts';
 import { DrbdWatcher } from '../../src/drbd/drbd-watcher.ts';

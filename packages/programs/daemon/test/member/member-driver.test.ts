@@ -74,7 +74,7 @@ beforeEach(() => {
       policy: {
         compute: (token) => void done.push(`compute ${token}`),
         prepare: () => undefined,
-        foresee: () => undefined,
+        computeForecast: () => undefined,
         keep: () => undefined,
       },
       peers: {

@@ -15,7 +15,7 @@ const thread = new PolicyThread({
   memoryMb: 32,
   logger: { log: (record) => void events.push(record.event) },
   onDone: (token, result) => void answers.set(token, result),
-  onForecast: (token) => void events.push(`foreseen ${token}`),
+  onForecast: (token) => void events.push(`forecastComputed ${token}`),
   onInputPacked: (transition) => void events.push(`kept ${transition}`),
 });
 

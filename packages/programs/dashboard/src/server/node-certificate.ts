@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { ControlClient, PageAuthority } from '@holdfast/client';
-import { replaceFile } from '@holdfast/store/files';
 import { hasKeyIdentifier } from '@holdfast/model';
+import { replaceFile } from '@holdfast/store/files';
 import { confinableHosts, mayServe } from './certificate-scope.ts';
 import { makeCertificate, type ServerCertificate } from './make-certificate.ts';
 

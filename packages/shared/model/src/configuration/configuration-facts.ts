@@ -44,17 +44,17 @@ const TIMELESS_OPTIONS: ReadonlySet<string> = new Set(['unsafe-recovery', 'no-qu
 const PROMOTED_SUFFIX = '#promoted';
 
 /** Returns the name under which ownership of a resource's promoted role is recorded. */
-export function promotedHolding(resource: string): string {
+export function promotedOwnership(resource: string): string {
   return `${resource}${PROMOTED_SUFFIX}`;
 }
 
 /** Splits an ownership name into the resource id (without instance number) and a flag for the promoted role. */
-export function holdingSubject(holding: string): {
+export function ownershipSubject(ownershipRecord: string): {
   readonly resource: string;
   readonly promotedRole: boolean;
 } {
-  const promotedRole = holding.endsWith(PROMOTED_SUFFIX);
-  const instance = promotedRole ? holding.slice(0, -PROMOTED_SUFFIX.length) : holding;
+  const promotedRole = ownershipRecord.endsWith(PROMOTED_SUFFIX);
+  const instance = promotedRole ? ownershipRecord.slice(0, -PROMOTED_SUFFIX.length) : ownershipRecord;
   return { resource: resourceIdOf(instance), promotedRole };
 }
 
@@ -163,20 +163,20 @@ export class ConfigurationFacts {
    * Returns on how many nodes an instance or a promoted role may be active at once (S1). The limit is 1 for a name that
    * is not configured, such as the container of a bundle or a deleted resource.
    */
-  limitOf(holding: string): number {
-    const { resource, promotedRole } = holdingSubject(holding);
-    const placed = this.primitives.get(holding) ?? this.primitives.get(resource);
+  limitOf(ownershipRecord: string): number {
+    const { resource, promotedRole } = ownershipSubject(ownershipRecord);
+    const placed = this.primitives.get(ownershipRecord) ?? this.primitives.get(resource);
     return Math.max(1, (promotedRole ? placed?.promotedMax : placed?.max) ?? 1);
   }
 
   /** Returns true if this instance or promoted role may be active on at most one node. */
-  isExclusive(holding: string): boolean {
-    return this.limitOf(holding) === 1;
+  isExclusive(ownershipRecord: string): boolean {
+    return this.limitOf(ownershipRecord) === 1;
   }
 
   /** Returns true if the resource of this instance fails over without fencing and without quorum (rule 30). */
-  prefersAvailability(holding: string): boolean {
-    return this.primitives.get(holdingSubject(holding).resource)?.prefersAvailability === true;
+  prefersAvailability(ownershipRecord: string): boolean {
+    return this.primitives.get(ownershipSubject(ownershipRecord).resource)?.prefersAvailability === true;
   }
 
   get guarantees(): GuaranteeSplit {
@@ -194,8 +194,8 @@ export class ConfigurationFacts {
 
   /** Returns the ownership name of an instance's promoted role, or undefined if it is not promotable. */
   promotedRole(instance: string): string | undefined {
-    const { resource } = holdingSubject(instance);
-    return this.primitives.get(resource)?.promotedMax ? promotedHolding(resource) : undefined;
+    const { resource } = ownershipSubject(instance);
+    return this.primitives.get(resource)?.promotedMax ? promotedOwnership(resource) : undefined;
   }
 }
 

@@ -22,7 +22,7 @@ export interface Holder {
 }
 
 /** An ownership record: an instance or promoted role, and a node incarnation that may be running it. */
-export interface Holding extends Holder {
+export interface OwnershipRecord extends Holder {
   readonly instance: string;
 }
 
@@ -255,10 +255,10 @@ export type ReplicatedCommand =
       readonly keeps?: readonly string[];
     }
   /** Grants ownership: the incarnations may run these instances from this entry on (S2). */
-  | { readonly kind: 'grant'; readonly holdings: readonly Holding[] }
+  | { readonly kind: 'grant'; readonly holdings: readonly OwnershipRecord[] }
   | {
       readonly kind: 'release';
-      readonly holdings: readonly Holding[];
+      readonly holdings: readonly OwnershipRecord[];
       readonly evidence: ReleaseEvidence;
     }
   /** Confirms that an incarnation has been fenced (rule 8). The method `operator` is a manual confirmation. */

@@ -1,6 +1,6 @@
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { AgentRun, StoredEntry, StoreOperation } from '@holdfast/ports';
 import type { Envelope } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { ClusterDesign } from '../workload/cluster-design.ts';
 import { DATABASE, PROMOTED_DATABASE } from '../workload/extras.ts';
 import type { SimulatedHost } from '../world/host.ts';
@@ -20,7 +20,7 @@ import { OrderChecker } from './s7-order.ts';
 import { LosingSideChecker } from './s8-losing-side.ts';
 import { QuorumChecker } from './s8-quorum.ts';
 import { ZeroAuthorityChecker } from './s9-zero-authority.ts';
-import { ProofChecker } from './s10-confirmation.ts';
+import { ConfirmationChecker } from './s10-confirmation.ts';
 import { DlmChecker } from './s26-dlm.ts';
 
 /** Operations whose success means that the resource is active. */
@@ -39,7 +39,7 @@ export class Checkers {
   readonly authority: ZeroAuthorityChecker;
   readonly losing: LosingSideChecker;
   readonly obedience: StaleCommandChecker;
-  readonly proofs: ProofChecker;
+  readonly confirmations: ConfirmationChecker;
   readonly needless: NeedlessStopChecker;
   readonly removals = new Removals();
   readonly labels: StatusAgeChecker;
@@ -89,7 +89,7 @@ export class Checkers {
     this.authority = new ZeroAuthorityChecker(report);
     this.losing = new LosingSideChecker(report, options.design.toleranceMs);
     this.obedience = new StaleCommandChecker(report);
-    this.proofs = new ProofChecker({
+    this.confirmations = new ConfirmationChecker({
       livingIncarnation: options.livingIncarnation,
       identityOf: options.identityOf,
       bootOf: options.bootOf,
@@ -222,9 +222,9 @@ export class Checkers {
       this.dlm.committed(command);
       if (command.kind === 'admit') {
         this.authority.admit(command.node, command.incarnation);
-        this.proofs.admitted(command.node, command.incarnation);
+        this.confirmations.admitted(command.node, command.incarnation);
       }
-      if (command.kind === 'proof') this.proofs.committed(command);
+      if (command.kind === 'proof') this.confirmations.committed(command);
       if (command.kind === 'lost') this.removals.lost(command.node, this.#now());
     }
   }

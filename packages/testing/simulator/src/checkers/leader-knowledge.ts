@@ -1,5 +1,5 @@
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { MemberReport } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** An agent's result for a resource on one host. The agent may have lied. */
 interface ObservedResult {

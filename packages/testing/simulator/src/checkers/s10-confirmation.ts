@@ -14,14 +14,14 @@ interface Hosts {
  * S10: when a fencing confirmation is committed, the host has been reset or is off. Failing that, it runs nothing, and
  * the incarnation that the confirmation names is dead.
  */
-export class ProofChecker {
+export class ConfirmationChecker {
   readonly #hosts: Hosts;
   /** Peer id of each admitted incarnation, by `node#incarnation`. A replaced machine restarts the numbering. */
   readonly #acknowledged = new Map<string, string | undefined>();
   /** Each node's last admitted incarnation, and its boot if it lived until the admission. */
   readonly #newest = new Map<string, { incarnation: number; boot: number | undefined }>();
   readonly #report: Report;
-  proofs = 0;
+  confirmations = 0;
 
   constructor(options: Hosts & { report: Report }) {
     this.#hosts = options;
@@ -35,15 +35,15 @@ export class ProofChecker {
     this.#newest.set(node, { incarnation, boot });
   }
 
-  committed(proof: {
+  committed(confirmation: {
     readonly target: string;
     readonly targetIncarnation: number;
     readonly method: string;
     readonly wasReset?: boolean;
   }): void {
-    this.proofs++;
+    this.confirmations++;
     const hosts = this.#hosts;
-    const { target, targetIncarnation, method } = proof;
+    const { target, targetIncarnation, method } = confirmation;
     const claim = `incarnation ${targetIncarnation} of ${target} is confirmed as fenced (${method})`;
     const newest = this.#newest.get(target);
     const services = hosts.servicesOn(target);
@@ -51,7 +51,7 @@ export class ProofChecker {
       newest?.incarnation === targetIncarnation &&
       newest.boot !== undefined &&
       newest.boot === hosts.bootOf(target);
-    if (isSameBoot && (services.length > 0 || proof.wasReset))
+    if (isSameBoot && (services.length > 0 || confirmation.wasReset))
       this.#report(
         'S10-proof',
         `${claim}, but its host was not reset and runs ${services.join() || 'nothing'}`,

@@ -1,6 +1,6 @@
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { StoredEntry } from '@holdfast/ports';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { FaultHooks } from '../world/fault-hooks.ts';
 import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';

@@ -29,8 +29,8 @@ export function* drain(site: Site, episode: Episode): Script {
   }
   world.note(`operator: drain ${host}`);
   // These runs compute no forecasts, but a drain needs one. The leader asks again only after a change.
-  const { foresee } = world;
-  world.foresee ??= () => [];
+  const { computeForecast } = world;
+  world.computeForecast ??= () => [];
   yield* sendRequest(site, {
     kind: 'attribute',
     node: host,
@@ -40,7 +40,7 @@ export function* drain(site: Site, episode: Episode): Script {
     origin: ORIGIN,
   });
   const mayRun = yield* repeat('acquire', 'running');
-  world.foresee = foresee;
+  world.computeForecast = computeForecast;
   yield* episode.faultPoint(site.random.pick([host, site.leader() ?? host]));
   if (!mayRun) {
     yield* send('cancel');

@@ -34,10 +34,10 @@ function* longCut(site: Site, exposed: string): Script {
     (one, other) => (detectionMs(other) > detectionMs(one) ? other : one),
     exposed,
   );
-  const { proofs } = site.world.checkers;
-  const before = proofs.proofs;
+  const { confirmations } = site.world.checkers;
+  const before = confirmations.confirmations;
   setLinks(site, [host], true);
-  yield* waitFor(() => proofs.proofs > before, 12 * site.slowestDetectionMs);
+  yield* waitFor(() => confirmations.confirmations > before, 12 * site.slowestDetectionMs);
   yield 2000;
   setLinks(site, [host], false);
 }

@@ -9,14 +9,18 @@ export type ForecastLoss = (input: ClusterInformation, lost: string | null) => r
 
 /** Computes a node-loss forecast and delivers it, unless the daemon has restarted in the meantime. */
 export function deliverForecast(
-  { queue, foresee }: { readonly queue: EventQueue; readonly foresee: ForecastLoss | undefined },
+  {
+    queue,
+    computeForecast,
+  }: { readonly queue: EventQueue; readonly computeForecast: ForecastLoss | undefined },
   host: SimulatedHost,
-  { token, input, lost }: Extract<NodeOutput, { kind: 'foresee' }>,
+  { token, input, lost }: Extract<NodeOutput, { kind: 'computeForecast' }>,
 ): void {
-  const idle = foresee?.(input, lost);
+  const idle = computeForecast?.(input, lost);
   const { generation } = host;
   if (idle === undefined) return;
   queue.after(1, () => {
-    if (host.generation === generation) host.input((nowMs) => ({ kind: 'foreseen', nowMs, token, idle }));
+    if (host.generation === generation)
+      host.input((nowMs) => ({ kind: 'forecastComputed', nowMs, token, idle }));
   });
 }

@@ -1,7 +1,7 @@
-import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { HoldfastError } from '@holdfast/model';
 import { ClusterNode, type NodeInput, type NodeOptions, type NodeOutput } from '@holdfast/node';
 import type { StoreOperation } from '@holdfast/ports';
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import type { Connection } from './connection.ts';
 import { SimulatedDisk } from './disk.ts';
 import type { EventQueue } from './event-queue.ts';

@@ -64,7 +64,7 @@ export class NodeEffects {
       case 'compute':
         this.#compute(host, output.token, output.input);
         return;
-      case 'foresee':
+      case 'computeForecast':
         deliverForecast(this.#world, host, output);
         return;
       case 'watchdog':

@@ -76,7 +76,7 @@ export class World implements PowerSwitch {
   /** The timing with which a host's next daemon starts, where it differs from the design's. */
   readonly timings = new Map<string, ClusterTiming>();
   /** Computes which services could not run if a node were lost; undefined disables forecasts. */
-  foresee: ForecastLoss | undefined;
+  computeForecast: ForecastLoss | undefined;
   /** Hooks for injecting targeted faults; undefined if there are none. */
   faultHooks: FaultHooks | undefined;
   /** The object store, created on first use. */

@@ -1,5 +1,4 @@
 import { isMerelyExpired } from '@holdfast/cluster-state';
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
 import {
   type DeviceLevel,
   FenceLifecycle,
@@ -11,6 +10,7 @@ import {
 import { type Configuration, type ConfigurationFacts, optionValue } from '@holdfast/model';
 import { notBehindFabric } from '@holdfast/planning';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { mayCheckDevices } from './device-check-request.ts';
@@ -23,7 +23,7 @@ import { ReturningMembers } from './returning-members.ts';
 import { WatchdogFencing } from './watchdog-fencing.ts';
 
 /** Called when a fencing request finishes. `proven` is true if it succeeded and any confirmation is committed. */
-export type FenceDone = (proven: boolean, reason: string) => void;
+export type FenceDone = (confirmed: boolean, reason: string) => void;
 
 /** Fencing in progress for one target, with the callbacks that wait for it. */
 interface Work {
@@ -32,11 +32,11 @@ interface Work {
   readonly lifecycle: FenceLifecycle;
 }
 
-type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
+type Confirmation = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 const KEPT_HISTORY = 50;
 /** Lowest feature level at which a fencing confirmation may leave some of the target's ownership records intact. */
-const PARTIAL_PROOF_LEVEL = 2;
+const PARTIAL_CONFIRMATION_LEVEL = 2;
 
 /** Fencing on the leader: accepts orders, has nodes run the fence agents, and commits the confirmation (rule 8). */
 export class FenceCoordinator {
@@ -175,7 +175,8 @@ export class FenceCoordinator {
       this.#logStart({ ...order, action: 'reboot' });
     }
     this.watchdogs.request({ ...order, action: 'reboot' }, (isConfirmed, reason) => {
-      if (isOwn || !isConfirmed || !isMerelyExpired(state.proofs.get(target))) done(isConfirmed, reason);
+      if (isOwn || !isConfirmed || !isMerelyExpired(state.confirmations.get(target)))
+        done(isConfirmed, reason);
       else done(false, 'the node runs no resources, but it did not acknowledge the order to reset');
     });
     return true;
@@ -187,10 +188,10 @@ export class FenceCoordinator {
 
   /** Builds an order under which to report a fencing confirmation that this leader did not request. */
   #orderFor(
-    proof: Pick<Proof, 'target' | 'targetIncarnation' | 'method' | 'powerOn'>,
+    confirmation: Pick<Confirmation, 'target' | 'targetIncarnation' | 'method' | 'powerOn'>,
     reason: string,
   ): FenceOrder {
-    const { target, targetIncarnation, method, powerOn } = proof;
+    const { target, targetIncarnation, method, powerOn } = confirmation;
     const requestedBy = this.#context.replica.consensus.self;
     const action = method === 'reset' || powerOn ? 'reboot' : 'off';
     const id = this.#idOf(target, targetIncarnation);
@@ -313,10 +314,10 @@ export class FenceCoordinator {
         this.#preRetryChecks.cancel(target);
         this.#start(work);
       } else if (lifecycle.state === 'awaitingAgent' && this.#reportedRuns.busyUntilMs(target) <= nowMs) {
-        if (!this.#reportedRuns.proofOf(target, order.targetIncarnation)) this.#start(work);
+        if (!this.#reportedRuns.confirmationOf(target, order.targetIncarnation)) this.#start(work);
       }
     }
-    for (const { target, targetIncarnation, method, device, powerOn } of this.#reportedRuns.proofs()) {
+    for (const { target, targetIncarnation, method, device, powerOn } of this.#reportedRuns.confirmations()) {
       const work = this.#work.get(target);
       // A request adopts an earlier leader's fencing confirmation only if it has not reached the devices yet.
       if (method === null || (work && !work.lifecycle.can('begin'))) continue;
@@ -386,10 +387,10 @@ export class FenceCoordinator {
     const incarnation = membership.peer(target)?.incarnation ?? 0;
     if (method !== 'fabric') this.#reset.set(target, { incarnation, atMs: nowMs });
     const { replica } = this.#context;
-    const isPartial = method === 'fabric' && replica.state.featureLevel >= PARTIAL_PROOF_LEVEL;
+    const isPartial = method === 'fabric' && replica.state.featureLevel >= PARTIAL_CONFIRMATION_LEVEL;
     const keeps = isPartial ? notBehindFabric(replica, target) : [];
     const took = tookMs === undefined ? {} : { tookMs };
-    const proof = {
+    const confirmation = {
       kind: 'proof',
       target,
       targetIncarnation,
@@ -399,35 +400,35 @@ export class FenceCoordinator {
       ...took,
       ...(powerOn && { powerOn }),
     } as const;
-    this.#commitProof(order, keeps.length === 0 ? proof : { ...proof, keeps });
+    this.#commitConfirmation(order, keeps.length === 0 ? confirmation : { ...confirmation, keeps });
   }
 
   /** Commits the fencing confirmation with which this node won a tie of two voters, before it was the leader. */
-  record(proof: Proof): void {
-    const order = this.#orderFor(proof, `confirmed by ${proof.device}`);
-    this.#addToHistory(this.#report(order, 'done', proof.device));
-    this.#commitProof(order, proof);
+  record(confirmation: Confirmation): void {
+    const order = this.#orderFor(confirmation, `confirmed by ${confirmation.device}`);
+    this.#addToHistory(this.#report(order, 'done', confirmation.device));
+    this.#commitConfirmation(order, confirmation);
   }
 
   /** Commits a fencing confirmation. Meanwhile further orders wait, so that the node is not fenced twice. */
-  #commitProof(order: FenceOrder, proof: Proof): void {
+  #commitConfirmation(order: FenceOrder, confirmation: Confirmation): void {
     const { target } = order;
     const known = this.#work.get(target);
     // A confirmation that the current request did not obtain, e.g. that of a withdrawn request, gets its own lifecycle.
     const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
-    this.#context.replica.propose([this.#powerOn.admit(proof)], (outcomes) => {
+    this.#context.replica.propose([this.#powerOn.admit(confirmation)], (outcomes) => {
       if (outcomes !== null) this.#finish(target, true, 'the fencing confirmation was committed');
       // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestForwarder`).
       else this.#work.delete(target);
     });
   }
 
-  #finish(target: string, proven: boolean, reason: string): void {
+  #finish(target: string, confirmed: boolean, reason: string): void {
     const done = this.#work.get(target)?.done ?? [];
     this.#work.delete(target);
     this.#preRetryChecks.cancel(target);
-    for (const each of done) each(proven, reason);
+    for (const each of done) each(confirmed, reason);
   }
 
   #configure(): void {

@@ -1,4 +1,4 @@
-import { POWER_ON_LEVEL, type ProofRecord } from '@holdfast/cluster-state';
+import { type FencingConfirmation, POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import {
   canConfirm,
   deviceAgainst,
@@ -18,7 +18,7 @@ const FIRST_ATTEMPT = 2 ** 38;
 
 /** The progress of switching one node on. */
 interface Job {
-  readonly proof: ProofRecord;
+  readonly confirmation: FencingConfirmation;
   /** The devices that have neither succeeded nor finally failed. The first is the current one. */
   readonly devices: string[];
   readonly errors: string[];
@@ -40,7 +40,7 @@ export class PowerOn {
   readonly #commands: FenceCommands;
   readonly #jobs = new Map<string, Job>();
   /** Confirmations whose `powerOn` the log cannot record, because of the feature level. */
-  readonly #unlogged = new Map<string, ProofRecord>();
+  readonly #unlogged = new Map<string, FencingConfirmation>();
   #attempt = FIRST_ATTEMPT;
 
   constructor(context: NodeContext, hosts: Pick<FenceHosts, 'of'>, commands: FenceCommands) {
@@ -50,23 +50,26 @@ export class PowerOn {
   }
 
   /** Returns a fencing confirmation as the log can record it. */
-  admit<Proof extends ProofRecord>(proof: Proof): Proof {
-    if (this.#context.replica.state.featureLevel >= POWER_ON_LEVEL) return proof;
-    this.#unlogged.set(proof.target, proof);
-    const { powerOn: _, ...rest } = proof;
-    return rest as Proof;
+  admit<Confirmation extends FencingConfirmation>(confirmation: Confirmation): Confirmation {
+    if (this.#context.replica.state.featureLevel >= POWER_ON_LEVEL) return confirmation;
+    this.#unlogged.set(confirmation.target, confirmation);
+    const { powerOn: _, ...rest } = confirmation;
+    return rest as Confirmation;
   }
 
   /** @param isFencing whether a fencing is in progress. It goes first, as a device may allow only one session. */
   advance(isFencing: boolean): void {
     const { replica, nowMs } = this.#context;
-    const { proofs, members } = replica.state;
-    for (const [target, logged] of proofs) {
+    const { confirmations, members } = replica.state;
+    for (const [target, logged] of confirmations) {
       const own = this.#unlogged.get(target);
-      const proof = own?.atMs === logged.atMs ? own : logged;
-      if (!proof.powerOn || (members.get(target)?.incarnation ?? NEVER) > proof.targetIncarnation) {
+      const confirmation = own?.atMs === logged.atMs ? own : logged;
+      if (
+        !confirmation.powerOn ||
+        (members.get(target)?.incarnation ?? NEVER) > confirmation.targetIncarnation
+      ) {
         this.#drop(target);
-      } else if (this.#jobs.get(target)?.proof.atMs !== proof.atMs) {
+      } else if (this.#jobs.get(target)?.confirmation.atMs !== confirmation.atMs) {
         this.#drop(target);
         const fresh = {
           errors: [],
@@ -75,7 +78,7 @@ export class PowerOn {
           notBeforeMs: 0,
           sinceMs: nowMs,
         };
-        this.#jobs.set(target, { proof, devices: [...proof.powerOn], ...fresh });
+        this.#jobs.set(target, { confirmation, devices: [...confirmation.powerOn], ...fresh });
       }
     }
     for (const job of this.#jobs.values()) {
@@ -115,7 +118,7 @@ export class PowerOn {
 
   #runNext(job: Job): void {
     const { fenceSetup, nowMs, timing } = this.#context;
-    const { target } = job.proof;
+    const { target } = job.confirmation;
     const configured = fenceSetup.devices.find(({ id }) => id === job.devices[0]);
     const device = configured && deviceAgainst(configured, target, canConfirm);
     const hosts = device ? this.#hosts.of({ device, action: 'on' }, target) : [];
@@ -128,7 +131,7 @@ export class PowerOn {
   }
 
   #send(job: Job, device: FenceDevice, host: string): void {
-    const { target, targetIncarnation } = job.proof;
+    const { target, targetIncarnation } = job.confirmation;
     const { agentAction, timeoutMs } = device.actions.on;
     const attemptId = this.#attempt++;
     job.rotation.markStarted(host);
@@ -145,7 +148,7 @@ export class PowerOn {
     job.rotation = new HostRotation();
     job.problem = '';
     if (job.devices.length > 0) return;
-    const { target, atMs } = job.proof;
+    const { target, atMs } = job.confirmation;
     const error = job.errors.join('; ');
     if (error)
       outbox.log('warn', 'power-on-failed', `${target} could not be switched on: ${error}`, { target });

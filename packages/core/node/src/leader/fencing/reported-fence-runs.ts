@@ -41,12 +41,14 @@ export class ReportedFenceRuns {
     return untilMs;
   }
 
-  proofOf(target: string, incarnation: number): FencingNote | undefined {
-    return this.proofs().find((note) => note.target === target && note.targetIncarnation === incarnation);
+  confirmationOf(target: string, incarnation: number): FencingNote | undefined {
+    return this.confirmations().find(
+      (note) => note.target === target && note.targetIncarnation === incarnation,
+    );
   }
 
   /** Returns the successful fencing runs against current incarnations that the log does not record yet. */
-  proofs(): FencingNote[] {
+  confirmations(): FencingNote[] {
     if (this.#runsByNode.size === 0) return [];
     const { members } = this.#context.replica.state;
     const done = [...this.#runsByNode.values()].flat().map(({ note }) => note);

@@ -1,9 +1,9 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { leaseOf } from '../../timing.ts';
@@ -146,11 +146,11 @@ export class WatchdogFencing {
     // A node that has acknowledged the order stops feeding whatever its lease.
     const dueMs = (wait.acknowledgedMs ?? leaseEndMs) + 2 * watchdogMs;
     if (nowMs < dueMs) return dueMs;
-    const proof = { target: name, targetIncarnation: incarnation, device: 'watchdog', atMs: wallMs };
+    const confirmation = { target: name, targetIncarnation: incarnation, device: 'watchdog', atMs: wallMs };
     return {
       kind: 'proof',
       method: 'watchdog',
-      ...proof,
+      ...confirmation,
       ...(wait.acknowledgedMs === undefined ? {} : { wasReset: true }),
     };
   }
@@ -165,7 +165,7 @@ export class WatchdogFencing {
   #finish({ order, done }: Request, { name, status }: MemberRecord): void {
     this.#requests.delete(name);
     const isConfirmed = status === 'fenced';
-    if (isConfirmed && this.#context.replica.state.proofs.get(name)?.wasReset) this.#onReset(order);
+    if (isConfirmed && this.#context.replica.state.confirmations.get(name)?.wasReset) this.#onReset(order);
     const reason = isConfirmed
       ? 'the fencing confirmation was committed'
       : 'the node has rejoined, left or disarmed its watchdog';

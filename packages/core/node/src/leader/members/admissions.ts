@@ -1,9 +1,17 @@
-import { ALL_OWNERS_LEVEL, awaitsReset, isLimited, type MemberRecord, type ReportRegistry, unconfirmedNodes, witnessHasVeto } from '@holdfast/cluster-state';
-import { type ReplicatedCommand } from '@holdfast/protocol/log';
+import {
+  ALL_OWNERS_LEVEL,
+  awaitsReset,
+  isLimited,
+  type MemberRecord,
+  type ReportRegistry,
+  unconfirmedNodes,
+  witnessHasVeto,
+} from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import type { TransitionSchedule } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
@@ -244,11 +252,12 @@ export class Admissions {
       return;
     }
     this.losses.declared(name);
-    const unsafe = this.losses.releasesWithoutProof(record);
+    const unsafe = this.losses.releasesWithoutConfirmation(record);
     const receivedMs = membership.peer(name)?.lastHeardMs;
     const silence = receivedMs === undefined ? {} : { silentMs: nowMs - receivedMs };
     const { state, facts } = replica;
-    const held = unsafe && state.featureLevel >= ALL_OWNERS_LEVEL ? [...state.holdings.heldAt(name)] : [];
+    const held =
+      unsafe && state.featureLevel >= ALL_OWNERS_LEVEL ? [...state.ownershipRecords.heldAt(name)] : [];
     const keeps = held.filter((each) => !isLimited(state, facts, each));
     const lost = { kind: 'lost', node: name, incarnation, unsafe, atMs: wallMs } as const;
     this.#commit(name, [keeps.length > 0 ? { ...lost, keeps } : lost], () => {
@@ -267,7 +276,9 @@ export class Admissions {
   #hasExitedCleanly({ name, incarnation, leaving }: MemberRecord): boolean {
     const { membership, replica } = this.#context;
     if (!leaving || membership.stateOf(name) !== 'left') return false;
-    return membership.peer(name)?.incarnation === incarnation && !replica.state.holdings.mayHold(name);
+    return (
+      membership.peer(name)?.incarnation === incarnation && !replica.state.ownershipRecords.mayHold(name)
+    );
   }
 
   /** Commits the next step of fencing by watchdog (rule 11). Returns true if one was due. */
@@ -381,11 +392,11 @@ export class Admissions {
       return { kind: 'left', node, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
     });
     for (const { node } of commands) this.#busy.add(node);
-    const holdings = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
+    const ownershipRecords = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
       keeps.map((instance) => ({ instance, node, incarnation })),
     );
     replica.propose(
-      holdings.length > 0 ? [{ kind: 'grant', holdings }, ...commands] : commands,
+      ownershipRecords.length > 0 ? [{ kind: 'grant', holdings: ownershipRecords }, ...commands] : commands,
       (outcomes) => {
         for (const { node, incarnation } of commands) {
           this.#busy.delete(node);

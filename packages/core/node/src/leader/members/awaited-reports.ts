@@ -42,7 +42,7 @@ export class AwaitedReports {
   #awaitsOwner(): boolean {
     const { state, facts } = this.#context.replica;
     return [...this.#sinceMs.keys()].some((key) =>
-      [...state.holdings.heldAt(key.slice(0, key.lastIndexOf('#')))].some((each) =>
+      [...state.ownershipRecords.heldAt(key.slice(0, key.lastIndexOf('#')))].some((each) =>
         isLimited(state, facts, each),
       ),
     );

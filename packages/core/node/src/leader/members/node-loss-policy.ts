@@ -204,7 +204,7 @@ export class NodeLossPolicy {
    * `unsafe-recovery` settings. A node that has been probed since the settings changed has applied the log entry with
    * that change.
    */
-  releasesWithoutProof({ probed }: MemberRecord): boolean {
+  releasesWithoutConfirmation({ probed }: MemberRecord): boolean {
     const { state, facts } = this.#context.replica;
     return this.isUnsafe() && facts.unsafeRecoverySettings !== null && state.unsafeKnown && probed;
   }

@@ -1,7 +1,7 @@
-import { type Holding, type ReplicatedCommand } from '@holdfast/protocol/log';
 import { isDiskStalled, type ReportRegistry } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { TransitionSchedule } from '@holdfast/planning';
+import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
@@ -22,7 +22,7 @@ interface Dispatched {
   readonly action: GraphAction;
   readonly node: string;
   readonly incarnation: number;
-  readonly holding: Holding | undefined;
+  readonly ownershipRecord: OwnershipRecord | undefined;
   /** Whether the releases of all other owners have been proposed but are not committed yet. */
   readonly followsRelease?: true;
 }
@@ -121,23 +121,23 @@ export class ActionDispatcher {
     // A source that cannot write never learns of the target's grant, and refuses. Each such grant would cost a probe.
     if (action.operation === 'migrate_to' && isDiskStalled(this.#context, node)) return 'impossible';
     if (STOPPING.has(action.operation) && !this.#mayStop()) return 'wait';
-    if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
+    if (!STARTING.has(action.operation)) return { action, node, incarnation, ownershipRecord: undefined };
     // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded. An aborted transition
     // starts no more probes, so an action that survives the abort would wait for ever.
     if (!record.probed && hasOpenProbe(walker, node))
       return walker.phase === 'draining' ? 'impossible' : 'wait';
-    const holding = this.#ownership.holdingFor(action, node);
-    if (holding) {
+    const ownershipRecord = this.#ownership.ownershipRecordFor(action, node);
+    if (ownershipRecord) {
       // The instance has just stopped elsewhere and its release is in flight. A grant that follows the release in the
       // log is committed in the same round. The start gate is checked after that commit.
-      const rivals = this.#ownership.rivals(action, holding);
+      const rivals = this.#ownership.rivals(action, ownershipRecord);
       if (rivals.some((each) => this.#ownership.isReleasing(each))) {
         const areEnding = rivals.every((each) => this.#ownership.isEnding(each));
-        if (!areEnding || this.#ownership.isGranted(holding)) return 'wait';
-        return { action, node, incarnation, holding, followsRelease: true };
+        if (!areEnding || this.#ownership.isGranted(ownershipRecord)) return 'wait';
+        return { action, node, incarnation, ownershipRecord, followsRelease: true };
       }
     }
-    return { action, node, incarnation, holding };
+    return { action, node, incarnation, ownershipRecord };
   }
 
   /**
@@ -160,10 +160,10 @@ export class ActionDispatcher {
     const { state } = this.#context.replica;
     const committing: Dispatched[] = [];
     for (const each of all) {
-      const { holding } = each;
-      if (holding) this.#ownership.noteDispatch(holding, this.#transition);
+      const { ownershipRecord } = each;
+      if (ownershipRecord) this.#ownership.noteDispatch(ownershipRecord, this.#transition);
       const unprobed = STARTING.has(each.action.operation) && !state.members.get(each.node)?.probed;
-      if (unprobed || (holding && !this.#ownership.isGranted(holding))) committing.push(each);
+      if (unprobed || (ownershipRecord && !this.#ownership.isGranted(ownershipRecord))) committing.push(each);
       else this.#sendAnnounced(walker, each);
     }
     if (committing.length === 0) return;
@@ -176,8 +176,10 @@ export class ActionDispatcher {
     // Skip the grant for an instance that another node may still own, so that the log never shows two owners
     // needlessly.
     const free = committing.filter((each) => each.followsRelease || this.#passesGate(walker, each));
-    const holdings = free.map(({ holding }) => holding).filter((holding) => holding !== undefined);
-    if (holdings.length > 0) commands.push({ kind: 'grant', holdings });
+    const ownershipRecords = free
+      .map(({ ownershipRecord }) => ownershipRecord)
+      .filter((ownershipRecord) => ownershipRecord !== undefined);
+    if (ownershipRecords.length > 0) commands.push({ kind: 'grant', holdings: ownershipRecords });
     if (commands.length === 0) return;
     this.#context.replica.propose(commands, (outcomes) => {
       if (this.#current.find(this.#transition) === undefined) return;
@@ -199,9 +201,9 @@ export class ActionDispatcher {
 
   /** Sends an action at once, except that `migrate_to` waits until its target has applied the grant. */
   #sendAnnounced(walker: GraphWalker, each: Dispatched): void {
-    const { action, holding } = each;
-    const waits = action.operation === 'migrate_to' && holding?.arriving;
-    const announced = waits ? this.#ownership.arrivals.isAnnounced(holding) : true;
+    const { action, ownershipRecord } = each;
+    const waits = action.operation === 'migrate_to' && ownershipRecord?.arriving;
+    const announced = waits ? this.#ownership.arrivals.isAnnounced(ownershipRecord) : true;
     if (announced === undefined) this.#fail(walker, action, 'the migration target is no longer available');
     else if (announced) this.#send(walker, each);
     else this.#unannounced.push(each);
@@ -224,13 +226,13 @@ export class ActionDispatcher {
    * aborted. If the conflict persists, every second transition continues without that start, so that unrelated actions
    * are not blocked.
    */
-  #passesGate(walker: GraphWalker, { action, holding }: Dispatched): boolean {
-    if (!holding || walker.stateOf(action.id) !== 'inFlight') return !holding;
-    const rivals = this.#ownership.rivals(action, holding);
+  #passesGate(walker: GraphWalker, { action, ownershipRecord }: Dispatched): boolean {
+    if (!ownershipRecord || walker.stateOf(action.id) !== 'inFlight') return !ownershipRecord;
+    const rivals = this.#ownership.rivals(action, ownershipRecord);
     if (rivals.length === 0) return true;
     const names = rivals.map(({ node }) => node).join(', ');
     const reason = `it may still be active on ${names}`;
-    const { instance: resource, node } = holding;
+    const { instance: resource, node } = ownershipRecord;
     const subject = action.resource ? instanceOf(action.resource) : resource;
     const isRepeatedRefusal =
       this.#current.refused.get(subject) === reason && this.#current.barred.delete(subject);

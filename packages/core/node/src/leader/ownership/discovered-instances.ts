@@ -1,9 +1,16 @@
-import { assessOwnership, isFailedProbe, isKnownPromoted, neverRan, type ReportedState, type ReportRegistry } from '@holdfast/cluster-state';
-import { type Holder, type Holding } from '@holdfast/protocol/log';
+import {
+  assessOwnership,
+  isFailedProbe,
+  isKnownPromoted,
+  neverRan,
+  type ReportedState,
+  type ReportRegistry,
+} from '@holdfast/cluster-state';
+import { ownershipSubject, promotedOwnership, type ResourceHistory } from '@holdfast/model';
 import { RUNNING_TWICE } from '@holdfast/operator-state';
-import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
+import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
 import type { NodeContext } from '../../node-context.ts';
-import { holdingName } from './migration-targets.ts';
+import { ownershipRecordName } from './migration-targets.ts';
 import type { OwnershipTracker } from './ownership-tracker.ts';
 
 /**
@@ -28,13 +35,14 @@ export class DiscoveredInstances {
 
   /** Checks the histories that a node has reported for instances without a grant. */
   reported(member: string, histories: readonly ResourceHistory[]): void {
-    const holdings: string[] = [];
+    const ownershipRecords: string[] = [];
     for (const history of histories) {
       if (history.class === 'stonith') continue;
-      if (isKnownPromoted(history)) holdings.push(promotedHolding(holdingSubject(history.id).resource));
-      holdings.push(history.id);
+      if (isKnownPromoted(history))
+        ownershipRecords.push(promotedOwnership(ownershipSubject(history.id).resource));
+      ownershipRecords.push(history.id);
     }
-    if (holdings.length > 0) this.#grantIfActive(member, holdings);
+    if (ownershipRecords.length > 0) this.#grantIfActive(member, ownershipRecords);
   }
 
   #grantIfActive(member: string, instances: readonly string[]): void {
@@ -43,7 +51,7 @@ export class DiscoveredInstances {
     const entry = record?.status === 'admitted' && this.#reports.current(member, record.incarnation);
     if (!entry) return;
     const { incarnation } = record;
-    const found: Holding[] = [];
+    const found: OwnershipRecord[] = [];
     for (const instance of instances) {
       const holders = state.holders.get(instance) ?? [];
       if (holders.some((each) => each.node === member && each.incarnation === incarnation)) {
@@ -52,14 +60,14 @@ export class DiscoveredInstances {
       }
       const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
       if (!isActiveOnNode(entry, instance, isKnown)) continue;
-      const holding = { instance, node: member, incarnation };
-      found.push(holding);
+      const ownershipRecord = { instance, node: member, incarnation };
+      found.push(ownershipRecord);
       // No audit for a clone that was just deleted, because several instances are expected then.
-      const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
+      const isDeleted = facts.definitionOf(ownershipSubject(instance).resource) === undefined;
       // An instance that an earlier incarnation owned was started by the cluster, under the limits of that time.
       const isNew = !holders.some(({ node }) => node === member);
       const mustBeAlone = facts.isExclusive(instance) && !facts.prefersAvailability(instance);
-      if (isNew && mustBeAlone && !isDeleted && !this.#granting.has(holdingName(holding)))
+      if (isNew && mustBeAlone && !isDeleted && !this.#granting.has(ownershipRecordName(ownershipRecord)))
         this.#auditDuplicate(instance, member, holders);
     }
     this.#grant(member, found);
@@ -87,12 +95,12 @@ export class DiscoveredInstances {
     ]);
   }
 
-  #grant(member: string, found: readonly Holding[]): void {
-    const holdings = found.filter((each) => !this.#granting.has(holdingName(each)));
-    if (holdings.length === 0) return;
-    for (const each of holdings) this.#granting.add(holdingName(each));
-    this.#context.replica.propose([{ kind: 'grant', holdings }], (outcomes) => {
-      for (const each of holdings) this.#granting.delete(holdingName(each));
+  #grant(member: string, found: readonly OwnershipRecord[]): void {
+    const ownershipRecords = found.filter((each) => !this.#granting.has(ownershipRecordName(each)));
+    if (ownershipRecords.length === 0) return;
+    for (const each of ownershipRecords) this.#granting.add(ownershipRecordName(each));
+    this.#context.replica.propose([{ kind: 'grant', holdings: ownershipRecords }], (outcomes) => {
+      for (const each of ownershipRecords) this.#granting.delete(ownershipRecordName(each));
       // Review the node again, because the instance may have been reported as stopped before the grant was committed.
       if (outcomes !== null) this.#ownership.review(member);
     });
@@ -109,14 +117,14 @@ function isActiveOnNode(
   instance: string,
   isKnown: (history: ResourceHistory) => boolean,
 ): boolean {
-  const { resource, promotedRole } = holdingSubject(instance);
+  const { resource, promotedRole } = ownershipSubject(instance);
   if (!promotedRole) {
     const history = entry.histories.get(instance);
     if (history === undefined || isFailedProbe(history) || !isKnown(history)) return false;
     return assessOwnership(entry, instance) === 'held';
   }
   const instanceHistories = [...entry.histories.values()].filter(
-    ({ id }) => holdingSubject(id).resource === resource,
+    ({ id }) => ownershipSubject(id).resource === resource,
   );
   return instanceHistories.some(isKnownPromoted);
 }

@@ -6,7 +6,7 @@ import {
   provesStopped,
   type ReportRegistry,
 } from '@holdfast/cluster-state';
-import { holdingSubject, promotedHolding } from '@holdfast/model';
+import { ownershipSubject, promotedOwnership } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
@@ -35,8 +35,8 @@ export function instancesLeftRunning(
   const entry = reports.current(name, incarnation);
   if (!entry || entry.inFlight.length > 0 || current.isBusy(name)) return undefined;
   const unmanaged = new Set(state.featureLevel < LEAVE_RUNNING_LEVEL ? [] : planner.unmanagedOn(name));
-  const keepsRunning = (id: string) => unmanaged.has(holdingSubject(id).resource);
-  const keeps = new Set(state.holdings.heldAt(name));
+  const keepsRunning = (id: string) => unmanaged.has(ownershipSubject(id).resource);
+  const keeps = new Set(state.ownershipRecords.heldAt(name));
   if (![...keeps].every(keepsRunning)) return undefined;
   for (const history of entry.histories.values()) {
     // A resource whose agent is missing can be skipped, because the check above showed that it has no grant here.
@@ -46,7 +46,7 @@ export function instancesLeftRunning(
     if (history.class === 'stonith') continue;
     // An instance that a probe has only just found, or could not rule out, has no ownership record yet.
     keeps.add(history.id);
-    if (isKnownPromoted(history)) keeps.add(promotedHolding(holdingSubject(history.id).resource));
+    if (isKnownPromoted(history)) keeps.add(promotedOwnership(ownershipSubject(history.id).resource));
   }
   return [...keeps];
 }

@@ -1,7 +1,29 @@
-import { asHandedOver, asStopped, assessOwnership, endsWithProbe, hasArrived, hasLeft, isFoundActive, isInterrupted, type MigrationProgress, migrateToOf, migrationCheckOf, newestRecord, predatesMigration, progressOf, provesStopped, type ReportedState, type ReportRegistry, readTransitionKey, withFailedMigration, withoutFailedMigration, withoutTimes } from '@holdfast/cluster-state';
-import { type Holding } from '@holdfast/protocol/log';
+import {
+  asHandedOver,
+  asStopped,
+  assessOwnership,
+  endsWithProbe,
+  hasArrived,
+  hasLeft,
+  isFoundActive,
+  isInterrupted,
+  type MigrationProgress,
+  migrateToOf,
+  migrationCheckOf,
+  newestRecord,
+  predatesMigration,
+  progressOf,
+  provesStopped,
+  type ReportedState,
+  type ReportRegistry,
+  readTransitionKey,
+  withFailedMigration,
+  withoutFailedMigration,
+  withoutTimes,
+} from '@holdfast/cluster-state';
 import type { ResourceHistory } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
+import type { OwnershipRecord } from '@holdfast/protocol/log';
 import type { NodeContext } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 
@@ -37,7 +59,7 @@ export class MigrationTargets {
    * earlier would not know what to stop, and would keep feeding the watchdog whose timeout counts as its fencing (rules
    * 11 and 15).
    */
-  isAnnounced({ instance, node, incarnation }: Holding): boolean | undefined {
+  isAnnounced({ instance, node, incarnation }: OwnershipRecord): boolean | undefined {
     const { members, holders } = this.#context.replica.state;
     const record = members.get(node);
     const here = record?.status === 'admitted' && record.incarnation === incarnation;
@@ -51,62 +73,69 @@ export class MigrationTargets {
   }
 
   /** Returns true if the target's newest operation was ordered after the instance could last have arrived. */
-  isFresh(holding: Holding, entry: ReportedState): boolean {
-    const quietSince = this.#quietSince.get(holdingName(holding));
+  isFresh(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
+    const quietSince = this.#quietSince.get(ownershipRecordName(ownershipRecord));
     if (quietSince === undefined) return false;
     // The instance had arrived, and has left again. A reprobe would erase the record of that.
-    if (!holding.from && hasLeft(entry.histories.get(holding.instance))) return this.isQuiet(holding);
+    if (!ownershipRecord.from && hasLeft(entry.histories.get(ownershipRecord.instance)))
+      return this.isQuiet(ownershipRecord);
     const { term } = this.#context.replica.consensus;
-    const newest = newestOrder(entry, holding.instance);
-    const from = Math.max(quietSince, this.#dispatched.get(holdingName(holding)) ?? 0);
+    const newest = newestOrder(entry, ownershipRecord.instance);
+    const from = Math.max(quietSince, this.#dispatched.get(ownershipRecordName(ownershipRecord)) ?? 0);
     if (newest?.term !== term || newest.transition <= from) return false;
-    return this.isQuiet(holding);
+    return this.isQuiet(ownershipRecord);
   }
 
   /** Returns true if a migration to this owner was interrupted, and no stop has succeeded there since. */
-  needsStop(holding: Holding, entry: ReportedState): boolean {
-    const history = entry.histories.get(holding.instance);
+  needsStop(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
+    const history = entry.histories.get(ownershipRecord.instance);
     const { state } = this.#context.replica;
-    if (!history || !isInterrupted(state, holding, history, this.#atSource(holding))) return false;
+    if (!history || !isInterrupted(state, ownershipRecord, history, this.#atSource(ownershipRecord)))
+      return false;
     const isStopped = provesStopped(history) && newestRecord(history)?.operation === 'stop';
-    return !(isStopped && this.isFresh(holding, entry));
+    return !(isStopped && this.isFresh(ownershipRecord, entry));
   }
 
   /** Returns how far the migration to this owner has come, according to its source. */
-  #progress(holding: Holding): MigrationProgress {
-    return progressOf(this.#atSource(holding), holding.node);
+  #progress(ownershipRecord: OwnershipRecord): MigrationProgress {
+    return progressOf(this.#atSource(ownershipRecord), ownershipRecord.node);
   }
 
   /** Returns true if `migrate_to` has failed, but probes have since found the instance on the target only. */
-  hasTakenOver(holding: Holding, entry: ReportedState): boolean {
-    const isActive = isFoundActive(entry.histories.get(holding.instance));
-    return isActive && this.#progress(holding) === 'gone' && this.isFresh(holding, entry);
+  hasTakenOver(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
+    const isActive = isFoundActive(entry.histories.get(ownershipRecord.instance));
+    return isActive && this.#progress(ownershipRecord) === 'gone' && this.isFresh(ownershipRecord, entry);
   }
 
   /** Returns a node's history for the policy engine, adjusted for what is known of a migration from or to that node. */
   read(member: string, entry: ReportedState, history: ResourceHistory): ResourceHistory {
-    const { holdings, holders } = this.#context.replica.state;
-    const isOpen = holdings.arriving.has(history.id);
+    const { ownershipRecords, holders } = this.#context.replica.state;
+    const isOpen = ownershipRecords.arriving.has(history.id);
     const holder = (isOpen ? holders.get(history.id) : [])?.find(({ node, from }) => node === member && from);
     const own =
       migrationCheckOf(history) && !this.#isOnBothSides(history.id)
         ? withoutFailedMigration(history)
         : history;
     if (!holder?.from) return isOpen && this.#hasArrivedElsewhere(history) ? asHandedOver(own) : own;
-    const holding = { instance: history.id, ...holder };
-    if (this.needsStop(holding, entry)) return withFailedMigration(own, holder.from.node);
-    return this.#readTarget(holding, entry, own);
+    const ownershipRecord = { instance: history.id, ...holder };
+    if (this.needsStop(ownershipRecord, entry)) return withFailedMigration(own, holder.from.node);
+    return this.#readTarget(ownershipRecord, entry, own);
   }
 
   /** Hides the records of a migration target that say nothing about the outcome of the migration. */
-  #readTarget(holding: Holding, entry: ReportedState, history: ResourceHistory): ResourceHistory {
-    const progress = this.#progress(holding);
+  #readTarget(
+    ownershipRecord: OwnershipRecord,
+    entry: ReportedState,
+    history: ResourceHistory,
+  ): ResourceHistory {
+    const progress = this.#progress(ownershipRecord);
     if (progress === 'unknown') return history;
-    if (progress === 'sent') return this.#awaitsMigrateFrom(holding, entry) ? withoutTimes(history) : history;
-    if (progress !== 'sending' && this.isFresh(holding, entry)) return history;
+    if (progress === 'sent')
+      return this.#awaitsMigrateFrom(ownershipRecord, entry) ? withoutTimes(history) : history;
+    if (progress !== 'sending' && this.isFresh(ownershipRecord, entry)) return history;
     const isProbed = endsWithProbe(history);
     // Without records, the policy engine probes the target before it starts the instance anywhere.
-    if (progress !== 'sending' && this.#quietSince.has(holdingName(holding)))
+    if (progress !== 'sending' && this.#quietSince.has(ownershipRecordName(ownershipRecord)))
       return isProbed || provesStopped(history) ? { ...history, operations: [] } : history;
     // A probe during the transfer finds the paused, incomplete instance.
     return isProbed && isFoundActive(history) ? asStopped(history) : history;
@@ -116,12 +145,14 @@ export class MigrationTargets {
   #isOnBothSides(instance: string): boolean {
     const { holders, members } = this.#context.replica.state;
     return (holders.get(instance) ?? []).some((holder) => {
-      const holding = { instance, ...holder };
+      const ownershipRecord = { instance, ...holder };
       const entry = this.#reports.current(holder.node, members.get(holder.node)?.incarnation ?? 0);
       const history = entry?.histories.get(instance);
-      if (!entry || !history || this.#progress(holding) !== 'stayed') return false;
+      if (!entry || !history || this.#progress(ownershipRecord) !== 'stayed') return false;
       return (
-        assessOwnership(entry, instance) === 'held' && endsWithProbe(history) && this.isFresh(holding, entry)
+        assessOwnership(entry, instance) === 'held' &&
+        endsWithProbe(history) &&
+        this.isFresh(ownershipRecord, entry)
       );
     });
   }
@@ -133,34 +164,34 @@ export class MigrationTargets {
   }
 
   /** Returns true if the source has sent the instance, and nothing has been ordered on the target since. */
-  #awaitsMigrateFrom(holding: Holding, entry: ReportedState): boolean {
-    const history = entry.histories.get(holding.instance);
-    if (!history || this.#progress(holding) !== 'sent') return false;
-    return predatesMigration(history, this.#atSource(holding));
+  #awaitsMigrateFrom(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
+    const history = entry.histories.get(ownershipRecord.instance);
+    if (!history || this.#progress(ownershipRecord) !== 'sent') return false;
+    return predatesMigration(history, this.#atSource(ownershipRecord));
   }
 
   /** Returns the instance's history as reported by the current incarnation of the migration's source. */
-  #atSource({ instance, from }: Holding): ResourceHistory | undefined {
+  #atSource({ instance, from }: OwnershipRecord): ResourceHistory | undefined {
     const source = this.#context.replica.state.members.get(from?.node ?? '');
     return source && this.#reports.current(source.name, source.incarnation)?.histories.get(instance);
   }
 
   /** Returns true if nothing is in progress that could bring the instance to this owner. */
-  isQuiet(holding: Holding): boolean {
-    return this.#isQuiet(holding, this.#current.migrating());
+  isQuiet(ownershipRecord: OwnershipRecord): boolean {
+    return this.#isQuiet(ownershipRecord, this.#current.migrating());
   }
 
   /** Reprobes the targets whose evidence that nothing arrived is stale. Returns those whose evidence is fresh. */
   advance(): readonly string[] {
     const { state } = this.#context.replica;
-    if (state.holdings.arriving.size === 0 && this.#quietSince.size === 0) return [];
+    if (state.ownershipRecords.arriving.size === 0 && this.#quietSince.size === 0) return [];
     const settled: string[] = [];
     const known = new Set<string>();
     const migrating = this.#current.migrating();
-    for (const instance of state.holdings.arriving) {
+    for (const instance of state.ownershipRecords.arriving) {
       for (const holder of state.holders.get(instance) ?? []) {
         if (!holder.arriving) continue;
-        known.add(holdingName({ instance, ...holder }));
+        known.add(ownershipRecordName({ instance, ...holder }));
         if (this.#isSettled({ instance, ...holder }, migrating)) settled.push(holder.node);
       }
     }
@@ -175,23 +206,24 @@ export class MigrationTargets {
   }
 
   /** Returns true if the target's newest report proves that nothing has arrived. */
-  #isSettled(holding: Holding, migrating: ReadonlySet<string>): boolean {
-    const { instance, node } = holding;
-    const name = holdingName(holding);
+  #isSettled(ownershipRecord: OwnershipRecord, migrating: ReadonlySet<string>): boolean {
+    const { instance, node } = ownershipRecord;
+    const name = ownershipRecordName(ownershipRecord);
     const record = this.#context.replica.state.members.get(node);
     const entry = record?.status === 'admitted' && this.#reports.current(node, record.incarnation);
-    if (!entry || !this.#isQuiet(holding, migrating)) {
+    if (!entry || !this.#isQuiet(ownershipRecord, migrating)) {
       this.#forget(name);
       return false;
     }
     if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
-    const isInDoubt = assessOwnership(entry, instance) === 'released' && !this.needsStop(holding, entry);
+    const isInDoubt =
+      assessOwnership(entry, instance) === 'released' && !this.needsStop(ownershipRecord, entry);
     // The next transition completes a migration that has been sent. Without a history it would be ordered again.
-    if (!isInDoubt || this.#awaitsMigrateFrom(holding, entry)) {
+    if (!isInDoubt || this.#awaitsMigrateFrom(ownershipRecord, entry)) {
       this.#reprobeAtMs.delete(name);
       return false;
     }
-    if (this.isFresh(holding, entry)) {
+    if (this.isFresh(ownershipRecord, entry)) {
       this.#reprobeAtMs.delete(name);
       return true;
     }
@@ -222,7 +254,7 @@ export class MigrationTargets {
   }
 
   /** Returns true if every other owner is admitted, all nodes have reported, and no migration is pending. */
-  #isQuiet({ instance, node }: Holding, migrating: ReadonlySet<string>): boolean {
+  #isQuiet({ instance, node }: OwnershipRecord, migrating: ReadonlySet<string>): boolean {
     if (migrating.has(instance)) return false;
     const { members, holders } = this.#context.replica.state;
     for (const other of holders.get(instance) ?? []) {
@@ -248,6 +280,6 @@ function newestOrder(entry: ReportedState, instance: string): ReturnType<typeof 
 }
 
 /** Returns the unique name of an ownership record: instance, node and incarnation. */
-export function holdingName({ instance, node, incarnation }: Holding): string {
+export function ownershipRecordName({ instance, node, incarnation }: OwnershipRecord): string {
   return `${instance}@${node}#${incarnation}`;
 }

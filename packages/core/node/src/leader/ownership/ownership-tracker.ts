@@ -1,10 +1,22 @@
-import { ALL_OWNERS_LEVEL, assessOwnership, hasArrived, hasRecord, isLimited, type MemberRecord, mayBeRenamedTo, type ReportedState, type ReportRegistry, serviceKeys, withAgentOf } from '@holdfast/cluster-state';
-import { type Holding, type ReplicatedCommand } from '@holdfast/protocol/log';
-import { type GraphAction, holdingSubject, type ResourceHistory } from '@holdfast/model';
+import {
+  ALL_OWNERS_LEVEL,
+  assessOwnership,
+  hasArrived,
+  hasRecord,
+  isLimited,
+  type MemberRecord,
+  mayBeRenamedTo,
+  type ReportedState,
+  type ReportRegistry,
+  serviceKeys,
+  withAgentOf,
+} from '@holdfast/cluster-state';
+import { type GraphAction, ownershipSubject, type ResourceHistory } from '@holdfast/model';
+import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { NodeContext } from '../../node-context.ts';
-import { requiredHolding, rivalsOf } from '../../replicated/start-gate.ts';
+import { requiredOwnership, rivalsOf } from '../../replicated/start-gate.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
-import { holdingName, MigrationTargets } from './migration-targets.ts';
+import { MigrationTargets, ownershipRecordName } from './migration-targets.ts';
 import { PreviousOwners } from './previous-owners.ts';
 
 /** Operations that make a resource active somewhere and so need a grant in the log first (S2). */
@@ -18,11 +30,11 @@ const MIGRATION_SOURCE_LEVEL = 7;
 
 /** The changes to ownership records that one node's reports call for. */
 interface Findings {
-  readonly stopped: readonly Holding[];
+  readonly stopped: readonly OwnershipRecord[];
   /** Records of an earlier incarnation whose instance the current one has found running. */
-  readonly moved: readonly Holding[];
+  readonly moved: readonly OwnershipRecord[];
   /** Records whose live migration is complete. */
-  readonly arrived: readonly Holding[];
+  readonly arrived: readonly OwnershipRecord[];
 }
 
 /** Maintains the log's records of which node may run each instance, and checks starts against them. */
@@ -75,7 +87,7 @@ export class OwnershipTracker {
   }
 
   /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */
-  holdingFor(action: GraphAction, node: string): Holding | undefined {
+  ownershipRecordFor(action: GraphAction, node: string): OwnershipRecord | undefined {
     if (!NEEDS_GRANT.has(action.operation)) return undefined;
     const { facts, state } = this.#context.replica;
     const { members, featureLevel } = state;
@@ -85,7 +97,7 @@ export class OwnershipTracker {
         ? facts.primitives.get(action.resource?.id ?? '')?.primitive
         : undefined;
     const instance =
-      requiredHolding(action) ?? (primitive?.template === undefined ? undefined : primitive.id);
+      requiredOwnership(action) ?? (primitive?.template === undefined ? undefined : primitive.id);
     if (instance === undefined) return undefined;
     const holder =
       action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
@@ -96,17 +108,18 @@ export class OwnershipTracker {
     return { instance, ...on(holder), ...(isArriving ? { ...ARRIVING, ...from } : {}) };
   }
 
-  isGranted(holding: Holding): boolean {
+  isGranted(ownershipRecord: OwnershipRecord): boolean {
     // A release in flight would revoke this grant, as when one transition stops and starts an instance on a node.
-    if (this.#releasing.has(holdingName(holding))) return false;
-    const holders = this.#context.replica.state.holders.get(holding.instance) ?? [];
+    if (this.#releasing.has(ownershipRecordName(ownershipRecord))) return false;
+    const holders = this.#context.replica.state.holders.get(ownershipRecord.instance) ?? [];
     return holders.some(
       ({ node, incarnation, arriving, from }) =>
-        node === holding.node &&
-        incarnation === holding.incarnation &&
-        (arriving || !holding.arriving) &&
-        (!holding.from ||
-          (from?.node === holding.from.node && from.incarnation === holding.from.incarnation)),
+        node === ownershipRecord.node &&
+        incarnation === ownershipRecord.incarnation &&
+        (arriving || !ownershipRecord.arriving) &&
+        (!ownershipRecord.from ||
+          (from?.node === ownershipRecord.from.node &&
+            from.incarnation === ownershipRecord.from.incarnation)),
     );
   }
 
@@ -114,9 +127,12 @@ export class OwnershipTracker {
    * The start gate, independent of the policy engine. Returns the other owners that may still run the instance
    * according to the log. Any such owner forbids the start.
    */
-  rivals(action: GraphAction, holding: Holding): Holding[] {
+  rivals(action: GraphAction, ownershipRecord: OwnershipRecord): OwnershipRecord[] {
     const { state, facts } = this.#context.replica;
-    return [...rivalsOf(state, facts, holding, migrationSource(action)), ...this.#rivalsByReport(holding)];
+    return [
+      ...rivalsOf(state, facts, ownershipRecord, migrationSource(action)),
+      ...this.#rivalsByReport(ownershipRecord),
+    ];
   }
 
   /**
@@ -124,12 +140,12 @@ export class OwnershipTracker {
    * runs with the previous agent. Once that resource is deleted, another one with the previous agent may be the same
    * service.
    */
-  #rivalsByReport(wanted: Holding): Holding[] {
+  #rivalsByReport(wanted: OwnershipRecord): OwnershipRecord[] {
     const { state, facts } = this.#context.replica;
-    const successor = facts.definitionOf(holdingSubject(wanted.instance).resource);
+    const successor = facts.definitionOf(ownershipSubject(wanted.instance).resource);
     if (successor?.kind !== 'primitive' || !isLimited(state, facts, wanted.instance)) return [];
-    const rivals: Holding[] = [];
-    for (const [former, held] of state.retired.held(state.holdings)) {
+    const rivals: OwnershipRecord[] = [];
+    for (const [former, held] of state.retired.held(state.ownershipRecords)) {
       const { definition } = former;
       if (definition.kind !== 'primitive' || definition.type === successor.type) continue;
       const started = { ...former, keys: former.keys.map((key) => withAgentOf(successor, key)) };
@@ -137,19 +153,20 @@ export class OwnershipTracker {
         !mayBeRenamedTo(started, successor.id, serviceKeys(state.configuration.configuration, successor.id))
       )
         continue;
-      const typeOn = ({ node, instance }: Holding) => this.#reports.get(node)?.histories.get(instance)?.type;
+      const typeOn = ({ node, instance }: OwnershipRecord) =>
+        this.#reports.get(node)?.histories.get(instance)?.type;
       rivals.push(...held.filter((each) => typeOn(each) === successor.type));
     }
     return rivals;
   }
 
-  isReleasing(holding: Holding): boolean {
-    return this.#releasing.has(holdingName(holding));
+  isReleasing(ownershipRecord: OwnershipRecord): boolean {
+    return this.#releasing.has(ownershipRecordName(ownershipRecord));
   }
 
   /** Returns true if an entry in flight ends this node's ownership, rather than renewing its record. */
-  isEnding(holding: Holding): boolean {
-    return this.#releasing.get(holdingName(holding)) === true;
+  isEnding(ownershipRecord: OwnershipRecord): boolean {
+    return this.#releasing.get(ownershipRecordName(ownershipRecord)) === true;
   }
 
   /**
@@ -160,18 +177,20 @@ export class OwnershipTracker {
   needsHistory({ resource: about }: GraphAction, member: string): boolean {
     if (!about) return false;
     const own = instanceOf(about);
-    const { holdings, holders } = this.#context.replica.state;
-    return [...holdings.instancesOf(holdingSubject(own).resource)].some((instance) => {
-      if (!holdingSubject(instance).promotedRole && own !== instance) return false;
+    const { ownershipRecords, holders } = this.#context.replica.state;
+    return [...ownershipRecords.instancesOf(ownershipSubject(own).resource)].some((instance) => {
+      if (!ownershipSubject(instance).promotedRole && own !== instance) return false;
       return holders
         .get(instance)
-        ?.some((each) => each.node === member && !this.#releasing.has(holdingName({ instance, ...each })));
+        ?.some(
+          (each) => each.node === member && !this.#releasing.has(ownershipRecordName({ instance, ...each })),
+        );
     });
   }
 
   /** Records a dispatched start. The node's reports prove a stop only once the node has obeyed a later transition. */
-  noteDispatch(holding: Holding, transition: number): void {
-    this.#dispatched.set(holdingName(holding), transition);
+  noteDispatch(ownershipRecord: OwnershipRecord, transition: number): void {
+    this.#dispatched.set(ownershipRecordName(ownershipRecord), transition);
   }
 
   /** Proposes the releases and corrections of ownership records that this node's reports justify. */
@@ -182,10 +201,10 @@ export class OwnershipTracker {
     const entry = this.#reports.current(member, record.incarnation);
     if (!entry) return;
     this.#awaitingBarrier.delete(member);
-    const stopped: Holding[] = [];
-    const moved: Holding[] = [];
-    const arrived: Holding[] = [];
-    for (const instance of replica.state.holdings.heldAt(member)) {
+    const stopped: OwnershipRecord[] = [];
+    const moved: OwnershipRecord[] = [];
+    const arrived: OwnershipRecord[] = [];
+    for (const instance of replica.state.ownershipRecords.heldAt(member)) {
       for (const holder of replica.state.holders.get(instance) ?? []) {
         const { node, incarnation } = holder;
         if (node !== member || incarnation > record.incarnation) continue;
@@ -193,31 +212,31 @@ export class OwnershipTracker {
         if (history && !holder.from && incarnation === record.incarnation && this.#held.has(history))
           continue;
         const { since: _, ...held } = holder;
-        const holding: Holding = { instance, ...held };
-        const isUnseen = this.#stoppedUnobserved(holding, record, entry);
+        const ownershipRecord: OwnershipRecord = { instance, ...held };
+        const isUnseen = this.#stoppedUnobserved(ownershipRecord, record, entry);
         const evidence = isUnseen ? 'released' : assessOwnership(entry, instance, incarnation);
         if (evidence === 'held' && history) this.#held.add(history);
-        if (evidence === 'unknown' || this.#releasing.has(holdingName(holding))) continue;
+        if (evidence === 'unknown' || this.#releasing.has(ownershipRecordName(ownershipRecord))) continue;
         if (evidence === 'released') {
           const { arrivals } = this;
           const fresh =
             !holder.arriving ||
             (isUnseen
-              ? arrivals.isQuiet(holding)
-              : arrivals.isFresh(holding, entry) && !arrivals.needsStop(holding, entry));
+              ? arrivals.isQuiet(ownershipRecord)
+              : arrivals.isFresh(ownershipRecord, entry) && !arrivals.needsStop(ownershipRecord, entry));
           if (
             fresh &&
-            this.#isSettled(holding, entry) &&
-            (isUnseen || !this.#hasUnprobedInstance(holding, entry))
+            this.#isSettled(ownershipRecord, entry) &&
+            (isUnseen || !this.#hasUnprobedInstance(ownershipRecord, entry))
           )
-            stopped.push(holding);
-        } else if (incarnation < record.incarnation) moved.push(holding);
+            stopped.push(ownershipRecord);
+        } else if (incarnation < record.incarnation) moved.push(ownershipRecord);
         else if (
           holder.from &&
           history &&
-          (hasArrived(history) || this.arrivals.hasTakenOver(holding, entry))
+          (hasArrived(history) || this.arrivals.hasTakenOver(ownershipRecord, entry))
         )
-          arrived.push(holding);
+          arrived.push(ownershipRecord);
       }
     }
     this.#propose({ stopped, moved, arrived }, record);
@@ -228,13 +247,13 @@ export class OwnershipTracker {
    * would block the same service under another name, and the node could never leave.
    */
   #stoppedUnobserved(
-    { instance, incarnation }: Holding,
+    { instance, incarnation }: OwnershipRecord,
     { probed }: MemberRecord,
     entry: ReportedState,
   ): boolean {
     if (hasRecord(entry, instance)) return false;
     const { state, facts } = this.#context.replica;
-    const { resource } = holdingSubject(instance);
+    const { resource } = ownershipSubject(instance);
     const isConfigured = facts.definitionOf(resource) !== undefined;
     // The host has booted since the grant. A configured resource is probed first, as the boot may have started it.
     if (incarnation < entry.bootSince) return probed || !isConfigured;
@@ -247,11 +266,11 @@ export class OwnershipTracker {
    * Returns true if the promoted instance may be one that the node owns but has no history for, because an operator
    * cleared it. The histories of the other instances prove nothing about that one.
    */
-  #hasUnprobedInstance({ instance, node: member }: Holding, { histories }: ReportedState): boolean {
-    const { resource, promotedRole } = holdingSubject(instance);
+  #hasUnprobedInstance({ instance, node: member }: OwnershipRecord, { histories }: ReportedState): boolean {
+    const { resource, promotedRole } = ownershipSubject(instance);
     if (!promotedRole) return false;
-    const { holdings, holders } = this.#context.replica.state;
-    return [...holdings.instancesOf(resource)].some(
+    const { ownershipRecords, holders } = this.#context.replica.state;
+    return [...ownershipRecords.instancesOf(resource)].some(
       (other) =>
         other !== instance &&
         !histories.has(other) &&
@@ -272,9 +291,9 @@ export class OwnershipTracker {
     }
     if (stopped.length > 0) commands.push({ kind: 'release', holdings: stopped, evidence: 'stopped' });
     if (commands.length === 0) return;
-    const keys = [...stopped, ...moved, ...arrived].map(holdingName);
+    const keys = [...stopped, ...moved, ...arrived].map(ownershipRecordName);
     for (const key of keys) this.#releasing.set(key, false);
-    for (const each of stopped) this.#releasing.set(holdingName(each), true);
+    for (const each of stopped) this.#releasing.set(ownershipRecordName(each), true);
     this.#context.replica.propose(commands, (outcomes) => {
       for (const key of keys) this.#releasing.delete(key);
       // Review again, because a stop that was reported meanwhile applies to the ownership record just granted.
@@ -283,17 +302,17 @@ export class OwnershipTracker {
   }
 
   /** Whether no earlier start can still take effect on the node. Requests a barrier if a start may be in transit. */
-  #isSettled(holding: Holding, entry: ReportedState): boolean {
-    const { resource, promotedRole } = holdingSubject(holding.instance);
-    const prefix = promotedRole ? resource : holding.instance;
+  #isSettled(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
+    const { resource, promotedRole } = ownershipSubject(ownershipRecord.instance);
+    const prefix = promotedRole ? resource : ownershipRecord.instance;
     if (entry.inFlight.some((key) => key.startsWith(`${prefix}_`) || key.startsWith(`${prefix}:`)))
       return false;
-    const transition = this.#dispatched.get(holdingName(holding));
+    const transition = this.#dispatched.get(ownershipRecordName(ownershipRecord));
     if (transition === undefined) return true;
     const { obeyed } = entry;
     const { term } = this.#context.replica.consensus;
     if (obeyed.term === term && obeyed.transition > transition) return true;
-    this.#awaitingBarrier.add(holding.node);
+    this.#awaitingBarrier.add(ownershipRecord.node);
     return false;
   }
 }

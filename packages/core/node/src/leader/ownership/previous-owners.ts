@@ -36,7 +36,7 @@ export class PreviousOwners {
   /** Records the owners of the instances that a transition moves or recovers. Called before it begins. */
   observe(graph: ActionGraph): void {
     const { replica, nowMs: sinceMs } = this.#context;
-    const { members, holdings, configIndex } = replica.state;
+    const { members, ownershipRecords, configIndex } = replica.state;
     for (const [id, owner] of this.#owners) if (sinceMs - owner.sinceMs > RECENT_MS) this.#owners.delete(id);
     for (const { name: node, status } of members.values()) {
       if (status !== 'lost') {
@@ -46,7 +46,7 @@ export class PreviousOwners {
       // A lost node has no history that shows its parameters, so any later change of the configuration counts.
       const isUnchanged = (this.#lostWith.get(node) ?? configIndex) === configIndex;
       if (isUnchanged) this.#lostWith.set(node, configIndex);
-      for (const id of holdings.heldAt(node)) {
+      for (const id of ownershipRecords.heldAt(node)) {
         if (isUnchanged && replica.facts.isExclusive(id))
           this.#owners.set(id, { node, sinceMs, digest: undefined });
         else this.#owners.delete(id);
@@ -80,8 +80,8 @@ export class PreviousOwners {
     if (digest !== undefined)
       return digest === operationDigests(start, { operation: 'start', intervalMs: 0 }, undefined).opDigest;
     // An operator's confirmation and `unsafe-recovery` do not count, because the node may in fact be running.
-    const { members, proofs } = this.#context.replica.state;
-    const method = proofs.get(node)?.method;
+    const { members, confirmations } = this.#context.replica.state;
+    const method = confirmations.get(node)?.method;
     return members.get(node)?.status === 'fenced' && method !== undefined && breaksTie(method);
   }
 }

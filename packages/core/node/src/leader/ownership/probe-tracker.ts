@@ -1,5 +1,5 @@
-import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { ReportRegistry } from '@holdfast/cluster-state';
+import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { executingNode, type GraphWalker, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 

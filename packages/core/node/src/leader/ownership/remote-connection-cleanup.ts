@@ -1,6 +1,6 @@
-import type { Holding } from '@holdfast/protocol/log';
 import type { TimedPart } from '@holdfast/cluster-state';
 import { findUnsupported } from '@holdfast/model';
+import type { OwnershipRecord } from '@holdfast/protocol/log';
 import type { NodeContext } from '../../node-context.ts';
 
 /**
@@ -28,10 +28,11 @@ export class RemoteConnectionCleanup implements TimedPart {
         if (replica.facts.primitives.has(instance)) return false;
         return instance === guest || (kind === 'bundled' && /^(.*)-\d+$/.exec(instance)?.[1] === id);
       });
-    const holdings = [...replica.state.holders].flatMap(([instance, holders]): Holding[] =>
+    const ownershipRecords = [...replica.state.holders].flatMap(([instance, holders]): OwnershipRecord[] =>
       isConnection(instance) ? holders.map(({ node, incarnation }) => ({ instance, node, incarnation })) : [],
     );
-    if (holdings.length > 0) replica.propose([{ kind: 'release', holdings, evidence: 'stopped' }]);
+    if (ownershipRecords.length > 0)
+      replica.propose([{ kind: 'release', holdings: ownershipRecords, evidence: 'stopped' }]);
   }
 
   nextDeadlineMs(): number {

@@ -1,5 +1,5 @@
 import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
-import { holdingSubject, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { OP_STATUS, ownershipSubject, type ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 
 /** Selects the failures to clear. */
@@ -27,7 +27,7 @@ export function historyIdsOf(
   const ids = new Set(inside.length > 0 ? inside : [resource]);
   for (const name of replica.state.members.keys())
     for (const id of reports.get(name)?.histories.keys() ?? [])
-      if (inside.includes(holdingSubject(id).resource) || replica.facts.definitionOf(id)?.id === resource)
+      if (inside.includes(ownershipSubject(id).resource) || replica.facts.definitionOf(id)?.id === resource)
         ids.add(id);
   return [...ids];
 }
@@ -91,7 +91,7 @@ function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
 /** Returns whether an id names a configured resource or one of its instances, or a deleted one that has left traces. */
 export function isKnownResource({ replica }: NodeContext, reports: ReportRegistry, id: string): boolean {
   const { facts, state } = replica;
-  const { resource } = holdingSubject(id);
+  const { resource } = ownershipSubject(id);
   return (
     facts.definitionOf(resource) !== undefined ||
     state.retired.get(resource) !== undefined ||

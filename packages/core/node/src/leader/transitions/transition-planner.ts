@@ -248,7 +248,7 @@ export class TransitionPlanner implements PlannerView {
 
   #countKeptRemoved(): number {
     const { state, facts } = this.#context.replica;
-    return facts.value('stop-removed-resources') ? 0 : [...state.retired.held(state.holdings)].length;
+    return facts.value('stop-removed-resources') ? 0 : [...state.retired.held(state.ownershipRecords)].length;
   }
 
   /** Applies a lookahead: fences nodes at once and starts the actions that are independent of those in flight. */

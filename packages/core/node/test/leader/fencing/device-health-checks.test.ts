@@ -1,11 +1,15 @@
 // @module-tag system
 
+import {
+  bootCluster,
+  fenceDevice,
+  forecastLoss,
+  InMemoryWorld,
+  primitive,
+} from '@holdfast/in-memory-cluster';
 import type { FenceCommand, LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { DeviceHealth } from '../../../src/leader/fencing/device-health.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const HOUR_MS = 3_600_000;
 
@@ -47,7 +51,7 @@ class FenceDeviceWorld extends InMemoryWorld {
     return this.status?.forecast;
   }
 
-  proofOf(member: string): boolean | undefined {
+  confirmationOf(member: string): boolean | undefined {
     return this.forecast?.find((each) => each.member === member)?.proof;
   }
 }
@@ -57,14 +61,14 @@ describe('a node that does not monitor a fence device', () => {
     const world = new FenceDeviceWorld(['n1', 'n2']);
     const watcher = world.configureDevice();
     const other = watcher === 'n1' ? 'n2' : 'n1';
-    expect(world.proofOf(watcher)).toBe(true);
-    expect(world.run(10_000, () => world.proofOf(watcher) === false)).toBe(true);
+    expect(world.confirmationOf(watcher)).toBe(true);
+    expect(world.run(10_000, () => world.confirmationOf(watcher) === false)).toBe(true);
     expect(world.forecast).toMatchObject([{ quorum: watcher !== 'n1' }, { quorum: watcher !== 'n2' }]);
     expect(world.status?.fencing.unreached).toEqual([
       { member: other, device: 'power', problem: 'no route to host' },
     ]);
     world.fenceReach = undefined;
-    expect(world.run(HOUR_MS / 5, () => world.proofOf(watcher) === true)).toBe(true);
+    expect(world.run(HOUR_MS / 5, () => world.confirmationOf(watcher) === true)).toBe(true);
     expect(world.status?.fencing.unreached).toBeUndefined();
     expect(world.fenceRuns).toEqual([]);
     expect(world.host(other).logs.join()).not.toContain('fence-run-ended');
@@ -96,7 +100,7 @@ describe('a node that does not monitor a fence device', () => {
   test('checks the device again immediately after a cleanup', () => {
     const world = new FenceDeviceWorld(['n1', 'n2']);
     const watcher = world.configureDevice();
-    expect(world.run(10_000, () => world.proofOf(watcher) === false)).toBe(true);
+    expect(world.run(10_000, () => world.confirmationOf(watcher) === false)).toBe(true);
     // The next health check hangs, and the device is repaired in the meantime.
     world.sent.length = 0;
     world.deviceCheckMs = 600_000;
@@ -104,7 +108,7 @@ describe('a node that does not monitor a fence device', () => {
     world.deviceCheckMs = 20;
     world.fenceReach = undefined;
     world.request(watcher, { kind: 'cleanup', resource: 'power', origin: 'ann' });
-    expect(world.run(10_000, () => world.proofOf(watcher) === true)).toBe(true);
+    expect(world.run(10_000, () => world.confirmationOf(watcher) === true)).toBe(true);
   });
 
   test('reports a hung device within seconds, and still checks the other devices', () => {
@@ -165,7 +169,7 @@ describe('a node that does not monitor a fence device', () => {
     const watcher = world.configureDevice();
     world.run(60_000);
     expect(world.sent).toEqual([]);
-    expect(world.proofOf(watcher)).toBe(true);
+    expect(world.confirmationOf(watcher)).toBe(true);
   });
 });
 

@@ -1,9 +1,14 @@
+import {
+  bootCluster,
+  CrmCluster,
+  fenceDevice,
+  forecastLoss,
+  InMemoryWorld,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, service } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { ObservedCluster, PAIR, web } from '../../settings/observed-cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];

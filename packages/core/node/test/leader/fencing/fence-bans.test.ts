@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
 import { clusterWith, configure, POWER, serviceOn } from '@holdfast/in-memory-cluster';
+import { expect, test } from 'vitest';
 
 /** Returns the nodes that run the fence agent after n2 of a pair has crashed, while n1 is unhealthy. */
 function fencingNodes(...statements: string[]): string[] {

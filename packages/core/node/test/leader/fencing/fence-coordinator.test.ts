@@ -1,11 +1,11 @@
 import { traitsByName } from '@holdfast/fencing';
+import { fenceDevice } from '@holdfast/in-memory-cluster';
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { ConfigurationFacts } from '../../../../../shared/model/src/configuration/configuration-facts.ts';
 import { FenceSetup } from '../../../src/fence-setup.ts';
 import { FenceCoordinator } from '../../../src/leader/fencing/fence-coordinator.ts';
 import type { NodeContext } from '../../../src/node-context.ts';
-import { fenceDevice } from '@holdfast/in-memory-cluster';
 
 function coordinator(): FenceCoordinator {
   const configuration = { ...EMPTY_CONFIGURATION, resources: [fenceDevice()] };
@@ -23,7 +23,7 @@ function coordinator(): FenceCoordinator {
 
 function ordered(all: FenceCoordinator, action: 'on' | 'off' | 'reboot'): string[] {
   const answers: string[] = [];
-  all.order('n3', action, 'test', 'test', (proven, reason) => answers.push(`${proven}: ${reason}`));
+  all.order('n3', action, 'test', 'test', (confirmed, reason) => answers.push(`${confirmed}: ${reason}`));
   return answers;
 }
 

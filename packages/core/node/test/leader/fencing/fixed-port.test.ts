@@ -1,7 +1,6 @@
+import { clusterWith, configure, forecastLoss, serviceOn } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
 import { fenceInput } from '../../../../../adapters/executor/src/fencing/fence-input.ts';
-import { clusterWith, configure, serviceOn } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const device = (node: string) => `primitive fence-${node} stonith:fence_test params port=${node}`;
 
@@ -33,7 +32,9 @@ test('the forecast counts a device only for the node with its port', () => {
   configure(world, device('n1'));
   world.run(10_000);
   const forecast = world.leader()?.node?.status()?.forecast;
-  expect(forecast?.filter(({ proof }) => proof).map(({ member }) => member)).toEqual(['n1']);
+  expect(forecast?.filter(({ proof: confirmation }) => confirmation).map(({ member }) => member)).toEqual([
+    'n1',
+  ]);
 });
 
 test.each([

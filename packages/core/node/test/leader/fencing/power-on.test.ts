@@ -1,8 +1,7 @@
 // @module-tag system
 
+import { NODES, PowerCluster, powerDevice, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { NODES, service } from '@holdfast/in-memory-cluster';
-import { PowerCluster, powerDevice } from '@holdfast/in-memory-cluster';
 
 const WEB = `${service('web')}\nlocation home web 50: n2`;
 const warningsOf = (cluster: PowerCluster) => cluster.status().warningDetails?.map(({ code }) => code);

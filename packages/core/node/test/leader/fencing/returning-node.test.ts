@@ -1,7 +1,7 @@
 import { Consensus } from '@holdfast/consensus';
+import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 import { warningsOf } from '@holdfast/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster in which a follower runs `web`. */
 function start() {

@@ -1,8 +1,8 @@
 // @module-tag system
 
+import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 import { warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES } from '@holdfast/in-memory-cluster';
 
 const WEB = 'primitive web ocf:test:Dummy op monitor interval=1s';
 const app = (node: string, rest = '') =>

@@ -1,10 +1,17 @@
 // @module-tag system
 
+import {
+  bootCluster,
+  CrmCluster,
+  clusterWith,
+  configure,
+  FENCING,
+  InMemoryWorld,
+  NODES,
+  resets,
+  service,
+} from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { bootCluster } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
-import { clusterWith, configure, resets } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';
 const on = (id: string, node: string, rest = '') =>

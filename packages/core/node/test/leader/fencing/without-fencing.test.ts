@@ -1,10 +1,9 @@
 // @module-tag system
 
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { type AttributeBlock, type Constraint, changeToJson } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const STANDBY = { name: 'standby', value: 'on', lifetime: 'forever', origin: 'test' } as const;

@@ -1,7 +1,6 @@
+import { bootCluster, InMemoryWorld, joinMember } from '@holdfast/in-memory-cluster';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, joinMember } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,6 +1,5 @@
+import { bootCluster, fenceDevice, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** The duration of the policy run decides whether the stop of a device is sent while the leave is being committed. */
 const POLICY_DURATIONS_MS = Array.from({ length: 12 }, (_, index) => index);

@@ -1,8 +1,7 @@
 // @module-tag system
 
+import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const MINUTE_MS = 60_000;
 

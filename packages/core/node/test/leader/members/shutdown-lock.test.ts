@@ -1,12 +1,12 @@
 // @module-tag system
 
+import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 import { computePreview } from '@holdfast/what-if';
 import { describe, expect, test } from 'vitest';
 import {
   afterShutdown as imagineShutdown,
   withoutLocks,
 } from '../../../../../libraries/admin/src/configuration/simulated-states.ts';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 
 /** Returns a cluster whose group runs on n3, although it would start on n1 if it were free to. */
 function running(properties = 'shutdown-lock=true'): CrmCluster {

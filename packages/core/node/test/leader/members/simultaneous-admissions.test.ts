@@ -1,6 +1,5 @@
+import { bootCluster, InMemoryWorld, joinNonVoter } from '@holdfast/in-memory-cluster';
 import { expect, test, vi } from 'vitest';
-import { bootCluster, joinNonVoter } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const VOTERS = ['n1', 'n2', 'n3'];
 const OTHERS = Array.from({ length: 8 }, (_, at) => `n${at + 4}`);

@@ -1,8 +1,7 @@
+import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { computeTransition } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { policyAnswer } from '../../../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 test('after a cluster-wide power failure, the node that boots last is not fenced', () => {
   const world = new InMemoryWorld();

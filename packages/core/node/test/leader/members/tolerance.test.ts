@@ -1,8 +1,7 @@
 // @module-tag system
 
+import { CrmCluster, FENCING, NODES, resets, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
-import { resets } from '@holdfast/in-memory-cluster';
 
 const PAIR = ['n1', 'n2'];
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';

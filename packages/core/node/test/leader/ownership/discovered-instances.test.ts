@@ -1,3 +1,4 @@
+import { bootCluster, CrmCluster, InMemoryWorld, primitive, service } from '@holdfast/in-memory-cluster';
 import {
   type Configuration,
   type Constraint,
@@ -11,9 +12,6 @@ import { describe, expect, test } from 'vitest';
 import { newMember } from '../../../../cluster-state/src/replicated/member-record.ts';
 import { ReplicatedState } from '../../../../cluster-state/src/replicated/replicated-state.ts';
 import { guardUnrecordedInstances } from '../../../../cluster-state/src/replicated/unrecorded-instances.ts';
-import { bootCluster, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -121,7 +119,7 @@ test.each([1, FEATURE_LEVEL])('a failed probe does not make its node an owner (l
   cluster.byParameter = true;
   cluster.faults.set('n3 monitor web', 2);
   cluster.load(`${service('web')}\nlocation home web 100: n1`, 5000);
-  expect([cluster.holdings(), cluster.where('Dummy /srv/web')]).toEqual([['web@n1'], ['n1']]);
+  expect([cluster.ownershipRecords(), cluster.where('Dummy /srv/web')]).toEqual([['web@n1'], ['n1']]);
 });
 
 describe('the watchdog of a node whose clone instance becomes a primitive', () => {

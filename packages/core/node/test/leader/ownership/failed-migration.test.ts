@@ -2,9 +2,8 @@
 
 import { parseStatements } from '@holdfast/formats';
 import { problemsOf } from '@holdfast/health';
+import { CrmCluster, FENCING, forecastLoss, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
-import { forecastLoss } from '@holdfast/in-memory-cluster';
 
 const guest = (id: string, meta = '') =>
   `${service(id, `meta allow-migrate=true resource-stickiness=50 ${meta} op monitor interval=1s`)}
@@ -74,8 +73,8 @@ describe('a guest that runs only on its source after a failed migration', () => 
     cluster.boot('n1');
     cluster.run(20_000);
     expect(cluster.calls).toEqual(['migrate_to@n3']);
-    expect(cluster.holdings()).toContain('vm@n3');
-    expect(cluster.holdings()).not.toContain('vm@n2');
+    expect(cluster.ownershipRecords()).toContain('vm@n3');
+    expect(cluster.ownershipRecords()).not.toContain('vm@n2');
     const state = { nodes: ['n3'], failed: false, managed: true, liveMigration: { failedTarget: 'n2' } };
     expect(cluster.resource('vm')).toMatchObject(state);
     expect(cluster.status().failures).toMatchObject([{ node: 'n3', operation: 'migrate_to', rcCode: 1 }]);
@@ -209,7 +208,7 @@ describe('after a failed migration', () => {
     cluster.failWith(['n2']);
     cluster.load(MOVE, 5000);
     expect(cluster.calls).toEqual(['migrate_to@n3']);
-    expect(cluster.holdings().filter((each) => each.startsWith('vm'))).toEqual(['vm@n2']);
+    expect(cluster.ownershipRecords().filter((each) => each.startsWith('vm'))).toEqual(['vm@n2']);
     expect(cluster.status().failures).toHaveLength(1);
   });
 
@@ -363,7 +362,7 @@ test('S2: migrate_from gets a grant of its own if the target has none from migra
   cluster.skipMigrateTo();
   cluster.load(MOVE, 0);
   expect(cluster.run(3000, () => cluster.calls.length > 0)).toBe(true);
-  expect([cluster.calls, cluster.holdings()]).toEqual([['migrate_from@n2'], ['vm@n2', 'vm@n3']]);
+  expect([cluster.calls, cluster.ownershipRecords()]).toEqual([['migrate_from@n2'], ['vm@n2', 'vm@n3']]);
 });
 
 test('the leader does not spin on the probe of a migration target that has been fenced meanwhile', () => {
@@ -374,11 +373,11 @@ test('the leader does not spin on the probe of a migration target that has been 
     return name === 'n2' ? { ...envelope, parts: envelope.parts.filter((part) => !isOrder(part)) } : envelope;
   };
   cluster.load(MOVE, 500);
-  expect(cluster.holdings()).toContain('vm@n2');
+  expect(cluster.ownershipRecords()).toContain('vm@n2');
   cluster.request('n1', { kind: 'fence', node: 'n2', action: 'reboot', origin: 'test' });
   const limit = cluster.steps + 10_000;
   expect(cluster.run(10_000, () => cluster.steps > limit)).toBe(false);
-  expect(cluster.holdings()).not.toContain('vm@n2');
+  expect(cluster.ownershipRecords()).not.toContain('vm@n2');
 });
 
 test('an aborted transition ends although its migration waits for probes that it no longer starts', () => {

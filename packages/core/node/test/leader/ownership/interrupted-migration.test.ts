@@ -1,5 +1,5 @@
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 /** Returns a cluster in which a guest has just started to migrate from n3 to n2. The leader is n1. */
 function migrating(durationMs: number): { cluster: CrmCluster; calls: string[] } {

@@ -1,5 +1,5 @@
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const MONITOR = 'op monitor interval=2s';
 const DB = service('db', MONITOR);
@@ -26,7 +26,7 @@ test('option stop-removed-resources takes effect: a deleted service runs until t
   expect(world.status().transition?.state).toBe('idle');
   world.load('property stop-removed-resources=true');
   expect(world.where(SERVICE)).toEqual([]);
-  expect(world.holdings()).toEqual([]);
+  expect(world.ownershipRecords()).toEqual([]);
 });
 
 describe('a deleted service that keeps running', () => {

@@ -1,8 +1,8 @@
 // @module-tag system
 
 import type { ConfigurationDraft } from '@holdfast/formats';
-import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
 
 const UNFENCED = 'property fencing-enabled=false';
 const ON_N3 = (id: string) => `location on-n3 ${id} 100: n3`;
@@ -70,7 +70,7 @@ describe.each([FENCING, UNFENCED])('a daemon that is restarted in node maintenan
     expect(cluster.where('db')).toEqual(['n1', 'n2', 'n3']);
     cluster.boot('n3');
     cluster.run(4000);
-    expect(cluster.holdings()).toEqual(['db@n1', 'db@n2', 'db@n3']);
+    expect(cluster.ownershipRecords()).toEqual(['db@n1', 'db@n2', 'db@n3']);
   });
 });
 
@@ -93,7 +93,7 @@ describe('a service that is renamed while the daemon of its node is stopped', ()
       cluster.submit({ kind: 'confirmFenced', node: 'n3', operator: 'ann', reason: 'it has no power' });
       cluster.load('node n3 attributes standby=true');
       if (!text.includes('promotable')) expect(activations(cluster)).toHaveLength(1);
-      expect(cluster.holdings().filter((each) => each.endsWith('@n3'))).toEqual([]);
+      expect(cluster.ownershipRecords().filter((each) => each.endsWith('@n3'))).toEqual([]);
     });
   });
 
@@ -168,7 +168,7 @@ describe('the ownership record of a resource that was deleted while its node was
     cluster.boot('n3');
     cluster.run(4000);
     cluster.maintenance(false);
-    expect(cluster.holdings()).toEqual([]);
+    expect(cluster.ownershipRecords()).toEqual([]);
     cluster.stopDaemon('n3');
     expect(cluster.fenceRuns).toEqual([]);
   });
@@ -179,9 +179,9 @@ describe('the ownership record of a resource that was deleted while its node was
     cluster.restartFromSnapshot(['n1', 'n2'], (name) => withoutDefinitions(cluster, name));
     cluster.slow.set('n3 monitor db', 2000);
     cluster.boot('n3');
-    expect(cluster.run(8000, () => cluster.holdings().length === 0)).toBe(false);
+    expect(cluster.run(8000, () => cluster.ownershipRecords().length === 0)).toBe(false);
     cluster.maintenance(false);
-    expect([cluster.where('db'), cluster.holdings()]).toEqual([[], []]);
+    expect([cluster.where('db'), cluster.ownershipRecords()]).toEqual([[], []]);
   });
 
   test.each([true, false])(
@@ -191,13 +191,13 @@ describe('the ownership record of a resource that was deleted while its node was
       const cluster = leftInMaintenance(
         `${FENCING}\n${service('db')}\n${clone(2)} clone-node-max=2\n${ON_N3('top')}`,
       );
-      expect(cluster.holdings()).toContain('db:1@n3');
+      expect(cluster.ownershipRecords()).toContain('db:1@n3');
       cluster.kill('n3', booted);
       cluster.load(clone(1));
       cluster.boot('n3');
       cluster.run(4000);
       cluster.maintenance(false);
-      expect([cluster.where('db:1'), cluster.holdings()]).toEqual([[], ['db:0@n3']]);
+      expect([cluster.where('db:1'), cluster.ownershipRecords()]).toEqual([[], ['db:0@n3']]);
     },
   );
 });
@@ -225,7 +225,11 @@ test('instances of a deleted clone that are reported before they stop are not ta
     cluster.run(3000);
   }
   cluster.maintenance(false);
-  expect([cluster.where('db'), cluster.holdings(), cluster.logged('running-twice')]).toEqual([[], [], []]);
+  expect([cluster.where('db'), cluster.ownershipRecords(), cluster.logged('running-twice')]).toEqual([
+    [],
+    [],
+    [],
+  ]);
 });
 
 test('rule 20: an instance keeps its start parameters if the daemon exits before probing it', () => {
@@ -332,7 +336,7 @@ describe('a refresh of a resource without a monitor', () => {
     expect(cluster.resource('db')?.nodes).toEqual([to]);
     cluster.takeOperations();
     cluster.maintenance(false);
-    expect([cluster.takeOperations(), cluster.holdings()]).toEqual([[], [`db@${to}`]]);
+    expect([cluster.takeOperations(), cluster.ownershipRecords()]).toEqual([[], [`db@${to}`]]);
     expect(cluster.status().warnings.join()).not.toContain('active on more than one node');
   });
 });

@@ -1,4 +1,13 @@
 import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  fenceDevice,
+  InMemoryWorld,
+  primitive,
+  service,
+} from '@holdfast/in-memory-cluster';
+import {
   changeToJson,
   type Group,
   type LocationConstraint,
@@ -8,9 +17,6 @@ import {
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../../../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from '@holdfast/in-memory-cluster';
-import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
-import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 
 /** Returns a virtual IP whose agent identifies it by the parameter `at` alone. */
 function address(id: string): Primitive {
