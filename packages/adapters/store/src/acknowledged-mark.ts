@@ -2,7 +2,7 @@ import { fstatSync, type Stats, statSync, write } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { syncDirectory } from '@holdfast/store/files';
+import { syncDirectory } from './files/index.ts';
 import { StoreDamage } from './record-codec.ts';
 
 const MARK_BYTES = 12;

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { syncDirectory } from '@holdfast/store/files';
+import { syncDirectory } from './files/index.ts';
 
 /** Creates a directory and its parents, and syncs them so that they survive a power failure. */
 export async function makeDurableDirectory(path: string): Promise<void> {

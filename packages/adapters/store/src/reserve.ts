@@ -1,8 +1,8 @@
 import { constants, type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { syncDirectory } from '@holdfast/store/files';
 import type { LevelOperation } from './batch-encoder.ts';
+import { syncDirectory } from './files/index.ts';
 import { allocate } from './libc.ts';
 import { HEAD_KEY, parseKey } from './record-codec.ts';
 import { decodeHead, type StoreHead } from './store-head.ts';

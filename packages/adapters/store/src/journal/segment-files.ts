@@ -2,7 +2,7 @@ import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { replaceFile } from '@holdfast/store/files';
+import { replaceFile } from '../files/index.ts';
 
 /** A segment that decompresses to more than this was not written by the journal. */
 const MAX_UNPACKED_BYTES = 128 * 1024 * 1024;
