@@ -74,8 +74,8 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(
         'core/cluster-state/src/replicated/retired-resources.ts',
-        'holdingsOf(retired, holdings)',
-        "retired.top.kind === 'clone' ? [] : holdingsOf(retired, holdings)",
+        'ownershipRecordsOf(retired, ownershipRecords)',
+        "retired.top.kind === 'clone' ? [] : ownershipRecordsOf(retired, ownershipRecords)",
       ),
     ],
     finding: /^S[12]-.* db#promoted /,
@@ -96,7 +96,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
         file: 'core/node/src/leader/ownership/ownership-tracker.ts',
         original: 'if (hasRecord(entry, instance)) return false;',
         replacement: `if (hasRecord(entry, instance)) return false;
-          if (REVERTED && !this.#context.replica.state.retired.get(holdingSubject(instance).resource)) return false;`,
+          if (REVERTED && !this.#context.replica.state.retired.get(ownershipSubject(instance).resource)) return false;`,
       },
     ],
     finding: /^L6-reset-cause: .* runs nothing, and its shutdown failed/,

@@ -45,8 +45,9 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     patches: [
       {
         file: OWNERSHIP,
-        original: 'if (this.#releasing.has(holdingName(holding))) return false;',
-        replacement: 'if (!REVERTED && this.#releasing.has(holdingName(holding))) return false;',
+        original: 'if (this.#releasing.has(ownershipRecordName(ownershipRecord))) return false;',
+        replacement:
+          'if (!REVERTED && this.#releasing.has(ownershipRecordName(ownershipRecord))) return false;',
       },
     ],
     file: 'core/node/test/member/refused-start.test.ts',

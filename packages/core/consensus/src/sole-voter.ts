@@ -12,6 +12,7 @@ export interface SoleVoterFacts {
   readonly incarnation: number;
   /** With `proof`, the conditions of rule 9. Not needed if witness objects alone break the tie. */
   readonly authority?: Authority;
+  /** The fencing confirmation. The log stores it under this name. */
   readonly proof?: PowerConfirmation;
   /** Names of the witness objects that this member has created, in any incarnation. Default: none. */
   readonly claims?: readonly string[];
@@ -44,7 +45,7 @@ export interface SoleVoterNeeds {
   /** The witness objects, all of which this member must have created (rule 19). */
   readonly objects: readonly WitnessObject[];
   /** Whether the other voter must also be fenced, because one of the lists has no witness object (rule 9). */
-  readonly proof: boolean;
+  readonly mustFence: boolean;
 }
 
 /** Position of the sole-voter entry. The caller may act only once it is in `committed` (rule 9 iii). */
@@ -78,12 +79,12 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
   const other = members.voters.find(({ name }) => name !== self);
   assert(other !== undefined, 'there must be one other voter');
   const objects = new Map<string, WitnessObject>();
-  let confirmation = false;
+  let mustFence = false;
   for (const { members: candidateList } of core.log.listsFrom(core.commitIndex)) {
     if (candidateList.object !== undefined) objects.set(candidateList.object.name, candidateList.object);
-    else if (candidateList.voters.some(({ name }) => name !== self)) confirmation = true;
+    else if (candidateList.voters.some(({ name }) => name !== self)) mustFence = true;
   }
-  return { other: other.name, objects: [...objects.values()], proof: confirmation };
+  return { other: other.name, objects: [...objects.values()], mustFence };
 }
 
 /**
@@ -98,9 +99,9 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
 export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterStarted | Refused {
   const needs = soleVoterNeeds(core);
   if ('ok' in needs) return needs;
-  const { other, objects, proof: confirmation } = needs;
+  const { other, objects, mustFence } = needs;
   if (!objects.every(({ name }) => facts.claims?.includes(name))) return { ok: false, reason: 'not-claimed' };
-  if (confirmation) checkConfirmation(core, other, facts);
+  if (mustFence) checkConfirmation(core, other, facts);
   // Without fencing the other voter may still be alive, so its leader lease must expire first (rule 5).
   else if (inLeaderLease(core)) return { ok: false, reason: 'still-loyal' };
   const latest = core.log.members.members;

@@ -90,7 +90,7 @@ export class ReplicatedDlm {
 
   /**
    * Removes a node's controller from all lockspaces and releases its locks, unless a later incarnation registered it.
-   * The caller must have proof that the kernel of that incarnation no longer runs: the others then replay its journals.
+   * The caller must be certain that the kernel of that incarnation no longer runs: the others then replay its journals.
    */
   drop(index: number, node: string, upToIncarnation: number): void {
     this.#index = index;

@@ -7,7 +7,7 @@ import { createMachine, initialTransition, transition } from 'xstate';
  * - `run`, `next`: an agent is started; the request moves on to another host, step or level.
  * - `confirmed`: the last agent of a level has reported success.
  * - `exhausted`: no level is left.
- * - `propose`: the proof is proposed to the log.
+ * - `propose`: the fencing confirmation is proposed to the log.
  * - `targetRestarted`, `targetReachable`: the request is withdrawn, because the target has a newer incarnation, or
  *   because it is reachable again before a retry.
  */

@@ -16,7 +16,7 @@ test('a reachable target withdraws a request only while no agent runs', () => {
   expect(new FenceLifecycle().send('awaitAgent').can('targetReachable')).toBe(false);
 });
 
-test('a proposed proof cannot be withdrawn', () => {
+test('a proposed fencing confirmation cannot be withdrawn', () => {
   const proposed = new FenceLifecycle().send('propose');
   expect([proposed.can('targetRestarted'), proposed.can('targetReachable')]).toEqual([false, false]);
 });

@@ -16,6 +16,7 @@ export interface ServiceCount {
   readonly unwatched: number;
   /** Services that are intentionally stopped or are waiting for a ticket. */
   readonly disabled: number;
+  // The published name for instances.
   /** Running instances; a clone counts once per node. */
   readonly copies: number;
 }

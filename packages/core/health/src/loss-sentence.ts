@@ -25,7 +25,7 @@ export function lossSentence(forecast: readonly LossForecast[], isWhole = true):
 
 /** Describes in one sentence the consequences of losing one node. */
 export function lossOf(loss: LossForecast): string {
-  const { member, proof, stops } = loss;
+  const { member, proof: canBeFenced, stops } = loss;
   if (costsNeededQuorum(loss))
     return `A failure of ${member} would leave the other nodes without quorum${exceptionOf(loss)}.`;
   if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
@@ -36,7 +36,7 @@ export function lossOf(loss: LossForecast): string {
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
   ];
   const cause =
-    proof || stops.every((each) => each.prefersAvailability)
+    canBeFenced || stops.every((each) => each.prefersAvailability)
       ? causeOf(stops)
       : `: ${member} cannot be fenced`;
   return `A failure of ${member} would ${effects.join(' and ')}${cause}.`;

@@ -102,26 +102,26 @@ test('a lost node opens no incident about redundancy while the forecast is being
 });
 
 test('the incident of a clone stays open while the restart of its instance is slow and then fails', () => {
-  const copy = (on: string, role: 'Started' | 'Starting', failed = false) => ({
+  const instance = (on: string, role: 'Started' | 'Starting', failed = false) => ({
     id: 'web',
     node: on,
     role,
     failed,
   });
   const failures = [{ ...FAILURE, node: 'n2', exitReason: null }];
-  const clone = (copies: ReturnType<typeof copy>[], more = {}) => ({
+  const clone = (instances: ReturnType<typeof instance>[], more = {}) => ({
     failures,
-    resources: [resource('web', { copies, nodes: copies.map((each) => each.node), ...more })],
+    resources: [resource('web', { copies: instances, nodes: instances.map((each) => each.node), ...more })],
   });
   const leader = new Leader()
-    .show(clone([copy('n1', 'Started'), copy('n2', 'Started', true)], { failed: true }), 15)
-    .show(clone([copy('n1', 'Started'), copy('n2', 'Starting')]), 30)
-    .show(clone([copy('n1', 'Started')], { lacking: 1 }), 120);
+    .show(clone([instance('n1', 'Started'), instance('n2', 'Started', true)], { failed: true }), 15)
+    .show(clone([instance('n1', 'Started'), instance('n2', 'Starting')]), 30)
+    .show(clone([instance('n1', 'Started')], { lacking: 1 }), 120);
   expect([leader.opened, leader.open.length]).toEqual([['RESOURCE_DEGRADED'], 1]);
   expect(leader.show({ resources: [resource('web', STOPPED)], failures }, 15).opened).toContain(
     'RESOURCE_DOWN',
   );
-  expect(leader.show(clone([copy('n1', 'Started'), copy('n2', 'Started')]), 15).open).toEqual([]);
+  expect(leader.show(clone([instance('n1', 'Started'), instance('n2', 'Started')]), 15).open).toEqual([]);
 });
 
 test('an action that has outlasted the warning delay is as critical in the status as its incident', () => {

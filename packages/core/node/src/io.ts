@@ -122,8 +122,8 @@ export type NodeOutput =
   | { readonly kind: 'prepare'; readonly input: ClusterInformation }
   /**
    * Requests a low-priority forecast of the resources that would run nowhere once this cluster state has settled.
-   * No transition waits for the result (`forecastComputed`) or is based on it. Instances that may remain on the node `lost`
-   * do not count.
+   * No transition waits for the result (`forecastComputed`) or is based on it. Instances that may remain on
+   * the node `lost` do not count.
    */
   | {
       readonly kind: 'computeForecast';

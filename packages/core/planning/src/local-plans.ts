@@ -119,7 +119,7 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
     members: new Map(asAdmitted(context).map(([, record]) => [name, { ...record, leaving }])),
     // The log keeps this flag until a leader has admitted a node again, which a node that boots alone cannot wait for.
     stopAll: false,
-    ...{ holders, ownershipRecords: ownershipRecords, retired, siteTickets },
+    ...{ holders, ownershipRecords, retired, siteTickets },
   };
   const input = ownView(context, records, alone, { fencing: false, drained: state.drain.standbyNode });
   const result = computeTransition(input, { explain: true, scores: false, definitions });

@@ -106,13 +106,13 @@ export class Planning {
 
   /**
    * Returns the policy engine input as it would be after a node has failed.
-   * @param proof true to assume that the node was fenced, false to assume that fencing failed
+   * @param isFenced true to assume that the node was fenced, false to assume that fencing failed
    * @param isExecuted true for the input of the transition that would follow
    */
-  viewWithout(member: string, confirmation: boolean, isExecuted = false): ClusterInformation {
+  viewWithout(member: string, isFenced: boolean, isExecuted = false): ClusterInformation {
     const members = new Map(this.#context.replica.state.members);
     const record = members.get(member);
-    if (record) members.set(member, { ...record, status: confirmation ? 'fenced' : 'lost' });
+    if (record) members.set(member, { ...record, status: isFenced ? 'fenced' : 'lost' });
     const reports = this.#leader.reports.without(member);
     return engineInput({
       ...this.#sources(undefined, { members, reports }),

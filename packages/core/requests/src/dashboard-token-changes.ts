@@ -23,13 +23,13 @@ export function dashboardTokenCommand(
   request: DashboardChange,
   author: Authorship,
 ): ReplicatedCommand | ApiResponse {
-  const { featureLevel, dashboardTokens: pageTokens } = replica.state;
+  const { featureLevel, dashboardTokens } = replica.state;
   if (featureLevel < LEVELS[request.kind]) {
     const problem = 'some nodes run an older version that does not support this request: upgrade them first';
     return refusal('REQUEST_INVALID', { problem });
   }
   if (request.kind === 'addPageToken') {
-    if (pageTokens.isFull(author.atMs)) {
+    if (dashboardTokens.isFull(author.atMs)) {
       const problem = `the limit of ${MAX_TOKENS} dashboard tokens has been reached: revoke an unused one`;
       return refusal('REQUEST_INVALID', { problem });
     }
@@ -38,15 +38,15 @@ export function dashboardTokenCommand(
   }
   if (request.kind === 'pageAuthority') {
     // Dashboards request the CA repeatedly, so a log entry is written only if there is no current one.
-    const value = pageTokens.authorityAt(author.atMs);
+    const value = dashboardTokens.authorityAt(author.atMs);
     return value ? { ok: true, value } : { kind: 'pageAuthority', authority: request.authority, ...author };
   }
   if (request.kind === 'endPageAuthority')
-    return pageTokens.authority
+    return dashboardTokens.authority
       ? { kind: 'pageAuthorityEnd', ...author }
       : refusal('NO_SUCH_OBJECT', { kind: 'dashboard', id: 'CA' });
   const { id } = request;
-  const known = pageTokens.list.find((each) => each.id === id);
+  const known = dashboardTokens.list.find((each) => each.id === id);
   return known
     ? { kind: 'pageTokenEnd', id, name: known.name, ...author }
     : refusal('NO_SUCH_OBJECT', { kind: 'token', id });

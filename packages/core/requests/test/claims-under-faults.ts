@@ -30,13 +30,13 @@ export function claimsUnderFaults(seed: number): string[] {
       if (!isRunning) instances.delete(name);
       else if (!instances.has(name)) instances.set(name, { asked: new Set(), hasClaim: false });
     }
-    for (const [name, copy] of instances) {
-      for (const id of copy.asked) {
+    for (const [name, instance] of instances) {
+      for (const id of instance.asked) {
         const answer = world.answers.get(id);
         if (!answer) continue;
-        copy.asked.delete(id);
+        instance.asked.delete(id);
         if (!answer.ok || (answer.value as ClaimReport | null)?.node !== name) continue;
-        copy.hasClaim = true;
+        instance.hasClaim = true;
       }
     }
     if (owners().length > 1 && problems.length === 0)

@@ -120,8 +120,8 @@ export function drbdHealth(
       states.set(node, drbdStateFromText(attributes?.[drbdStateAttribute(id)]));
     }
     for (const [node, state] of states) warnings.push(...suspensionWarnings(id, name, node, state));
-    const copies = resources.find((each) => each.id === id)?.copies ?? [];
-    const running = copies.filter(({ node, role }) => states.has(node) && RUNNING.has(role));
+    const instances = resources.find((each) => each.id === id)?.copies ?? [];
+    const running = instances.filter(({ node, role }) => states.has(node) && RUNNING.has(role));
     const nodes = running.map(({ node }) => node).sort();
     for (const fault of FAULTS) {
       const affected = nodes.filter((node) => hasFault(states.get(node), fault));

@@ -49,7 +49,7 @@ interface Round {
   blocked: readonly LostService[] | undefined;
   /** The nodes that neither vote nor have any resource. Their losses differ only in whether they can be fenced. */
   readonly spares: ReadonlySet<string>;
-  /** The loss of a spare node that stops nothing, by its `proof`. It stands for the others. */
+  /** The loss of a spare node that stops nothing, by whether it can be fenced. It stands for the others. */
   readonly harmless: Map<boolean, LossForecast>;
   /** Token of the simulation in flight. A simulation that never returns is not retried until something changes. */
   pendingToken: number | undefined;
@@ -174,8 +174,8 @@ export class LossForecaster {
     const { planner } = this.#sources;
     const token = ++this.#token;
     const lost = baseline === undefined ? null : (members[losses.length] ?? null);
-    const { quorum, proof: confirmation, availability } = this.#recoverability(round);
-    const recovers = (confirmation && quorum) || availability === 'all' || round.blocked !== undefined;
+    const { quorum, proof: canBeFenced, availability } = this.#recoverability(round);
+    const recovers = (canBeFenced && quorum) || availability === 'all' || round.blocked !== undefined;
     const input = lost === null ? planner.view() : planner.viewWithout(lost, recovers);
     round.pendingToken = token;
     this.#sources.computeForecast({ token, input, lost });

@@ -22,7 +22,7 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     configuration,
     members,
     holders,
-    ownershipRecords: ownershipRecords,
+    ownershipRecords,
     stopAll,
     retired,
     siteTickets,

@@ -113,10 +113,10 @@ function unreportedInstances(
   const found = new Map<string, string[]>();
   for (const { name, status, incarnation } of state.members.values()) {
     const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
-    for (const ownershipRecord of possiblyActiveOn(state, facts, name)) {
-      const { resource } = ownershipSubject(ownershipRecord);
+    for (const ownershipName of possiblyActiveOn(state, facts, name)) {
+      const { resource } = ownershipSubject(ownershipName);
       if (instances.get(resource)?.some(({ node }) => node === name)) continue;
-      if (entry && assessOwnership(entry, ownershipRecord) === 'released') continue;
+      if (entry && assessOwnership(entry, ownershipName) === 'released') continue;
       const nodes = found.get(resource) ?? [];
       if (!nodes.includes(name)) found.set(resource, [...nodes, name]);
     }

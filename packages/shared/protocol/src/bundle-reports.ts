@@ -48,7 +48,7 @@ function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[
   const addresses = parts.filter(
     (each) => each.agent !== agent && (each.failed || each.blocked || (disabled && active.length === 0)),
   );
-  const copies = [...containers, ...addresses].flatMap((each) => each.copies ?? []);
+  const instances = [...containers, ...addresses].flatMap((each) => each.copies ?? []);
   const steady = active.find(({ role }) => role !== 'Starting' && role !== 'Stopping');
   const shown = steady ?? active[0] ?? addresses.find(({ nodes }) => nodes.length > 0) ?? containers[0];
   // While some replicas run, the reason why another has no node is not the bundle's reason.
@@ -63,13 +63,13 @@ function bundleReport({ id, container }: Bundle, parts: readonly ResourceReport[
     parents: [],
     agent,
     role: shown?.role ?? 'Stopped',
-    nodes: copies.map(({ node }) => node),
+    nodes: instances.map(({ node }) => node),
     managed: parts.every(({ managed }) => managed),
     disabled,
     failed: parts.some(({ failed }) => failed),
     blocked: parts.some(({ blocked }) => blocked),
     maintenance: parts.some(({ maintenance }) => maintenance),
-    copies,
+    copies: instances,
     ...(unconfirmed.length > 0 ? { mayRunOn: [...new Set(unconfirmed)] } : {}),
     reason: explained?.reason ?? null,
     ...(explained?.reasonParts ? { reasonParts: explained.reasonParts } : {}),

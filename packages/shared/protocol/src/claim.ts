@@ -4,6 +4,7 @@ import type { Author } from './author.ts';
 export interface ClaimReport {
   readonly name: string;
   readonly node: string;
+  // The published name for the instance, here and in `ClaimRequest`.
   /** OCF_RESOURCE_INSTANCE of the holder; empty if the claim was not taken by a resource agent. */
   readonly copy: string;
   /** A value that the holder publishes to the other instances. */

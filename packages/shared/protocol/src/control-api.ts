@@ -170,6 +170,7 @@ export interface ControlApi {
   historyVersion: { request: VersionRequest; response: VersionReport };
   /** Collects diagnostics and logs from all nodes. */
   support: { request: SupportRequest; response: SupportReport };
+  // In these published names, "page" means the dashboard.
   /** Lists the dashboard tokens. */
   pageTokens: { response: readonly PageTokenReport[] };
   /** Creates a dashboard token. */

@@ -1,5 +1,7 @@
 import type { Author } from './author.ts';
 
+// In the published and stored names of this file, "page" means the dashboard.
+
 /** A dashboard access token as the cluster stores it: only the hash of the secret is kept. */
 export interface PageToken {
   /** The id by which the token is revoked. */

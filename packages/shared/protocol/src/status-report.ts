@@ -105,6 +105,7 @@ export interface LossForecast {
   readonly member: string;
   /** Whether the other nodes would keep quorum. If not, no exclusive resource would be recovered. */
   readonly quorum: boolean;
+  // The published name for "a fencing confirmation can be obtained".
   /** Whether the node could be fenced. If not, its exclusive resources would stay blocked. */
   readonly proof: boolean;
   /** How many services have `guarantee=availability`, and need neither quorum nor fencing; absent if none. */
@@ -223,6 +224,7 @@ export interface ResourceReport {
   readonly overlapping?: true;
   /** Whether the resource is in maintenance, and so neither managed nor monitored. */
   readonly maintenance?: boolean;
+  // The published name for instances.
   /** The individual instances; absent in reports from older versions. */
   readonly copies?: readonly CopyReport[];
   /** Nodes other than `nodes` on which the resource is not confirmed stopped; absent if there are none. */
@@ -268,6 +270,7 @@ export function isStoppedOnPurpose(resource: Pick<ResourceReport, 'disabled' | '
   return resource.disabled || resource.awaitsTicket !== undefined;
 }
 
+// In this published name, "copy" means an instance.
 /** One instance of a resource on one node. */
 export interface CopyReport {
   /** The instance id: `web`, or `web:1` in a clone. */

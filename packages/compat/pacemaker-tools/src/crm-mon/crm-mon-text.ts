@@ -74,7 +74,7 @@ export async function statusText(cluster: Cluster, status: StatusReport, view: T
   }
   const context = {
     ...statusContext(cluster, state),
-    ...(view.detailed ? { copies: true } : { nodeId: undefined }),
+    ...(view.detailed ? { listsInstances: true } : { nodeId: undefined }),
   };
   if (sections.pcsList) return pcsList(context, view);
   const events = [...status.fencing.pending, ...status.fencing.history];

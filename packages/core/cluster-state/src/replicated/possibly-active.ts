@@ -10,12 +10,12 @@ export const ALL_OWNERS_LEVEL = 8;
 export function instanceLimit(
   { members }: Pick<ReplicatedState, 'members'>,
   facts: ConfigurationFacts,
-  ownershipRecord: string,
+  ownershipName: string,
 ): number {
-  const limit = facts.limitOf(ownershipRecord);
+  const limit = facts.limitOf(ownershipName);
   if (limit === 1 || !Number.isFinite(limit)) return limit;
   // A node can have several promoted instances of a unique clone.
-  if (facts.primitives.get(ownershipSubject(ownershipRecord).resource)?.unique) return limit;
+  if (facts.primitives.get(ownershipSubject(ownershipName).resource)?.unique) return limit;
   const hosts = [...members.values()].filter(({ witness }) => !witness);
   return limit < hosts.length ? limit : Number.POSITIVE_INFINITY;
 }
@@ -24,9 +24,9 @@ export function instanceLimit(
 export function isLimited(
   state: Pick<ReplicatedState, 'members'>,
   facts: ConfigurationFacts,
-  ownershipRecord: string,
+  ownershipName: string,
 ): boolean {
-  return Number.isFinite(instanceLimit(state, facts, ownershipRecord));
+  return Number.isFinite(instanceLimit(state, facts, ownershipName));
 }
 
 /**

@@ -21,10 +21,12 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot
   /** Invitations that have not been used yet. */
   readonly tickets: readonly Invitation[];
   readonly holders: readonly (readonly [string, readonly Holder[]])[];
+  // The stored name for fencing confirmations.
   readonly proofs: readonly FencingConfirmation[];
   readonly audits: readonly AuditRecord[];
   /** Absent in snapshots of version 0.1.0. */
   readonly replaced?: readonly ReplacedIdentity[];
+  // In the next two stored names, "page" means the dashboard.
   /** Absent when there are none, which is always so below feature level 3. */
   readonly pageTokens?: readonly PageToken[];
   /** Absent when there is none, which is always so below feature level 4. */

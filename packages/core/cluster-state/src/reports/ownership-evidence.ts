@@ -10,14 +10,14 @@ import type { ReportedState } from './report-registry.ts';
  */
 export function assessOwnership(
   entry: ReportedState,
-  ownershipRecord: string,
+  ownershipName: string,
   ownerIncarnation = entry.incarnation,
 ): 'held' | 'released' | 'unknown' {
   const isAbsent = (history: ResourceHistory) =>
     isNotInstalled(history) && ownerIncarnation < entry.bootSince;
-  const { resource, promotedRole } = ownershipSubject(ownershipRecord);
+  const { resource, promotedRole } = ownershipSubject(ownershipName);
   if (!promotedRole) {
-    const history = entry.histories.get(ownershipRecord);
+    const history = entry.histories.get(ownershipName);
     if (!history) return 'unknown';
     if (provesStopped(history) || isAbsent(history)) return 'released';
     if (isNotInstalled(history)) return 'unknown';
@@ -33,9 +33,9 @@ export function assessOwnership(
 }
 
 /** Returns true if a node has reported a history for the owned instance or role. */
-export function hasRecord({ histories }: ReportedState, ownershipRecord: string): boolean {
-  const { resource, promotedRole } = ownershipSubject(ownershipRecord);
-  if (!promotedRole) return histories.has(ownershipRecord);
+export function hasRecord({ histories }: ReportedState, ownershipName: string): boolean {
+  const { resource, promotedRole } = ownershipSubject(ownershipName);
+  if (!promotedRole) return histories.has(ownershipName);
   return [...histories.keys()].some((id) => ownershipSubject(id).resource === resource);
 }
 

@@ -2,7 +2,7 @@ import { argumentAt, type Command } from './context.ts';
 
 export const sole: Command = {
   name: 'sole',
-  help: 'sole a b 3 7 : a, which joined b in its incarnation 3, goes on alone after proof that incarnation 7 of b is off',
+  help: 'sole a b 3 7 : a, which joined b in its incarnation 3, goes on alone after a fencing confirmation that incarnation 7 of b is off',
   run(context, words) {
     const { world } = context;
     const machine = world.machine(argumentAt(words, 0, 'a member'));

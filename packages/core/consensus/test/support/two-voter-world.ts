@@ -99,7 +99,7 @@ export class TwoVoterWorld extends FaultyWorld {
       const needs = core?.soleVoterNeeds;
       if (core === undefined || core.leader !== undefined || needs === undefined) continue;
       for (const each of needs.objects) store.create(each.name, name, this.nowMs);
-      if (needs.proof || needs.objects.length === 0) continue;
+      if (needs.mustFence || needs.objects.length === 0) continue;
       const { incarnation } = this.#stateOf(name);
       const result = core.commitSoleVoter(
         { incarnation, claims: this.#claims(core, name) },

@@ -120,7 +120,7 @@ export class TieBreak {
       !this.#fencing.isBusy &&
       !fenceRuns.isBusy(joint.peer) &&
       !this.#isConfirmed(joint) &&
-      this.#context.replica.consensus.soleVoterNeeds?.proof === true &&
+      this.#context.replica.consensus.soleVoterNeeds?.mustFence === true &&
       this.#mayFence(joint) &&
       !this.#requests.first &&
       (this.#watcher.isWatching || this.#fenceOrderFor(joint).delayMs > 0);
@@ -144,7 +144,7 @@ export class TieBreak {
     }
     const attributes = this.#member.operations.attributes.toRecord();
     if (!this.#claim.advance(needs, this.#tiePeer(needs.other), attributes)) return true;
-    if (needs.proof) return false;
+    if (needs.mustFence) return false;
     this.#winByWitnessObject(needs);
     return true;
   }

@@ -139,9 +139,9 @@ function comparePrecedence(context: NodeContext, peer: string, wasLeader: boolea
     ? ResolvedResources.of({ ...state.configuration.configuration, templates: [], resourceDefaults: [] })
     : facts.resolved;
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
-  for (const [ownershipRecord, owners] of holders) {
-    if (!mayBeOlder && !isLimited(state, facts, ownershipRecord)) continue;
-    const { resource, promotedRole } = ownershipSubject(ownershipRecord);
+  for (const [ownershipName, owners] of holders) {
+    if (!mayBeOlder && !isLimited(state, facts, ownershipName)) continue;
+    const { resource, promotedRole } = ownershipSubject(ownershipName);
     const priority = scoreOr(resolved.meta(resource).get('priority'), 0);
     // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);

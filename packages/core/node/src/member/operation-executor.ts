@@ -280,7 +280,7 @@ export class OperationExecutor {
     const runId = this.#runIds.next();
     const beganAt = Math.floor(wallMs / 1000);
     const { resource } = slot.history;
-    const before = { copy: slot.instance, stopped: slot.activeSince === 0 };
+    const before = { instance: slot.instance, stopped: slot.activeSince === 0 };
     const attributes = slot.attributesFor(job);
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
     const startedAfterExit = slot.hasUnexplainedExit;

@@ -8,6 +8,7 @@ import type { StartedInstance } from './started-instance.ts';
  */
 export interface PersistedResource extends Pick<ResourceHistory, 'id' | 'class' | 'provider' | 'type'> {
   readonly started: OperationDigests;
+  // The stored name for the instance.
   /** Absent in stores of format 1. */
   readonly copy?: StartedInstance;
   /** The position of the instance in the order of starts on this node. Absent before version 0.11.0. */

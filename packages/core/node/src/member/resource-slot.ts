@@ -72,7 +72,7 @@ export class ResourceSlot {
     /** Attributes that the agent was given. */
     readonly attributes: GraphAction['attributes'];
     /** The instance before this job started, and whether the resource was known to be stopped. */
-    readonly before: { readonly copy: StartedInstance | undefined; readonly stopped: boolean };
+    readonly before: { readonly instance: StartedInstance | undefined; readonly stopped: boolean };
     /** Whether an earlier run has already reported the command's result. */
     readonly isRepeat: boolean;
     /** Whether the job started after a process exit that is still unexplained. */
@@ -147,7 +147,7 @@ export class ResourceSlot {
     const { opStatus, rcCode } = result;
     if (this.history.resource.class === 'stonith') return;
     if (operation === 'start' && result.notExecuted) {
-      this.instance = before.copy;
+      this.instance = before.instance;
       this.untouched = before.stopped;
     } else if (opStatus !== OP_STATUS.done) return;
     else if (operation === 'stop') {

@@ -69,10 +69,10 @@ export function activeRetired(
 function reportsNoHistory(
   member: MemberRecord | undefined,
   reports: ReportRegistry,
-  ownershipRecord: string,
+  ownershipName: string,
 ): boolean {
   const entry = member?.status === 'admitted' && reports.current(member.name, member.incarnation);
-  return entry ? !hasRecord(entry, ownershipRecord) : false;
+  return entry ? !hasRecord(entry, ownershipName) : false;
 }
 
 /**

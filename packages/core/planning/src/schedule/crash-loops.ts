@@ -18,7 +18,7 @@ interface Streak {
   /** When the instance may start again. */
   untilMs: number;
   /** Whether the newest transition omits the start because of this wait. */
-  isHolding: boolean;
+  isHeldBack: boolean;
   /** Whether a start has had to wait. */
   hasHeld: boolean;
   /** Whether the newest transition leaves the promoted role to another node, until the instance has run stably. */
@@ -88,8 +88,8 @@ export class CrashLoops {
   update({ delayedStarts = [] }: PolicyAnswer): void {
     const held = new Set(delayedStarts.map(({ node, instance }) => keyOf(node, instance)));
     for (const [key, streak] of this.#streaks) {
-      streak.isHolding = held.has(key);
-      streak.hasHeld ||= streak.isHolding;
+      streak.isHeldBack = held.has(key);
+      streak.hasHeld ||= streak.isHeldBack;
     }
   }
 
@@ -97,9 +97,9 @@ export class CrashLoops {
   takeDue(): string[] {
     const due: string[] = [];
     for (const streak of this.#streaks.values()) {
-      const mayStart = streak.isHolding && streak.untilMs <= this.#context.nowMs;
+      const mayStart = streak.isHeldBack && streak.untilMs <= this.#context.nowMs;
       const mayBePromoted = streak.isOnProbation && !this.#needsProbation(streak);
-      if (mayStart) streak.isHolding = false;
+      if (mayStart) streak.isHeldBack = false;
       if (mayBePromoted) streak.isOnProbation = false;
       if (mayStart || mayBePromoted) due.push(streak.instance);
     }
@@ -108,15 +108,16 @@ export class CrashLoops {
 
   nextDeadlineMs(): number {
     let soonestMs = NEVER;
-    for (const { isHolding, isOnProbation, untilMs } of this.#streaks.values())
-      if (isHolding || isOnProbation) soonestMs = Math.min(soonestMs, untilMs + (isHolding ? 0 : STABLE_MS));
+    for (const { isHeldBack, isOnProbation, untilMs } of this.#streaks.values())
+      if (isHeldBack || isOnProbation)
+        soonestMs = Math.min(soonestMs, untilMs + (isHeldBack ? 0 : STABLE_MS));
     return soonestMs;
   }
 
   /** Returns the waits of a primitive's instances, soonest first. */
   waitsOf(resource: string): RestartBackoff[] {
     const { nowMs, wallMs } = this.#context;
-    return this.#ownershipRecord()
+    return this.#heldBack()
       .filter(({ instance }) => ownershipSubject(instance).resource === resource)
       .map(({ node, failures, untilMs }) => ({
         node,
@@ -126,8 +127,8 @@ export class CrashLoops {
       .sort((a, b) => a.untilMs - b.untilMs);
   }
 
-  #ownershipRecord(): Streak[] {
-    return [...this.#streaks.values()].filter(({ isHolding }) => isHolding);
+  #heldBack(): Streak[] {
+    return [...this.#streaks.values()].filter(({ isHeldBack }) => isHeldBack);
   }
 
   #count(node: string, incarnation: number, history: ResourceHistory): void {
@@ -149,7 +150,7 @@ export class CrashLoops {
       runCallId: run.callId,
       failures,
       untilMs: this.#context.nowMs + pauseMs,
-      isHolding: false,
+      isHeldBack: false,
       hasHeld: known?.hasHeld ?? false,
       isOnProbation: false,
     });

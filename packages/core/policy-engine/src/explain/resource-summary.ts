@@ -40,6 +40,7 @@ export interface ResourceSummary {
   readonly failed: boolean;
   readonly blocked: boolean;
   readonly maintenance: boolean;
+  /** The instances, under the name that the status report publishes. */
   readonly copies: readonly InstanceSummary[];
   /** Set if the resource is active and should have a promoted instance, but none is promoted or promoting. */
   readonly lacksPromoted?: true;
@@ -51,26 +52,26 @@ export function summarizeResource(
   parents: readonly string[],
   instances: readonly InstanceState[],
 ): ResourceSummary {
-  const copies = instances.flatMap(summarizeInstance);
-  const roles = copies.map(({ role }) => role);
+  const summaries = instances.flatMap(summarizeInstance);
+  const roles = summaries.map(({ role }) => role);
   // One instance that is starting or stopping must not hide the role of the others.
   const steady = roles.find((role) => role !== 'Starting' && role !== 'Stopping');
   const main = roles.includes('Promoted') ? 'Promoted' : (steady ?? roles[0] ?? 'Stopped');
   const hasPromoted = roles.some((role) => role === 'Promoted' || role === 'Promoting');
   const lacksPromoted =
-    copies.length > 0 && !hasPromoted && instances.some(({ toBePromoted }) => toBePromoted);
+    summaries.length > 0 && !hasPromoted && instances.some(({ toBePromoted }) => toBePromoted);
   return {
     id,
     parents,
     agent: instances[0]?.agent ?? '',
     role: hasFallbackRole(main) ? FALLBACK_ROLES[main] : main,
-    nodes: copies.map(({ node }) => node),
+    nodes: summaries.map(({ node }) => node),
     managed: instances.every(({ managed }) => managed),
     disabled: instances.length > 0 && instances.every(({ disabled }) => disabled),
     failed: instances.some(({ failed }) => failed),
     blocked: instances.some(({ blocked }) => blocked),
     maintenance: instances.some(({ maintenance }) => maintenance),
-    copies,
+    copies: summaries,
     ...(lacksPromoted ? { lacksPromoted } : {}),
   };
 }

@@ -55,8 +55,8 @@ function ticketUsers(
     for (const need of needsOf(resource))
       if (instances.some((instance) => isInRole(instance, need))) add(need.id, resource);
   for (const { name } of state.members.values())
-    for (const ownershipRecord of possiblyActiveOn(state, facts, name)) {
-      const { resource, promotedRole } = ownershipSubject(ownershipRecord);
+    for (const ownershipName of possiblyActiveOn(state, facts, name)) {
+      const { resource, promotedRole } = ownershipSubject(ownershipName);
       // The constraints of a deleted resource are gone, so it may need any ticket.
       if (facts.definitionOf(resource) === undefined)
         for (const { id } of state.siteTickets.list) add(id, resource);

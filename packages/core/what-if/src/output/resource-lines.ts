@@ -73,7 +73,7 @@ function formatClone(clone: ResourceInstance, context: StatusContext): StatusLin
     const limited = target === Role.unpromoted ? 'Unpromoted (target-role)' : 'Unpromoted';
     lines.push(nodeLine(clone.promotable ? limited : 'Started', lists.started));
   }
-  if (!clone.unique && !context.copies && (clone.clone?.max ?? 0) > lists.active) {
+  if (!clone.unique && !context.listsInstances && (clone.clone?.max ?? 0) > lists.active) {
     lines.push(...stoppedLines(clone, target === Role.stopped, context));
   }
   return { text: `Clone Set: ${clone.id} [${child}]${flagText(flags)}:`, children: lines, resource: clone };
@@ -86,7 +86,7 @@ function addInstance(
   context: StatusContext,
 ): void {
   const partlyActive = isActive(instance, false);
-  if (clone.unique || context.copies) {
+  if (clone.unique || context.listsInstances) {
     if (partlyActive || !instance.removed) lists.full.push(formatResource(instance, context));
     return;
   }
@@ -160,7 +160,7 @@ function formatBundle(resource: ResourceInstance, context: StatusContext): Statu
   const flags = stateFlags(resource);
   if (resource.unique) flags.unshift('unique');
   const lines = replicas.flatMap((replica) => {
-    if (context.copies) return [formatReplica(replica, context)];
+    if (context.listsInstances) return [formatReplica(replica, context)];
     const shown = replica.child ?? replica.container;
     if (shown === undefined) return [];
     const { container, remote, ipAddress } = replica;

@@ -17,7 +17,7 @@ export function resourceLines(context: StatusContext, which: 'all' | 'active' | 
   const lines = context.state.resources.filter(isShown).map((each) => formatResource(each, context));
   if (which === 'all') return lines;
   const stopped = which === 'inactive';
-  return selectLines(lines, stopped, stopped || context.copies === true);
+  return selectLines(lines, stopped, stopped || context.listsInstances === true);
 }
 
 /**

@@ -6,7 +6,7 @@ export interface StatusContext {
   /** Whether to show pending operations instead of the state they started from. */
   readonly pending: boolean;
   /** Whether every clone instance and every part of a bundle gets its own line. @default false */
-  readonly copies?: boolean;
+  readonly listsInstances?: boolean;
   /** Whether a resource's line omits the nodes on which it runs. @default false */
   readonly omitNodes?: boolean;
   /** Whether the text omits headings, bullets, indentation and the labels of node lists. @default false */

@@ -49,12 +49,12 @@ export function promotedOwnership(resource: string): string {
 }
 
 /** Splits an ownership name into the resource id (without instance number) and a flag for the promoted role. */
-export function ownershipSubject(ownershipRecord: string): {
+export function ownershipSubject(ownershipName: string): {
   readonly resource: string;
   readonly promotedRole: boolean;
 } {
-  const promotedRole = ownershipRecord.endsWith(PROMOTED_SUFFIX);
-  const instance = promotedRole ? ownershipRecord.slice(0, -PROMOTED_SUFFIX.length) : ownershipRecord;
+  const promotedRole = ownershipName.endsWith(PROMOTED_SUFFIX);
+  const instance = promotedRole ? ownershipName.slice(0, -PROMOTED_SUFFIX.length) : ownershipName;
   return { resource: resourceIdOf(instance), promotedRole };
 }
 
@@ -163,20 +163,20 @@ export class ConfigurationFacts {
    * Returns on how many nodes an instance or a promoted role may be active at once (S1). The limit is 1 for a name that
    * is not configured, such as the container of a bundle or a deleted resource.
    */
-  limitOf(ownershipRecord: string): number {
-    const { resource, promotedRole } = ownershipSubject(ownershipRecord);
-    const placed = this.primitives.get(ownershipRecord) ?? this.primitives.get(resource);
+  limitOf(ownershipName: string): number {
+    const { resource, promotedRole } = ownershipSubject(ownershipName);
+    const placed = this.primitives.get(ownershipName) ?? this.primitives.get(resource);
     return Math.max(1, (promotedRole ? placed?.promotedMax : placed?.max) ?? 1);
   }
 
   /** Returns true if this instance or promoted role may be active on at most one node. */
-  isExclusive(ownershipRecord: string): boolean {
-    return this.limitOf(ownershipRecord) === 1;
+  isExclusive(ownershipName: string): boolean {
+    return this.limitOf(ownershipName) === 1;
   }
 
   /** Returns true if the resource of this instance fails over without fencing and without quorum (rule 30). */
-  prefersAvailability(ownershipRecord: string): boolean {
-    return this.primitives.get(ownershipSubject(ownershipRecord).resource)?.prefersAvailability === true;
+  prefersAvailability(ownershipName: string): boolean {
+    return this.primitives.get(ownershipSubject(ownershipName).resource)?.prefersAvailability === true;
   }
 
   get guarantees(): GuaranteeSplit {

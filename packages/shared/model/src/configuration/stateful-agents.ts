@@ -46,7 +46,7 @@ const KINDS: readonly Kind[] = [
 ];
 
 /**
- * Describes what an agent manages if two copies of it are known to damage data. Only the name is judged, so undefined
+ * Describes what an agent manages if two instances are known to damage data. Only the name is judged, so undefined
  * does not prove that a service is stateless.
  */
 export function statefulKind({ class: standard = '', type = '' }: Primitive): string | undefined {

@@ -28,6 +28,7 @@ export interface GraphAction {
   readonly attributes: Readonly<Record<string, string>>;
   /** Names of the parameters set on the operation rather than on the resource. Set only in a live cluster. */
   readonly ownParameters?: readonly string[];
+  // In this name, which is sent to other nodes, "copy" means the instance.
   /** Operation options to record for the instance being started or probed. Set only in a live cluster. */
   readonly copyOptions?: InstanceOperationOptions;
   /** Time since which the resource has been locked to its node (`shutdown-lock`), in epoch seconds. */

@@ -3,6 +3,8 @@ import { hasAdvanced, isOldCopyOfPrimary, isOtherDatabase, isOutdated } from './
 import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
+// In the published names `CopyChoice`, `ChosenCopy` and `chooseCopy`, "copy" means a replica.
+
 /** The input for choosing which replica to promote. */
 export interface CopyChoice {
   /** Undefined if no replica has ever been promoted. */

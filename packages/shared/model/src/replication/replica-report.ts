@@ -10,6 +10,7 @@ import { type MemberView, memberViewFromText, memberViewToText } from './replica
 export type ReplicaRole = 'primary' | 'replica' | 'building' | 'stopped' | 'empty';
 const ROLES: readonly ReplicaRole[] = ['primary', 'replica', 'building', 'stopped', 'empty'];
 
+// In this published name, "copy" means a replica.
 /** The state that one instance of a replicated database reports about itself. */
 export interface CopyReport {
   /** Name of the cluster node that hosts the instance. */

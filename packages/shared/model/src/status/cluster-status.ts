@@ -16,6 +16,7 @@ export interface ResourceHistory {
   readonly container?: string;
   readonly operations: readonly OperationRecord[];
   readonly extra?: Readonly<Record<string, string>>;
+  // The name under which the instance is sent and stored.
   /** Set if an instance was started or found on the node and is not confirmed stopped. Not part of the CIB. */
   readonly copy?: {
     readonly options?: InstanceOperationOptions;

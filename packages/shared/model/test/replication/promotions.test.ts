@@ -27,7 +27,7 @@ interface Replica {
 }
 
 /** When a database knows the start of a promoted replica's history: before the promotion or after it. */
-type Since = 'foretold' | 'noted';
+type Since = 'predicted' | 'noted';
 
 /** Simulates three replicas whose nodes fail and recover, even during a promotion. */
 class SimulatedReplicas {
@@ -146,7 +146,7 @@ class SimulatedReplicas {
     expect(this.#acknowledged.filter((each) => !replica.log.includes(each))).toEqual([]);
     const branches = [...replica.branches, branchOf(this.record.term + 1, replica)];
     const since = { main: { at: BigInt(replica.log.length), branches } };
-    const predicted = this.#since === 'foretold' ? { since } : {};
+    const predicted = this.#since === 'predicted' ? { since } : {};
     this.record = promotedRecord(this.record, { node, atMs: 0, ...predicted });
     this.#leading = { node, phase: 'recorded' };
   }
@@ -187,9 +187,9 @@ const event = fc.oneof(
 );
 
 test.each([
-  { mode: 'on', since: 'foretold' },
+  { mode: 'on', since: 'predicted' },
   { mode: 'on', since: 'noted' },
-  { mode: 'strict', since: 'foretold' },
+  { mode: 'strict', since: 'predicted' },
   { mode: 'strict', since: 'noted' },
 ] as const)(
   'interrupted promotions lose no acknowledged commit and leave a promotable replica: $mode, history $since',

@@ -99,6 +99,7 @@ export type ReplicatedCommand =
       readonly by?: Author;
       readonly atMs?: number;
     }
+  // In the stored names of the next four commands, "page" means the dashboard.
   /** Adds a dashboard access token. From level 3. */
   | { readonly kind: 'pageToken'; readonly token: PageToken; readonly by?: Author; readonly atMs: number }
   /** Revokes a dashboard access token. From level 3. */
@@ -223,6 +224,7 @@ export type ReplicatedCommand =
       readonly name: string;
       readonly node: string;
       readonly incarnation: number;
+      // The stored name for the instance.
       /** OCF_RESOURCE_INSTANCE of the claimant; empty if the request did not come from an agent. */
       readonly copy: string;
       readonly value: string | null;
@@ -254,6 +256,7 @@ export type ReplicatedCommand =
       /** Instances that keep running on the node because they are in maintenance. Absent: none. From level 2. */
       readonly keeps?: readonly string[];
     }
+  // `holdings` is the stored name for ownership records, here and in `release`.
   /** Grants ownership: the incarnations may run these instances from this entry on (S2). */
   | { readonly kind: 'grant'; readonly holdings: readonly OwnershipRecord[] }
   | {
@@ -263,6 +266,7 @@ export type ReplicatedCommand =
     }
   /** Confirms that an incarnation has been fenced (rule 8). The method `operator` is a manual confirmation. */
   | {
+      // The stored name for a fencing confirmation.
       readonly kind: 'proof';
       readonly target: string;
       readonly targetIncarnation: number;

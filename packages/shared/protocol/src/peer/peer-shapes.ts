@@ -14,7 +14,7 @@ const integer = scalar<number>('must be a whole number', Number.isSafeInteger);
 const list = <T>(entry: codec.Codec<T>, limit = MAX_LIST) => codec.list(entry, limit);
 const textRecord = record(text, MAX_LIST);
 /** Validates a map from operation names to their options. */
-const copyOptions = record(textRecord, MAX_LIST);
+const instanceOptions = record(textRecord, MAX_LIST);
 
 const action = lenient({
   id: integer,
@@ -25,7 +25,7 @@ const action = lenient({
   resource: optional(lenient({ id: name, class: name, provider: optional(text), type: name })),
   attributes: textRecord,
   ownParameters: optional(list(text)),
-  copyOptions: optional(copyOptions),
+  copyOptions: optional(instanceOptions),
   downed: list(text),
 });
 
@@ -50,7 +50,7 @@ const history = lenient({
   provider: optional(text),
   type: text,
   operations: list(operation, 1000),
-  copy: optional(lenient({ options: optional(copyOptions), privateCounts: optional(flag) })),
+  copy: optional(lenient({ options: optional(instanceOptions), privateCounts: optional(flag) })),
   triedWith: optional(text),
 });
 
@@ -63,12 +63,12 @@ const result = lenient({
   reason: nullable(text),
 });
 
-const proofMethod = nullable(oneOf('off', 'reset', 'fabric', 'watchdog', 'operator'));
+const confirmationMethod = nullable(oneOf('off', 'reset', 'fabric', 'watchdog', 'operator'));
 
 const fencingNote = lenient({
   target: name,
   targetIncarnation: count,
-  method: proofMethod,
+  method: confirmationMethod,
   device: text,
   powerOn: optional(list(name)),
   done: flag,
@@ -137,7 +137,7 @@ const message = byField('kind', {
     timeoutMs: count,
     device: optional(name),
     targetIncarnation: optional(count),
-    proves: optional(proofMethod),
+    proves: optional(confirmationMethod),
     powerOn: optional(list(name)),
     checkAction: optional(text),
     checkAttempts: optional(count),

@@ -59,7 +59,7 @@ export class ConfirmationChecker {
     // A node that has no lease and runs nothing may keep feeding its watchdog (rule 11). It may start nothing, and it
     // exits once it learns of the fencing confirmation.
     if (method === 'watchdog' || hosts.livingIncarnation(target) !== targetIncarnation) return;
-    // A replacement machine can reach the same incarnation number. The proof is then about the old one and is valid.
+    // A replacement machine can reach the same incarnation number. The confirmation then applies to the old one.
     const identity = this.#acknowledged.get(`${target}#${targetIncarnation}`);
     if (identity === undefined || identity === hosts.identityOf(target))
       this.#report('S10-proof', `${claim}, but is alive`);

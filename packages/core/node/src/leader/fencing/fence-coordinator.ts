@@ -22,7 +22,7 @@ import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
 import { WatchdogFencing } from './watchdog-fencing.ts';
 
-/** Called when a fencing request finishes. `proven` is true if it succeeded and any confirmation is committed. */
+/** Called when a fencing request finishes. `confirmed` is true if it succeeded and any confirmation is committed. */
 export type FenceDone = (confirmed: boolean, reason: string) => void;
 
 /** Fencing in progress for one target, with the callbacks that wait for it. */

@@ -27,13 +27,14 @@ export class ClaimExpiry {
     return Number.POSITIVE_INFINITY;
   }
 
-  #hasOwnerStopped({ node, incarnation, copy, index }: Claim): boolean {
+  #hasOwnerStopped({ node, incarnation, copy: instance, index }: Claim): boolean {
     const member = this.#context.replica.state.members.get(node);
     const entry = member?.status === 'admitted' ? this.#reports.current(node, member.incarnation) : undefined;
     if (!entry) return false;
     if (incarnation < entry.bootSince) return true;
     // An instance may make a claim while it starts, so ignore earlier reports, which still show it as stopped.
-    if (entry.appliedIndex < index || entry.inFlight.some((key) => key.startsWith(`${copy}_`))) return false;
-    return assessOwnership(entry, copy, incarnation) === 'released';
+    if (entry.appliedIndex < index || entry.inFlight.some((key) => key.startsWith(`${instance}_`)))
+      return false;
+    return assessOwnership(entry, instance, incarnation) === 'released';
   }
 }

@@ -35,14 +35,13 @@ export class DiscoveredInstances {
 
   /** Checks the histories that a node has reported for instances without a grant. */
   reported(member: string, histories: readonly ResourceHistory[]): void {
-    const ownershipRecords: string[] = [];
+    const names: string[] = [];
     for (const history of histories) {
       if (history.class === 'stonith') continue;
-      if (isKnownPromoted(history))
-        ownershipRecords.push(promotedOwnership(ownershipSubject(history.id).resource));
-      ownershipRecords.push(history.id);
+      if (isKnownPromoted(history)) names.push(promotedOwnership(ownershipSubject(history.id).resource));
+      names.push(history.id);
     }
-    if (ownershipRecords.length > 0) this.#grantIfActive(member, ownershipRecords);
+    if (names.length > 0) this.#grantIfActive(member, names);
   }
 
   #grantIfActive(member: string, instances: readonly string[]): void {

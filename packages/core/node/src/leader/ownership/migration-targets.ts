@@ -73,38 +73,36 @@ export class MigrationTargets {
   }
 
   /** Returns true if the target's newest operation was ordered after the instance could last have arrived. */
-  isFresh(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
-    const quietSince = this.#quietSince.get(ownershipRecordName(ownershipRecord));
+  isFresh(target: OwnershipRecord, entry: ReportedState): boolean {
+    const quietSince = this.#quietSince.get(ownershipRecordName(target));
     if (quietSince === undefined) return false;
     // The instance had arrived, and has left again. A reprobe would erase the record of that.
-    if (!ownershipRecord.from && hasLeft(entry.histories.get(ownershipRecord.instance)))
-      return this.isQuiet(ownershipRecord);
+    if (!target.from && hasLeft(entry.histories.get(target.instance))) return this.isQuiet(target);
     const { term } = this.#context.replica.consensus;
-    const newest = newestOrder(entry, ownershipRecord.instance);
-    const from = Math.max(quietSince, this.#dispatched.get(ownershipRecordName(ownershipRecord)) ?? 0);
+    const newest = newestOrder(entry, target.instance);
+    const from = Math.max(quietSince, this.#dispatched.get(ownershipRecordName(target)) ?? 0);
     if (newest?.term !== term || newest.transition <= from) return false;
-    return this.isQuiet(ownershipRecord);
+    return this.isQuiet(target);
   }
 
   /** Returns true if a migration to this owner was interrupted, and no stop has succeeded there since. */
-  needsStop(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
-    const history = entry.histories.get(ownershipRecord.instance);
+  needsStop(target: OwnershipRecord, entry: ReportedState): boolean {
+    const history = entry.histories.get(target.instance);
     const { state } = this.#context.replica;
-    if (!history || !isInterrupted(state, ownershipRecord, history, this.#atSource(ownershipRecord)))
-      return false;
+    if (!history || !isInterrupted(state, target, history, this.#atSource(target))) return false;
     const isStopped = provesStopped(history) && newestRecord(history)?.operation === 'stop';
-    return !(isStopped && this.isFresh(ownershipRecord, entry));
+    return !(isStopped && this.isFresh(target, entry));
   }
 
   /** Returns how far the migration to this owner has come, according to its source. */
-  #progress(ownershipRecord: OwnershipRecord): MigrationProgress {
-    return progressOf(this.#atSource(ownershipRecord), ownershipRecord.node);
+  #progress(target: OwnershipRecord): MigrationProgress {
+    return progressOf(this.#atSource(target), target.node);
   }
 
   /** Returns true if `migrate_to` has failed, but probes have since found the instance on the target only. */
-  hasTakenOver(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
-    const isActive = isFoundActive(entry.histories.get(ownershipRecord.instance));
-    return isActive && this.#progress(ownershipRecord) === 'gone' && this.isFresh(ownershipRecord, entry);
+  hasTakenOver(target: OwnershipRecord, entry: ReportedState): boolean {
+    const isActive = isFoundActive(entry.histories.get(target.instance));
+    return isActive && this.#progress(target) === 'gone' && this.isFresh(target, entry);
   }
 
   /** Returns a node's history for the policy engine, adjusted for what is known of a migration from or to that node. */
@@ -117,25 +115,20 @@ export class MigrationTargets {
         ? withoutFailedMigration(history)
         : history;
     if (!holder?.from) return isOpen && this.#hasArrivedElsewhere(history) ? asHandedOver(own) : own;
-    const ownershipRecord = { instance: history.id, ...holder };
-    if (this.needsStop(ownershipRecord, entry)) return withFailedMigration(own, holder.from.node);
-    return this.#readTarget(ownershipRecord, entry, own);
+    const target = { instance: history.id, ...holder };
+    if (this.needsStop(target, entry)) return withFailedMigration(own, holder.from.node);
+    return this.#readTarget(target, entry, own);
   }
 
   /** Hides the records of a migration target that say nothing about the outcome of the migration. */
-  #readTarget(
-    ownershipRecord: OwnershipRecord,
-    entry: ReportedState,
-    history: ResourceHistory,
-  ): ResourceHistory {
-    const progress = this.#progress(ownershipRecord);
+  #readTarget(target: OwnershipRecord, entry: ReportedState, history: ResourceHistory): ResourceHistory {
+    const progress = this.#progress(target);
     if (progress === 'unknown') return history;
-    if (progress === 'sent')
-      return this.#awaitsMigrateFrom(ownershipRecord, entry) ? withoutTimes(history) : history;
-    if (progress !== 'sending' && this.isFresh(ownershipRecord, entry)) return history;
+    if (progress === 'sent') return this.#awaitsMigrateFrom(target, entry) ? withoutTimes(history) : history;
+    if (progress !== 'sending' && this.isFresh(target, entry)) return history;
     const isProbed = endsWithProbe(history);
     // Without records, the policy engine probes the target before it starts the instance anywhere.
-    if (progress !== 'sending' && this.#quietSince.has(ownershipRecordName(ownershipRecord)))
+    if (progress !== 'sending' && this.#quietSince.has(ownershipRecordName(target)))
       return isProbed || provesStopped(history) ? { ...history, operations: [] } : history;
     // A probe during the transfer finds the paused, incomplete instance.
     return isProbed && isFoundActive(history) ? asStopped(history) : history;
@@ -145,14 +138,12 @@ export class MigrationTargets {
   #isOnBothSides(instance: string): boolean {
     const { holders, members } = this.#context.replica.state;
     return (holders.get(instance) ?? []).some((holder) => {
-      const ownershipRecord = { instance, ...holder };
+      const target = { instance, ...holder };
       const entry = this.#reports.current(holder.node, members.get(holder.node)?.incarnation ?? 0);
       const history = entry?.histories.get(instance);
-      if (!entry || !history || this.#progress(ownershipRecord) !== 'stayed') return false;
+      if (!entry || !history || this.#progress(target) !== 'stayed') return false;
       return (
-        assessOwnership(entry, instance) === 'held' &&
-        endsWithProbe(history) &&
-        this.isFresh(ownershipRecord, entry)
+        assessOwnership(entry, instance) === 'held' && endsWithProbe(history) && this.isFresh(target, entry)
       );
     });
   }
@@ -164,10 +155,10 @@ export class MigrationTargets {
   }
 
   /** Returns true if the source has sent the instance, and nothing has been ordered on the target since. */
-  #awaitsMigrateFrom(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
-    const history = entry.histories.get(ownershipRecord.instance);
-    if (!history || this.#progress(ownershipRecord) !== 'sent') return false;
-    return predatesMigration(history, this.#atSource(ownershipRecord));
+  #awaitsMigrateFrom(target: OwnershipRecord, entry: ReportedState): boolean {
+    const history = entry.histories.get(target.instance);
+    if (!history || this.#progress(target) !== 'sent') return false;
+    return predatesMigration(history, this.#atSource(target));
   }
 
   /** Returns the instance's history as reported by the current incarnation of the migration's source. */
@@ -177,8 +168,8 @@ export class MigrationTargets {
   }
 
   /** Returns true if nothing is in progress that could bring the instance to this owner. */
-  isQuiet(ownershipRecord: OwnershipRecord): boolean {
-    return this.#isQuiet(ownershipRecord, this.#current.migrating());
+  isQuiet(target: OwnershipRecord): boolean {
+    return this.#isQuiet(target, this.#current.migrating());
   }
 
   /** Reprobes the targets whose evidence that nothing arrived is stale. Returns those whose evidence is fresh. */
@@ -206,24 +197,23 @@ export class MigrationTargets {
   }
 
   /** Returns true if the target's newest report proves that nothing has arrived. */
-  #isSettled(ownershipRecord: OwnershipRecord, migrating: ReadonlySet<string>): boolean {
-    const { instance, node } = ownershipRecord;
-    const name = ownershipRecordName(ownershipRecord);
+  #isSettled(target: OwnershipRecord, migrating: ReadonlySet<string>): boolean {
+    const { instance, node } = target;
+    const name = ownershipRecordName(target);
     const record = this.#context.replica.state.members.get(node);
     const entry = record?.status === 'admitted' && this.#reports.current(node, record.incarnation);
-    if (!entry || !this.#isQuiet(ownershipRecord, migrating)) {
+    if (!entry || !this.#isQuiet(target, migrating)) {
       this.#forget(name);
       return false;
     }
     if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
-    const isInDoubt =
-      assessOwnership(entry, instance) === 'released' && !this.needsStop(ownershipRecord, entry);
+    const isInDoubt = assessOwnership(entry, instance) === 'released' && !this.needsStop(target, entry);
     // The next transition completes a migration that has been sent. Without a history it would be ordered again.
-    if (!isInDoubt || this.#awaitsMigrateFrom(ownershipRecord, entry)) {
+    if (!isInDoubt || this.#awaitsMigrateFrom(target, entry)) {
       this.#reprobeAtMs.delete(name);
       return false;
     }
-    if (this.isFresh(ownershipRecord, entry)) {
+    if (this.isFresh(target, entry)) {
       this.#reprobeAtMs.delete(name);
       return true;
     }

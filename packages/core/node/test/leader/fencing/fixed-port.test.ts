@@ -32,9 +32,7 @@ test('the forecast counts a device only for the node with its port', () => {
   configure(world, device('n1'));
   world.run(10_000);
   const forecast = world.leader()?.node?.status()?.forecast;
-  expect(forecast?.filter(({ proof: confirmation }) => confirmation).map(({ member }) => member)).toEqual([
-    'n1',
-  ]);
+  expect(forecast?.filter(({ proof }) => proof).map(({ member }) => member)).toEqual(['n1']);
 });
 
 test.each([
