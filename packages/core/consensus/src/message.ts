@@ -11,7 +11,6 @@ export interface PreVoteRequest {
   readonly witness: boolean;
 }
 
-/** The reply to a `PreVoteRequest`. */
 export interface PreVoteReply {
   readonly type: 'pre-vote-reply';
   /** The requested term if granted; otherwise the responder's current term. */
@@ -154,7 +153,6 @@ export type Message =
   | TimeoutNow
   | StaleTerm;
 
-/** A message and its recipient. */
 export interface OutboundMessage {
   readonly to: string;
   readonly message: Message;

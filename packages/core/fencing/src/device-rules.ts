@@ -52,7 +52,6 @@ function methodOf({ traits, splitsReboot, actions }: FenceDevice): string {
   return `${traits.effect} ${splitsReboot} ${actions.reboot.agentAction}`;
 }
 
-/** Serializes devices for comparison. */
 export function serializeDevices(devices: readonly (FenceDevice | readonly FenceDevice[])[]): string {
   return JSON.stringify(devices, (_, value) => (value instanceof Map ? [...value] : value));
 }

@@ -11,7 +11,6 @@ import { type FenceAgentTraits, traitsByName, traitsWithUnfencing } from './fenc
 import { withFixedTarget, withoutForeignPorts } from './fixed-target.ts';
 import { readHostList, readHostMap } from './pcmk-parameters.ts';
 
-/** A fencing action. */
 export type FenceAction = 'off' | 'reboot' | 'on';
 
 /** How a device executes one action. */

@@ -43,7 +43,6 @@ export interface FenceOutcome {
   readonly powerOn?: readonly string[];
 }
 
-/** Options of a `FenceScheduler`. */
 export interface FenceSchedulerOptions {
   /** Generator of random numbers in [0, 1), for `pcmk_delay_max`. */
   readonly random: () => number;

@@ -13,7 +13,6 @@ import { mergeProblems, type Problem, type ProblemLevel, remedied, warningProble
 import { assessResource, isAsConfigured, isService, type ResourceHealth } from './resource-health.ts';
 import { resourceProblems } from './resource-problems.ts';
 
-/** The assessment of one node. */
 export interface NodeHealth {
   readonly report: NodeReport;
   /** The level of the node's worst problem. */

@@ -76,7 +76,6 @@ export function being(state: string): Pick<Problem, 'text' | 'manyText'> {
   return { text: `is ${state}`, manyText: `are ${state}` };
 }
 
-/** Converts a status warning to a problem. */
 export function warningProblem(warning: StatusWarning): Problem {
   const { code, level, text, fact = text, advice, remedy } = warning;
   return { code, level, subjects: [], text: fact, warning, ...(advice && { advice }), ...remedied(remedy) };

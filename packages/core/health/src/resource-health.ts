@@ -40,7 +40,6 @@ const SERVICE_IN = {
 /** What a resource is doing. README.md lists the states. */
 export type ResourceState = keyof typeof SERVICE_IN;
 
-/** The assessment of one resource. */
 export interface ResourceHealth {
   readonly report: ResourceReport;
   readonly state: ResourceState;

@@ -32,7 +32,6 @@ export interface Probe extends FromIncarnation {
   readonly sentAtMs: number;
 }
 
-/** The immediate reply to a `Probe`. */
 export interface ProbeReply extends FromIncarnation {
   readonly type: 'probe-reply';
   readonly echoMs: number;

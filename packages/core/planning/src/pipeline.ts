@@ -74,7 +74,6 @@ export interface Revision {
   readonly cleanup?: { readonly resource: string; readonly nodes: readonly string[] };
 }
 
-/** The sources of the adjustments to a graph. */
 export interface GraphSources {
   readonly state: ReplicatedState;
   readonly facts: ConfigurationFacts;
@@ -176,7 +175,6 @@ const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
   (graph, { state, reports }) => withOwnedProbedFirst(graph, state, reports),
 ];
 
-/** Builds an input for the policy engine. */
 export function engineInput(sources: InputSources): ClusterInformation {
   const view = clusterView(sources, (member, entry) =>
     run(HISTORY_STEPS, [...entry.histories.values()], { ...sources, member, entry }),

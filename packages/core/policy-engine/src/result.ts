@@ -4,7 +4,6 @@ import type { NodeModes } from './explain/node-modes.ts';
 import type { ClusterState, ScoreLine, UtilizationLine } from './state/cluster-state.ts';
 import type { ScoreChange } from './state/score-journal.ts';
 
-/** Options for `computeTransition`. */
 export interface ComputeOptions {
   /** The current time in epoch seconds. @default `execution-date` of the header, else 0 */
   readonly nowSeconds?: number;

@@ -1,7 +1,6 @@
 import type { Bundle, Clone, Group, Primitive } from '@holdfast/model';
 import { attributes, primitive } from './small-cluster.ts';
 
-/** Builds a clone of `child`. */
 export function clone(id: string, child: Primitive | Group, meta: Record<string, string> = {}): Clone {
   return { kind: 'clone', id, meta: attributes(meta), params: [], child };
 }

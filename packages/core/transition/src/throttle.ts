@@ -74,7 +74,6 @@ export class Throttle {
   }
 }
 
-/** Returns the node that executes the action. */
 export function executingNode(action: GraphAction): string {
   return action.routerNode ?? action.onNode ?? '';
 }

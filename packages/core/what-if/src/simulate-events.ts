@@ -18,7 +18,6 @@ export interface SimulateEventsOptions extends Omit<ReportOptions, 'modification
   readonly pacemakerCompatible?: boolean;
 }
 
-/** The result of `simulateEvents`. */
 export interface SimulationOutcome {
   readonly simulation: Simulation;
   /** Returns the report as text in Pacemaker's layout. */

@@ -14,7 +14,6 @@ export interface SimulateOptions {
   readonly pacemakerCompatible?: boolean;
 }
 
-/** The input and all results of one simulation. */
 export interface Simulation {
   readonly input: ClusterInformation;
   readonly nowSeconds: number;

@@ -1,4 +1,3 @@
-/** One run of an alert agent. */
 export interface AlertRun {
   /** Path of the program. */
   readonly file: string;

@@ -30,7 +30,6 @@ import { SeededRandom } from './world/random.ts';
 import { HEALTHY_AGENTS } from './world/services.ts';
 import { World } from './world/world.ts';
 
-/** Options for the run of one seed. */
 export interface SeedOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
@@ -66,7 +65,6 @@ export interface SeedOptions {
   readonly traceLines?: number;
 }
 
-/** Result of a run of one seed. */
 export interface SeedResult {
   readonly seed: number;
   readonly findings: readonly Finding[];

@@ -18,7 +18,6 @@ export function objectStoreErrorOf({ attributes }: ReplicatedState, voter: strin
   return reported === REACHED ? undefined : reported;
 }
 
-/** Returns true if a voter has reported that it reaches the object store. */
 export function reachesObjectStore({ attributes }: ReplicatedState, voter: string): boolean {
   return attributes.of(voter)[STORE_ATTRIBUTE] === REACHED;
 }

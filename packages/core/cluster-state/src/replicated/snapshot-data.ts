@@ -58,7 +58,6 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot
   readonly hash: string;
 }
 
-/** A parsed snapshot. */
 export type ReadSnapshot = SnapshotData<RevisionedConfiguration>;
 
 /** Parses the output of `snapshotText` in slices, so that `restore` takes almost no time. */

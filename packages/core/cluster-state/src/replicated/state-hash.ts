@@ -16,7 +16,6 @@ export function rollHash(previous: string, ...texts: readonly string[]): string 
   return hex(a) + hex(b);
 }
 
-/** The hash of the empty state. */
 export const EMPTY_HASH = '811c9dc5c2b2ae35';
 
 const BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));

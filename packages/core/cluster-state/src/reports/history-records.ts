@@ -10,7 +10,6 @@ import {
 /** Suffix of the id of the record that holds the source's probe after a failed `migrate_to`. */
 export const MIGRATION_CHECK = '_migrate_check_0';
 
-/** Returns true for a `migrate_to` or `migrate_from` that has failed. */
 export function isFailedMigration({ operation, opStatus, rcCode }: OperationRecord): boolean {
   if (opStatus === OP_STATUS.pending || opStatus === OP_STATUS.cancelled) return false;
   return operation.startsWith('migrate_') && hasFailed(opStatus, rcCode, OCF.ok);

@@ -27,7 +27,6 @@ import { suspect } from './suspect.ts';
 import { transfer } from './transfer.ts';
 import { wait } from './wait.ts';
 
-/** All commands by name. */
 export const commands: ReadonlyMap<string, Command> = new Map(
   [
     backup,

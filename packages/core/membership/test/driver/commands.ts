@@ -11,7 +11,6 @@ import { show } from './show.ts';
 import { start } from './start.ts';
 import { wait } from './wait.ts';
 
-/** All commands by name. */
 export const commands: ReadonlyMap<string, Command> = new Map(
   [crash, cut, heal, leave, lose, members, pause, resume, show, start, wait].map((command) => [
     command.name,

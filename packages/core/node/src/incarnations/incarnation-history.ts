@@ -27,7 +27,6 @@ export class IncarnationHistory {
   }
 }
 
-/** Returns the stored list with a new incarnation appended. */
 export function appendIncarnation(stored: unknown, id: IncarnationEntry): readonly IncarnationEntry[] {
   const before = Array.isArray(stored) ? (stored as readonly IncarnationEntry[]) : [];
   return [...before, id].slice(-KEPT_INCARNATIONS);

@@ -15,7 +15,6 @@ import type { RunIds } from './run-ids.ts';
 
 type Running = NonNullable<ResourceSlot['running']>;
 
-/** A run that has ended. */
 export interface EndedRun {
   readonly slot: ResourceSlot;
   readonly running: Running;

@@ -21,7 +21,6 @@ export function isProbe({ operation, intervalMs }: Job): boolean {
   return operation === 'monitor' && intervalMs === 0;
 }
 
-/** Returns true if the agent reports the resource as stopped. */
 export function reportsStopped({ operation }: Job, { opStatus, rcCode }: AgentResult): boolean {
   if (opStatus !== OP_STATUS.done) return false;
   return operation === 'stop' ? rcCode === OCF.ok : operation === 'monitor' && rcCode === OCF.notRunning;

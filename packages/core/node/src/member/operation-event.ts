@@ -24,7 +24,6 @@ export function logOperation(outbox: Outbox, finished: FinishedOperation): void 
   if (event) outbox.log(level, 'operation-ended', operationEventMessage(event), event);
 }
 
-/** Logs a notification if it has failed. */
 export function logNotification(outbox: Outbox, resource: string, result: AgentResult): void {
   const { rcCode, opStatus, exitReason = null } = result;
   if (!hasFailed(opStatus, rcCode, OCF.ok) || rcCode === OCF.unimplemented) return;

@@ -13,7 +13,6 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { NodeContext } from '../node-context.ts';
 import { ticketTimeMs } from './lost-tickets.ts';
 
-/** The parts of the leader that the revoker needs. */
 export interface RevokerParts {
   /** True if a node that has reported to this leader runs a resource in a role that requires the ticket. */
   readonly isInUse: (ticket: string) => boolean;

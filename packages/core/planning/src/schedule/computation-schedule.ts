@@ -38,7 +38,6 @@ class TransitionCauses {
   }
 }
 
-/** The outcome of a finished transition. */
 export interface TransitionOutcome {
   /** Whether all actions were completed. */
   readonly complete: boolean;

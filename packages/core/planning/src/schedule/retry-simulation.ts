@@ -65,7 +65,6 @@ export function disruptedBy({ synapses }: ActionGraph): Set<string> {
   return new Set(disruptive.flatMap(({ action }) => action.resource?.id ?? []));
 }
 
-/** Returns true if a graph starts the resource on this node. */
 export function startsOn({ synapses }: ActionGraph, resource: string, node: string): boolean {
   return synapses.some(
     ({ action }) =>

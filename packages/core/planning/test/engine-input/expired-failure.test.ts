@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-/** Returns a primitive with the given `failure-timeout`. */
 function withFailureTimeout(id: string, timeout: string): Primitive {
   const pairs = [{ id: `${id}-timeout`, name: 'failure-timeout', value: timeout }];
   return { ...primitive(id), meta: [{ id: `${id}-meta`, rules: [], pairs }] };

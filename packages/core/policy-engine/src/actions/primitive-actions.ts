@@ -13,7 +13,6 @@ import { scheduleCleanup } from './cleanup.ts';
 import { abortDanglingMigration, canMigrate, createMigrationActions } from './migration.ts';
 import { createRecurringActions } from './recurring.ts';
 
-/** Creates the actions of one primitive. */
 export function createPrimitiveActions(state: ClusterState, resource: ResourceInstance): void {
   if (resource.nextRole === Role.unknown) {
     setNextRole(resource, resource.assignedTo === undefined ? Role.stopped : Role.started, 'assignment');

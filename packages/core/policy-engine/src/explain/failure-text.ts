@@ -3,7 +3,6 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
-/** Score sources that result from a failure. */
 export const FAILURE_SOURCES: ReadonlySet<string> = new Set([
   'migration threshold',
   'hard-error',

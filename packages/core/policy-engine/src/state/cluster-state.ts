@@ -12,7 +12,6 @@ import type { NodeInstance } from './node-instance.ts';
 import type { Ordering } from './ordering.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
-/** One line of the score output. */
 export interface ScoreLine {
   /** `pcmk__primitive_assign`, ...; `promotion` for promotion scores. */
   readonly phase: string;

@@ -15,7 +15,6 @@ export interface ReplicaIdentity {
   readonly addHost: boolean;
 }
 
-/** Returns the parameters of the container agent for one replica. */
 export function containerParameters(bundle: Bundle, replica: ReplicaIdentity): Record<string, string> {
   const { attributes, runtime } = bundle.container;
   const command = attributes['run-command'] ?? (bundle.child === undefined ? undefined : REMOTE_EXECUTOR);

@@ -188,7 +188,6 @@ function isDigit(text: string, at: number): boolean {
   return code >= 48 && code <= 57;
 }
 
-/** Returns whether a boolean node attribute is set to true. */
 export function attributeIsTrue(node: NodeInstance, name: string): boolean {
   return isTrue(node.attributes.get(name));
 }

@@ -191,7 +191,6 @@ export function markRemoved(resource: ResourceInstance): void {
   for (const child of resource.children) markRemoved(child);
 }
 
-/** Adds the next instance of a clone. */
 export function addCloneInstance(context: UnpackContext, clone: ResourceInstance): ResourceInstance {
   const configured = clone.configured as Clone;
   const options = clone.clone;

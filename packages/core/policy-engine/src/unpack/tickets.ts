@@ -5,7 +5,6 @@ import type { Ticket } from '../state/constraints.ts';
 /** Prefixes of the score sources for tickets. The ticket id is appended. */
 export const TICKET_SOURCES = { missing: '#ticket ', standby: '#ticket-in-standby ' } as const;
 
-/** Unpacks the ticket states from the status. */
 export function unpackTickets(state: ClusterState): void {
   for (const status of state.input.status.tickets) {
     const ticket = findTicket(state, status.id);

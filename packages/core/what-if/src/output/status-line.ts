@@ -30,7 +30,6 @@ export interface StatusLine {
   readonly stopped?: boolean;
 }
 
-/** Creates a line that has only text. */
 export function statusLine(text: string, children: readonly StatusLine[] = []): StatusLine {
   return { text, children };
 }

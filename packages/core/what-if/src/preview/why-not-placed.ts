@@ -3,7 +3,6 @@ import { executionDate } from '../effective-time.ts';
 import { containersOf } from './bundle-containers.ts';
 import { type Settled, settle } from './settle.ts';
 
-/** A requested placement of resources. */
 export interface RequestedPlacement {
   /** Primitives or bundles, at least one of which should be active on the requested node. */
   readonly resources: readonly string[];

@@ -12,7 +12,6 @@ import { type ExecutedAction, formatExecuted } from '../playback/execute-action.
 import type { SimulateOptions, Simulation } from '../simulation.ts';
 import { placementLines } from './placement-text.ts';
 
-/** Options for a simulation report. */
 export interface ReportOptions {
   /** Show the transition summary (`-R`). */
   readonly run: boolean;

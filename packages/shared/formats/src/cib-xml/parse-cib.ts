@@ -7,7 +7,6 @@ import { StatusReader } from './status-reader.ts';
 import { upgradeCib } from './upgrade/upgrade-cib.ts';
 import { positionOf, readXml, type XmlLimits } from './xml-element.ts';
 
-/** Options for `parseCib`. */
 export interface ParseCibOptions {
   /** Size limits for the document. */
   readonly limits?: XmlLimits;

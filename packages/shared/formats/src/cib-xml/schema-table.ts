@@ -103,7 +103,6 @@ const LINES: Readonly<Record<string, string>> = {
   role_ref: 'id!',
 };
 
-/** The schema rules by element name. */
 export const SCHEMA: ReadonlyMap<string, ElementRule> = new Map(
   Object.entries(LINES).map(([name, line]) => [name, readRule(line)]),
 );

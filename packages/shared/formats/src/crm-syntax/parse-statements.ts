@@ -41,7 +41,6 @@ const PARSERS: Readonly<Record<string, (cursor: TokenCursor, keyword: string) =>
 /** The keywords that can start a statement in crm syntax. */
 export const STATEMENT_KEYWORDS: readonly string[] = Object.keys(PARSERS);
 
-/** Options for parsing statements. */
 export interface ParseStatementsOptions {
   /** Name of the input for error positions, such as a file name. */
   readonly source?: string;

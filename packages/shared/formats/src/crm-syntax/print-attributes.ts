@@ -36,7 +36,6 @@ export function printBlock(keyword: string, block: AttributeBlock, context: Prin
   );
 }
 
-/** Prints one name-value pair. */
 export function printPair(pair: NameValue, context: PrintContext): string {
   if (pair.idRef !== undefined)
     return `@${quoteId(pair.idRef)}${pair.name === undefined ? '' : `:${quoteId(pair.name)}`}`;

@@ -12,7 +12,6 @@ import type { PrintedStatement } from './printed-statement.ts';
 import { elementPairs } from './raw-element.ts';
 import type { WrittenNode } from './statement.ts';
 
-/** Prints a node as a statement. */
 export function printNode(node: WrittenNode, context: PrintContext): PrintedStatement {
   if (node.score !== undefined) throw new NotPrintable('the score of a node');
   const id = node.id !== undefined && node.id !== node.name ? `${quoteId(node.id)}:` : '';
@@ -84,12 +83,10 @@ function printTarget(level: FencingLevel): string {
   return level.target === undefined ? '' : `${quoteId(level.target)}:`;
 }
 
-/** Prints a tag as a statement. */
 export function printTag(tag: Tag): PrintedStatement {
   return { head: joined('tag', quoteId(tag.id), ...tag.members.map(quoteId)), parts: [] };
 }
 
-/** Prints an alert as a statement. */
 export function printAlert(alert: RawElement, context: PrintContext): PrintedStatement {
   const { id = '', path = '', description } = alert.attributes;
   const parts: string[] = [];

@@ -4,7 +4,6 @@ import { assignment, assignments, joined, quoteId } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 import type { WrittenBundle, WrittenClone, WrittenGroup } from './statement.ts';
 
-/** Prints a primitive or template as a statement. */
 export function printAgent(agent: Primitive | Template, context: PrintContext): PrintedStatement {
   const keyword = agent.kind === 'primitive' ? 'primitive' : 'rsc_template';
   const { operations, operationsContainer } = agent;
@@ -56,7 +55,6 @@ function printOperation(operation: OperationDefinition, context: PrintContext): 
   ];
 }
 
-/** Prints a group as a statement. */
 export function printGroup(group: WrittenGroup, context: PrintContext): PrintedStatement {
   return {
     head: joined('group', quoteId(group.id), ...group.members.map(quoteId)),
@@ -64,7 +62,6 @@ export function printGroup(group: WrittenGroup, context: PrintContext): PrintedS
   };
 }
 
-/** Prints a clone as a statement. */
 export function printClone(clone: WrittenClone, context: PrintContext): PrintedStatement {
   return {
     head: joined(clone.legacyMaster ? 'ms' : 'clone', quoteId(clone.id), quoteId(clone.child)),
@@ -72,7 +69,6 @@ export function printClone(clone: WrittenClone, context: PrintContext): PrintedS
   };
 }
 
-/** Prints a bundle as a statement. */
 export function printBundle(bundle: WrittenBundle, context: PrintContext): PrintedStatement {
   const { container, network, storage, child } = bundle;
   const parts = [

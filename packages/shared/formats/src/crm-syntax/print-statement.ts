@@ -16,7 +16,6 @@ import { joined } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 import type { Statement } from './statement.ts';
 
-/** Options for printing a statement. */
 export interface PrintOptions {
   /** Names of all nodes. Fencing levels that are the same for every node are printed once. @default none */
   readonly nodes?: readonly string[];
@@ -107,12 +106,10 @@ export function nameMatcher(patterns: readonly string[]): (name: string) => bool
   return (name) => expressions.some((each) => each.test(name));
 }
 
-/** Prints an entity as an `xml` statement. */
 export function printXmlStatement(entity: Entity, options: PrintOptions = {}): string {
   return printXmlElement(formatEntity(entity), options);
 }
 
-/** Prints all fencing levels as one `xml` statement. */
 export function printXmlTopology(levels: readonly FencingLevel[], options: PrintOptions = {}): string {
   const children = levels.map((value) => formatEntity({ kind: 'fencing-level', value }));
   return printXmlElement(xml('fencing-topology', {}, children), options);

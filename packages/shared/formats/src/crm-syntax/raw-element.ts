@@ -1,6 +1,5 @@
 import type { AttributeBlock, RawElement } from '@holdfast/model';
 
-/** Creates a `RawElement`. */
 export function element(
   name: string,
   attributes: Readonly<Record<string, string>>,

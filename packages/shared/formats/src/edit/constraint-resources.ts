@@ -22,7 +22,6 @@ export function withoutResource(constraint: Constraint, id: string): Constraint 
   return constraint.kind === 'order' ? simpleOrder(constraint, sets) : simpleColocation(constraint, sets);
 }
 
-/** Returns the constraint with all references to `from` replaced by `to`. */
 export function withResourceReplaced(constraint: Constraint, from: string, to: string): Constraint {
   const swap = (id: string): string => (id === from ? to : id);
   const sets = constraint.sets.map((set) => ({ ...set, members: dedupe(set.members.map(swap)) }));
@@ -47,7 +46,6 @@ export function withResourceReplaced(constraint: Constraint, from: string, to: s
   }
 }
 
-/** Returns all resources that a constraint refers to. */
 export function resourcesOf(constraint: Constraint): string[] {
   return [...namedDirectly(constraint), ...constraint.sets.flatMap((set) => set.members)];
 }

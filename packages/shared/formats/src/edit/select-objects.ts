@@ -32,7 +32,6 @@ const CONSTRAINTS: Readonly<Record<string, string>> = {
   rsc_ticket: 'ticket',
 };
 
-/** Options for `selectObjects`. */
 export interface SelectOptions {
   /** The original objects, which the `changed` selector compares with. @default none */
   readonly before?: readonly Statement[];

@@ -6,7 +6,6 @@ import { setInBlocks } from './edit-attributes.ts';
 /** A statement that defines a resource with members: a group, clone or bundle. */
 export type ContainerStatement = Extract<Statement, { kind: 'group' | 'clone' | 'bundle' }>;
 
-/** A statement that defines a resource. */
 export type ResourceStatement = ContainerStatement | Extract<Statement, { kind: 'primitive' }>;
 
 /** Returns whether a statement defines an ACL user or group. Their names may equal the ids of other objects. */

@@ -9,7 +9,6 @@ export type EntityPosition =
   | { readonly at: 'last' }
   | { readonly at: 'before' | 'after'; readonly id: string };
 
-/** Creates or replaces one entity. */
 export interface EntityPut {
   readonly kind: 'put';
   readonly entity: Entity;
@@ -27,7 +26,6 @@ export interface EntityDelete {
   readonly expectedRevision?: number;
 }
 
-/** One step of a change. */
 export type ChangeOperation = EntityPut | EntityDelete;
 
 /** An atomic configuration transaction. Its operations are applied in order. */

@@ -6,7 +6,6 @@ import type { Entity, EntityKind } from './entity.ts';
 import { KIND_OF_LIST } from './revisioned-configuration.ts';
 import { OPERATIONS_PER_SLICE } from './slices.ts';
 
-/** Name of one list of a configuration. */
 export type ConfigurationList = keyof Configuration;
 
 /** The names of all configuration lists, in JSON key order. */

@@ -56,7 +56,6 @@ export interface Configuration {
   readonly acls: readonly RawElement[];
 }
 
-/** The empty configuration. */
 export const EMPTY_CONFIGURATION: Configuration = {
   options: [],
   nodes: [],

@@ -71,5 +71,4 @@ export interface TicketConstraint extends Pick<Annotated, 'comments'> {
   readonly sets: readonly ResourceSet[];
 }
 
-/** Any constraint. */
 export type Constraint = LocationConstraint | ColocationConstraint | OrderConstraint | TicketConstraint;

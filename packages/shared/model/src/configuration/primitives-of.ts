@@ -1,6 +1,5 @@
 import type { Primitive, Resource, Template } from './resource.ts';
 
-/** Returns the primitives that a resource consists of. */
 export function primitivesOf(resource: Resource): readonly Primitive[] {
   switch (resource.kind) {
     case 'primitive':
@@ -14,7 +13,6 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
   }
 }
 
-/** Returns the resource and all resources nested in it. */
 export function resourceParts(resource: Resource | Template): (Resource | Template)[] {
   switch (resource.kind) {
     case 'group':

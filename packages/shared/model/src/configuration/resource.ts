@@ -72,5 +72,4 @@ export interface Bundle extends ResourceBase {
   readonly child?: Primitive;
 }
 
-/** Any resource. */
 export type Resource = Primitive | Group | Clone | Bundle;

@@ -11,7 +11,6 @@ export interface Rule {
   readonly expressions: readonly RuleExpression[];
 }
 
-/** One condition of a rule. */
 export type RuleExpression =
   | Rule
   | AttributeExpression

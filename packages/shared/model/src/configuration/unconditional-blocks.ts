@@ -6,7 +6,6 @@ import type { Resource } from './resource.ts';
 /** Looks up a block by id, to resolve `id-ref` references. */
 export type BlockById = (id: string) => AttributeBlock | undefined;
 
-/** Options for `unconditionalBlocks`. */
 export interface UnconditionalBlocksOptions {
   /** Id of a block that takes precedence regardless of its score (`cib-bootstrap-options`). */
   readonly firstId?: string;

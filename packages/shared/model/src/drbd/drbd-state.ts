@@ -33,7 +33,6 @@ export function drbdStateAttribute(primitive: string): string {
   return `${PREFIX}${primitive}`;
 }
 
-/** Returns whether an attribute holds a DRBD state. */
 export function isDrbdState(attribute: string): boolean {
   return attribute.startsWith(PREFIX);
 }

@@ -16,7 +16,6 @@ export const EXIT = {
   timeout: 124,
 } as const;
 
-/** One error of the catalogue. */
 export interface CatalogueEntry {
   /** Error message template; `{name}` is replaced by the error detail of that name. */
   readonly what: string;

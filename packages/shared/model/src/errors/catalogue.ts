@@ -526,5 +526,4 @@ export const CATALOGUE = {
   },
 } as const satisfies Record<string, CatalogueEntry>;
 
-/** The stable code of an error. */
 export type ErrorCode = keyof typeof CATALOGUE;

@@ -3,7 +3,6 @@ import type { InstanceOperationOptions } from '../status/cluster-status.ts';
 /** The XML element that represents an action in the graph: `rsc_op`, `crm_event` or `pseudo_event`. */
 export type GraphActionKind = 'resource' | 'cluster' | 'pseudo';
 
-/** One action of a transition graph. */
 export interface GraphAction {
   /** Unique within the graph. */
   readonly id: number;

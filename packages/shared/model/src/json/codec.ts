@@ -26,7 +26,6 @@ export interface Codec<T> {
   decode(json: unknown, depth: number): T;
 }
 
-/** A codec for an optional field. */
 export interface OptionalCodec<T> extends Codec<T> {
   readonly optional: true;
 }
@@ -77,13 +76,11 @@ export function string(min: number, max: number): Codec<string> {
 /** A string of at most `LIMITS.valueLength` characters. */
 export const text = string(0, LIMITS.valueLength);
 
-/** `true` or `false`. */
 export const flag = scalar<boolean>('must be true or false', (json) => typeof json === 'boolean');
 
 /** Any JSON value. */
 export const anything: Codec<unknown> = { encode: identity, decode: identity };
 
-/** A finite number. */
 export const number = scalar<number>('must be a number', Number.isFinite);
 
 /** An integer from 0 to 2^53-1. */
@@ -97,7 +94,6 @@ export function oneOf<T extends string | boolean | null>(...allowed: readonly T[
   return scalar(`must be one of ${allowed.join(', ')}`, (json) => allowed.includes(json as T));
 }
 
-/** A value or null. */
 export function nullable<T>(codec: Codec<T>): Codec<T | null> {
   return {
     encode: (value) => (value === null ? null : codec.encode(value)),

@@ -81,7 +81,6 @@ const expression: Codec<RuleExpression> = byKind<RuleExpression>({
   operation: object({ kind: oneOf('operation'), id: maybeText, name: text, interval: maybeText }),
 });
 
-/** Codec for an attribute block and its rules. */
 export const attributeBlockCodec: Codec<AttributeBlock> = object<AttributeBlock>({
   id: maybeText,
   idRef: maybeText,
@@ -92,7 +91,6 @@ export const attributeBlockCodec: Codec<AttributeBlock> = object<AttributeBlock>
 });
 const blocks = list(attributeBlockCodec);
 
-/** Codec for a configured node. */
 export const nodeCodec: Codec<ConfiguredNode> = object<ConfiguredNode>({
   id: text,
   name: text,
@@ -158,10 +156,8 @@ const bundle: Codec<Bundle> = object<Bundle>({
   ...annotated,
 });
 
-/** Codec for a resource and its children. */
 export const resourceCodec: Codec<Resource> = byKind<Resource>({ primitive, group, clone, bundle });
 
-/** Codec for a resource template. */
 export const templateCodec: Codec<Template> = object<Template>({
   kind: oneOf('template'),
   ...resourceBase,
@@ -174,7 +170,6 @@ const sets = list(
 );
 const lifetime = optional(list(rule));
 
-/** Codec for a constraint. */
 export const constraintCodec: Codec<Constraint> = byKind<Constraint>({
   location: object({
     kind: oneOf('location'),
@@ -231,7 +226,6 @@ export const constraintCodec: Codec<Constraint> = byKind<Constraint>({
   }),
 });
 
-/** Codec for a fencing level. */
 export const fencingLevelCodec: Codec<FencingLevel> = object<FencingLevel>({
   id: maybeText,
   index: text,
@@ -242,7 +236,6 @@ export const fencingLevelCodec: Codec<FencingLevel> = object<FencingLevel>({
   targetValue: maybeText,
 });
 
-/** Codec for a tag. */
 export const tagCodec: Codec<Tag> = object<Tag>({ id: text, members: list(text), comments });
 
 /** Codec for an XML element that is stored verbatim. */
@@ -272,7 +265,6 @@ const configurationFields: Fields<Configuration> = {
 /** The names of the configuration lists, in JSON key order. */
 export const CONFIGURATION_LISTS = Object.keys(configurationFields) as readonly (keyof Configuration)[];
 
-/** Codec for a whole configuration. */
 export const configurationCodec: Codec<Configuration> = object<Configuration>(configurationFields);
 
 /** Converts a configuration to plain JSON with a fixed key order. */

@@ -51,7 +51,6 @@ export function formatEndpoint({
   return `${ipVersion(address) === 6 ? `[${address}]` : address}${port === undefined ? '' : `:${port}`}`;
 }
 
-/** Returns a key that identifies a server by address and port. */
 export function serverKey({ address, port }: PoolServer): string {
   return `${address} ${port ?? ''}`.trim();
 }

@@ -4,7 +4,6 @@ import { evaluateRule } from './evaluate-rule.ts';
 import type { ReferenceIndex } from './reference-index.ts';
 import type { RuleContext } from './rule-context.ts';
 
-/** Options for `evaluateBlocks`. */
 export interface EvaluateBlocksOptions {
   /** Resolves `id-ref`; without it, references are ignored. */
   readonly references?: ReferenceIndex | undefined;

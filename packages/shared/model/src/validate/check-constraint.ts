@@ -23,7 +23,6 @@ const SET_ATTRIBUTES: ReadonlyMap<string, ValueType> = new Map<string, ValueType
   ['kind', ['Optional', 'Mandatory', 'Serialize']],
 ]);
 
-/** Checks one constraint. */
 export function checkConstraint(constraint: Constraint, report: Report): void {
   checkSets(constraint.sets, constraint.id, report);
   if (constraint.kind !== 'ticket') checkRules(constraint.lifetime ?? [], constraint.id, report);

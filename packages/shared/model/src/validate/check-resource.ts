@@ -15,7 +15,6 @@ const OPERATION: BlockSchema = { table: OPERATION_META, noun: 'operation attribu
 const CLASSES = new Set(['ocf', 'systemd', 'service', 'lsb', 'stonith', 'heartbeat', 'upstart', 'nagios']);
 const RUNNABLE = new Set(['ocf', 'systemd', 'service', 'lsb', 'stonith']);
 
-/** Checks a resource with its members. */
 export function checkResource(resource: Resource, report: Report): void {
   if (resource.kind === 'primitive') {
     checkAgent(resource, report);
@@ -50,7 +49,6 @@ function checkNetwork({ id, child, container, network }: Bundle, report: Report)
     report('error', id, `the bundle ${id} requires ip-range-start for more than one replica per host`);
 }
 
-/** Checks a resource template. */
 export function checkTemplate(template: Template, report: Report): void {
   checkAgent(template, report);
 }

@@ -22,7 +22,6 @@ export interface ConfigurationIndex {
   readonly objects: number;
 }
 
-/** The index of an empty configuration. */
 export const EMPTY_INDEX: ConfigurationIndex = {
   ids: OverlayMap.from<string, IdOwner>([]),
   referenced: OverlayMap.from<string, number>([]),
@@ -49,7 +48,6 @@ export function updateIndex(
   return runToCompletion(updateIndexInSlices(index, differences, all));
 }
 
-/** Result of `updateIndex`. */
 export interface UpdatedIndex {
   readonly index: ConfigurationIndex;
   readonly findings: readonly Finding[];

@@ -51,7 +51,6 @@ export interface ParameterReference {
   readonly reference: SecretReference;
 }
 
-/** Returns the references in a parameter. */
 export function secretReferencesIn(parameter: string, value: string): ParameterReference[] {
   const found: ParameterReference[] = [];
   replaceSecretReferences(parameter, value, (reference, variable) => {

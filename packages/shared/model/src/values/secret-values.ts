@@ -37,7 +37,6 @@ export function withoutSecrets<T>(data: T, isSecret: SecretTest = isSecretName, 
   return replaceInData('', data, hiding(isSecret, hidden)) as T;
 }
 
-/** Returns the value of one parameter with its secrets redacted. */
 export function redactValue(name: string, value: string, isSecret: SecretTest): string {
   return replaceInValue(name, value, hiding(isSecret, HIDDEN_VALUE));
 }

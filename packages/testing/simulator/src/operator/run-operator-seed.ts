@@ -25,7 +25,6 @@ import { SiteAgents } from './site-agents.ts';
 import { drawSiteDesign, drawTiming, FOREIGN_MACHINE, TICKET_SERVICE, WATCHDOG_MS } from './site-design.ts';
 import { changeVotes } from './vote-change.ts';
 
-/** Options for one operator run. */
 export interface OperatorSeedOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;

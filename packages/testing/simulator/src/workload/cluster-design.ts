@@ -53,7 +53,6 @@ export interface ClusterDesign {
   readonly dependencies: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Returns an attribute block with these values. */
 export function block(id: string, values: Readonly<Record<string, string>>): AttributeBlock {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));
   return { id, rules: [], pairs };

@@ -1,7 +1,6 @@
 import type { FaultKind } from '../faults/fault-set.ts';
 import type { SeededRandom } from '../world/random.ts';
 
-/** A host's role in consensus. */
 export interface HostRole {
   readonly voter: boolean;
   /** Whether the host is a witness, which votes and keeps the log but runs no resources (rule 12). */
@@ -84,7 +83,6 @@ const EXCLUDED: Readonly<Record<ClusterShape, readonly FaultKind[]>> = {
   ],
 };
 
-/** Returns true if a cluster of this shape must survive this kind of fault. */
 export function survives(shape: ClusterShape, kind: FaultKind): boolean {
   return !EXCLUDED[shape].includes(kind);
 }

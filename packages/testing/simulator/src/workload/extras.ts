@@ -40,7 +40,6 @@ export const PROMOTED_DATABASE = 'db#promoted';
 /** Id of the primitive that runs the DLM controller. */
 export const DLM = 'dlm';
 
-/** Returns the design with the options and resources that the extras need. */
 export function withExtras(design: ClusterDesign, extras: Extras): ClusterDesign {
   const { watchdogMs, database } = extras;
   const options = watchdogMs > 0 ? withWatchdog(design.options, watchdogMs) : design.options;
