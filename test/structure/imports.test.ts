@@ -62,3 +62,51 @@ it('an agent imports only its own files and the shared ones', () => {
   expect(agents.size).toBeGreaterThan(10);
   expect([...agents, shared].flatMap((directory) => leaving(directory, [directory, shared]))).toEqual([]);
 });
+
+/** Files that may import each other's types. Each entry is one cycle. */
+const ALLOWED_CYCLES: readonly (readonly string[])[] = [
+  // The policy engine's working state is a graph of resources, nodes, actions and constraints that refer to each other.
+  [
+    'action',
+    'bundle-state',
+    'child-cache',
+    'clone-state',
+    'constraints',
+    'member-tally',
+    'node-instance',
+    'resource-instance',
+  ].map((name) => `packages/core/policy-engine/src/state/${name}.ts`),
+];
+
+/** Returns the strongly connected components with more than one file, each sorted (Tarjan's algorithm). */
+function cyclesOf(imports: ReadonlyMap<string, readonly string[]>): string[][] {
+  const cycles: string[][] = [];
+  const stack: string[] = [];
+  /** A file's position on the stack, or Infinity once its component is complete. */
+  const positions = new Map<string, number>();
+  const visit = (file: string): number => {
+    const known = positions.get(file);
+    if (known !== undefined) return known;
+    const position = stack.push(file) - 1;
+    positions.set(file, position);
+    const lowest = Math.min(position, ...(imports.get(file) ?? []).map(visit));
+    if (lowest < position) return lowest;
+    const component = stack.splice(position);
+    for (const each of component) positions.set(each, Number.POSITIVE_INFINITY);
+    if (component.length > 1) cycles.push(component.sort());
+    return Number.POSITIVE_INFINITY;
+  };
+  for (const file of imports.keys()) visit(file);
+  return cycles;
+}
+
+it('no source files import each other in a cycle, not even for types', () => {
+  const files = sourceFiles(...PACKAGES.map(({ path }) => `${path}/src`), 'resource-agents');
+  const imports = new Map(
+    files.map(({ path, text }) => [
+      path,
+      importsOf(text).flatMap((target) => (target.startsWith('.') ? join(path, '..', target) : [])),
+    ]),
+  );
+  expect(cyclesOf(imports)).toEqual(ALLOWED_CYCLES);
+});

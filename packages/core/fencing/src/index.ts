@@ -1,5 +1,6 @@
 /** @holdfast/fencing: fence devices, topology, retries and fencing confirmation. See README.md. */
 export * from './back-off.ts';
+export * from './configured-devices.ts';
 export * from './device-actions.ts';
 export { deviceAgainst, deviceOn, serializeDevices, variantsOf } from './device-rules.ts';
 export * from './fence-agent-traits.ts';

@@ -1,6 +1,6 @@
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE } from './command-outcome.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { MemberRecord } from './member-record.ts';
 
 /** The timing that the log prescribes for all nodes. It is no part of the configuration. Milliseconds. */
 export interface ClusterTiming {
@@ -15,7 +15,7 @@ export const NO_CLUSTER_TIMING: ClusterTiming = { toleranceMs: 0 };
 
 /** Applies a change of the timing. What the entry omits stays as it is. */
 export function applyClusterTiming(
-  state: ReplicatedState,
+  state: { timing: ClusterTiming },
   index: number,
   { toleranceMs, detectionMs }: Extract<ReplicatedCommand, { kind: 'clusterTiming' }>,
 ): CommandOutcome {
@@ -29,7 +29,10 @@ export function applyClusterTiming(
 export function nodesWithOtherTiming({
   members,
   timing: { detection },
-}: Pick<ReplicatedState, 'members' | 'timing'>): string[] {
+}: {
+  readonly members: ReadonlyMap<string, MemberRecord>;
+  readonly timing: ClusterTiming;
+}): string[] {
   if (!detection) return [];
   return [...members.values()]
     .filter(({ status, witness }) => status === 'admitted' || (status === 'lost' && !witness))

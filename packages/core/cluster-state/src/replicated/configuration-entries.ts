@@ -10,12 +10,12 @@ import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import { failed } from './command-outcome.ts';
 import { ALL_OWNERS_LEVEL } from './possibly-active.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 import { guardUnrecordedInstances } from './unrecorded-instances.ts';
 
 /** Applies a change, which may have been prepared in slices. */
 export function configure(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   json: unknown,
   prepared: PreparedChange,
@@ -30,7 +30,7 @@ export function configure(
 }
 
 function preparedChange(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   prepared: AppliedChange | HoldfastError,
 ): CommandOutcome {
@@ -41,7 +41,7 @@ function preparedChange(
 
 /** Stores one part of a change that is too large for one entry. */
 export function stage(
-  state: ReplicatedState,
+  state: StateFields,
   { id, part, operations }: Extract<ReplicatedCommand, { kind: 'stage' }>,
 ): CommandOutcome {
   const parts = state.staged.add(id, part, JSON.stringify(operations));
@@ -50,7 +50,7 @@ export function stage(
 
 /** Applies a staged change whose parts are all present. The parts are discarded whatever the outcome. */
 export function configureStaged(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   command: Extract<ReplicatedCommand, { kind: 'configureStaged' }>,
   prepared: PreparedChange,
@@ -64,18 +64,14 @@ export function configureStaged(
 
 /** Applies an already decoded change to the current configuration. */
 export function configureChange(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   change: Parameters<typeof applyChange>[1],
 ): CommandOutcome {
   return configured(state, index, applyChange(state.configuration, change));
 }
 
-function configured(
-  state: ReplicatedState,
-  index: number,
-  next: ReturnType<typeof applyChange>,
-): CommandOutcome {
+function configured(state: StateFields, index: number, next: ReturnType<typeof applyChange>): CommandOutcome {
   if (next instanceof HoldfastError) return failed(next);
   if (state.featureLevel < ALL_OWNERS_LEVEL) guardUnrecordedInstances(state, index, next.configuration);
   trackUnsafeRecoverySettings(state, index, next.configuration);
@@ -85,11 +81,7 @@ function configured(
   return { ok: true, value: { revision: next.counter, index } };
 }
 
-function trackUnsafeRecoverySettings(
-  state: ReplicatedState,
-  index: number,
-  configuration: Configuration,
-): void {
+function trackUnsafeRecoverySettings(state: StateFields, index: number, configuration: Configuration): void {
   const before = state.configuration.configuration;
   if (before.options === configuration.options) return;
   if (

@@ -1,11 +1,11 @@
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, refuse, VOID } from './command-outcome.ts';
 import type { MemberRecord } from './member-record.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 
 /** Applies an entry that changes the state of a node's current incarnation. Entries for older ones are ignored. */
 export function applyIncarnationEntry(
-  state: ReplicatedState,
+  state: StateFields,
   command: Extract<
     ReplicatedCommand,
     {
@@ -66,7 +66,7 @@ export function applyIncarnationEntry(
 }
 
 function noteWatchdog(
-  state: ReplicatedState,
+  state: StateFields,
   member: MemberRecord,
   watchdogMs: number | null,
   watchdogRound: number,
@@ -76,7 +76,7 @@ function noteWatchdog(
 
 /** Admits an incarnation, unless it was fenced or is older than the current one (rule 6, S9). */
 function admit(
-  state: ReplicatedState,
+  state: StateFields,
   member: MemberRecord,
   command: Extract<ReplicatedCommand, { kind: 'admit' }>,
 ): CommandOutcome {
@@ -107,7 +107,7 @@ function admit(
 
 /** Applies the operations of a DLM controller. It sends them again if its node is not admitted at the moment. */
 export function applyDlmBatch(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   command: Extract<ReplicatedCommand, { kind: 'dlm' }>,
 ): CommandOutcome {
@@ -128,7 +128,7 @@ export function applyDlmBatch(
 
 /** Marks a node's store as rolled back, so that its identity no longer counts (rule 16). */
 export function markOutdated(
-  state: ReplicatedState,
+  state: StateFields,
   command: Extract<ReplicatedCommand, { kind: 'outdated' }>,
 ): CommandOutcome {
   const { node, peerId, problem, atMs } = command;
@@ -141,7 +141,7 @@ export function markOutdated(
 
 /** Applies a fencing confirmation, which releases everything that the incarnation owned. */
 export function applyConfirmation(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   command: Extract<ReplicatedCommand, { kind: 'proof' }>,
 ): CommandOutcome {
@@ -169,7 +169,7 @@ export function applyConfirmation(
 
 /** Ends the power-on of the fencing confirmation of that time. A later confirmation keeps its own. */
 export function applyPoweredOn(
-  state: ReplicatedState,
+  state: StateFields,
   { target, atMs, error }: Extract<ReplicatedCommand, { kind: 'poweredOn' }>,
 ): CommandOutcome {
   const known = state.confirmations.get(target);
@@ -187,7 +187,7 @@ export function applyPoweredOn(
  * until they are fenced, because even a forced recovery takes over nothing without a fencing confirmation (S10).
  */
 export function recover(
-  state: ReplicatedState,
+  state: StateFields,
   { kind: _, ...decision }: Extract<ReplicatedCommand, { kind: 'recover' }>,
 ): CommandOutcome {
   const { survivor, epoch, operator, reason, atMs, lastIndex } = decision;

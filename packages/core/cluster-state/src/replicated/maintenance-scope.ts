@@ -1,9 +1,9 @@
 import { type ClusterInformation, type NodeState, ownershipSubject, type Resource } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { NEVER } from '@holdfast/ports';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 
-type State = Pick<ReplicatedState, 'configuration' | 'members' | 'attributes'>;
+type State = Pick<StateFields, 'configuration' | 'members' | 'attributes'>;
 type Unpacked = ReturnType<typeof unpackCluster>;
 
 /** The wall clock, against which date rules in the configuration are evaluated. */

@@ -2,11 +2,11 @@ import { authorOf } from '@holdfast/operator-state';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, refuse, VOID } from './command-outcome.ts';
 import { mayBeReplaced, newMember } from './member-record.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 
 /** Applies a `ticket` command, which stores an invitation to join. */
 export function invite(
-  state: ReplicatedState,
+  state: StateFields,
   command: Extract<ReplicatedCommand, { kind: 'ticket' }>,
 ): CommandOutcome {
   const { peerId, name, voter, witness, expiresAtMs, more } = command;
@@ -19,7 +19,7 @@ export function invite(
 
 /** Adds an invited node to the member list, possibly replacing a node of the same name that is down. */
 export function addMember(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   command: Extract<ReplicatedCommand, { kind: 'addMember' }>,
 ): CommandOutcome {
@@ -56,7 +56,7 @@ export function addMember(
 
 /** Applies a change of a node's addresses. */
 export function moveMember(
-  state: ReplicatedState,
+  state: StateFields,
   command: Extract<ReplicatedCommand, { kind: 'addresses' }>,
 ): CommandOutcome {
   const { node, addresses } = command;
@@ -69,7 +69,7 @@ export function moveMember(
 
 /** Records an operator's decision about a node's vote. */
 export function setVote(
-  state: ReplicatedState,
+  state: StateFields,
   command: Extract<ReplicatedCommand, { kind: 'vote' }>,
 ): CommandOutcome {
   const { node, voter } = command;
@@ -82,7 +82,7 @@ export function setVote(
 
 /** Removes a node that is down from the member list. */
 export function removeMember(
-  state: ReplicatedState,
+  state: StateFields,
   index: number,
   command: Extract<ReplicatedCommand, { kind: 'removeMember' }>,
 ): CommandOutcome {

@@ -1,14 +1,14 @@
 import { type ConfigurationFacts, ownershipSubject, promotedOwnership } from '@holdfast/model';
 import type { MaintenanceScope } from './maintenance-scope.ts';
 import { isMerelyExpired, type MemberRecord } from './member-record.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 
 /** Lowest feature level at which every leader records the owner of every instance and promoted role. */
 export const ALL_OWNERS_LEVEL = 8;
 
 /** Returns on how many nodes an instance or promoted role may be active, or Infinity if on all of them. */
 export function instanceLimit(
-  { members }: Pick<ReplicatedState, 'members'>,
+  { members }: Pick<StateFields, 'members'>,
   facts: ConfigurationFacts,
   ownershipName: string,
 ): number {
@@ -22,7 +22,7 @@ export function instanceLimit(
 
 /** Returns true if an instance or promoted role on one node can prevent one on another node. */
 export function isLimited(
-  state: Pick<ReplicatedState, 'members'>,
+  state: Pick<StateFields, 'members'>,
   facts: ConfigurationFacts,
   ownershipName: string,
 ): boolean {
@@ -34,7 +34,7 @@ export function isLimited(
  * These are its ownership records. If the records of a lost node may be incomplete, it may run whatever they omit.
  */
 export function possiblyActiveOn(
-  { members, ownershipRecords, recovery, confirmations, featureLevel }: ReplicatedState,
+  { members, ownershipRecords, recovery, confirmations, featureLevel }: StateFields,
   facts: ConfigurationFacts,
   node: string,
 ): string[] {
@@ -62,7 +62,7 @@ export function possiblyActiveOn(
 
 /** Returns the nodes that may run resources, other than unmanaged ones that a node has left running. */
 export function unconfirmedNodes(
-  { state, facts }: { readonly state: ReplicatedState; readonly facts: ConfigurationFacts },
+  { state, facts }: { readonly state: StateFields; readonly facts: ConfigurationFacts },
   maintenance: MaintenanceScope,
 ): MemberRecord[] {
   return [...state.members.values()].filter(({ name, status }) =>

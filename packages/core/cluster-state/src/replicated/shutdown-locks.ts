@@ -1,6 +1,6 @@
 import type { ConfigurationFacts } from '@holdfast/model';
 import type { MemberRecord } from './member-record.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 
 /** Lowest feature level at which the log records shutdown locks. */
 export const SHUTDOWN_LOCK_LEVEL = 8;
@@ -15,7 +15,7 @@ export interface ShutdownLock {
 
 /** Returns the recorded locks that are in effect: they have not expired, and no other node owns the resource. */
 export function shutdownLocks(
-  { members, holders }: Pick<ReplicatedState, 'members' | 'holders'>,
+  { members, holders }: Pick<StateFields, 'members' | 'holders'>,
   facts: ConfigurationFacts,
   wallMs: number,
 ): ShutdownLock[] {
@@ -40,7 +40,7 @@ export function isLockable(facts: ConfigurationFacts, resource: string): boolean
 
 /** Replaces the locks of these resources on a node: sets them as of `sinceSeconds`, or without it removes them. */
 export function setLocks(
-  state: ReplicatedState,
+  state: StateFields,
   node: string,
   resources: readonly string[],
   sinceSeconds?: number,

@@ -13,7 +13,7 @@ import {
   type Resource,
   resourceBlocks,
 } from '@holdfast/model';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { StateFields } from './state-fields.ts';
 
 /** Lowest feature level with records for the instance of a clone with `clone-max=1`, and for removed instances. */
 const CLONE_OWNERS_LEVEL = 7;
@@ -21,7 +21,7 @@ const CLONE_OWNERS_LEVEL = 7;
 type Kind = Partial<Record<'exclusive' | 'unique' | 'single' | 'singlePromoted' | 'device', boolean>>;
 
 /** Makes lost nodes owners of the instances that the change to `after` makes exclusive or removes. */
-export function guardUnrecordedInstances(state: ReplicatedState, index: number, after: Configuration): void {
+export function guardUnrecordedInstances(state: StateFields, index: number, after: Configuration): void {
   const before = state.configuration.configuration;
   if (!changedContainer(before.resources, after.resources)) return;
   const exclusive: string[] = [];

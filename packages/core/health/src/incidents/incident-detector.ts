@@ -1,13 +1,8 @@
 import { resourceIdOf } from '@holdfast/model';
 import type { Incident, StatusReport } from '@holdfast/protocol';
 import { command, mergeProblems, sentenceOf } from '../problem.ts';
-import {
-  type Condition,
-  conditionsOf,
-  quorumCondition,
-  resourceKey,
-  type Wait,
-} from './incident-conditions.ts';
+import type { Condition, Wait } from './condition.ts';
+import { conditionsOf, quorumCondition, resourceKey } from './incident-conditions.ts';
 import { activeKeys, type LedgerEntry } from './incident-ledger.ts';
 import { RenamedResources } from './renamed-resources.ts';
 import { RepeatedFailures } from './repeated-failures.ts';

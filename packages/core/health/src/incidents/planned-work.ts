@@ -1,5 +1,5 @@
 import { type StatusReport, type StatusWarning, warningsOf } from '@holdfast/protocol';
-import type { Condition } from './incident-conditions.ts';
+import type { Condition } from './condition.ts';
 
 /** Keeps the conditions that a drain or a timed maintenance explains from opening incidents. */
 export function withPlannedWork(conditions: readonly Condition[], status: StatusReport): Condition[] {

@@ -4,7 +4,7 @@ import type { Colocation } from '../state/constraints.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { setReason } from './action-reasons.ts';
-import type { OrderingResolver } from './ordering-resolver.ts';
+import type { Propagator } from './update-ordered.ts';
 
 interface Blocked {
   readonly action: Action;
@@ -17,7 +17,7 @@ interface Blocked {
  * are ordered), being blocked does not by itself update an action's successors, so that a probe in an unreachable guest
  * does not block instances elsewhere.
  */
-export function blockDependents(resolver: OrderingResolver, action: Action, early = false): void {
+export function blockDependents(resolver: Propagator, action: Action, early = false): void {
   if ((action.flags & ActionFlag.runnable) !== 0 || !isStartOrPromote(action)) return;
   const path: Blocked[] = [{ action, dependents: dependentActions(action) }];
   for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {

@@ -7,7 +7,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { orderActions } from '../steps/add-ordering.ts';
 import { blockDependents } from './block-dependents.ts';
 import { changedAt, orderingFlags } from './effective-flags.ts';
-import { Changed } from './update-ordered.ts';
+import { Changed, type Propagator } from './update-ordered.ts';
 import { updateForResource } from './update-resource.ts';
 
 /*
@@ -19,7 +19,7 @@ const MAX_DEPTH = 400;
 /** Tasks that amount to a restart when an ordering requires them of a resource that should keep running. */
 const RESTARTING: ReadonlySet<string> = new Set(['start', 'stop', 'stopped']);
 
-export class OrderingResolver {
+export class OrderingResolver implements Propagator {
   readonly state: ClusterState;
   #depth = 0;
   readonly #pending: Action[] = [];
@@ -30,7 +30,6 @@ export class OrderingResolver {
     this.state = state;
   }
 
-  /** Updates an action's flags from its inputs and propagates any change. */
   update(then: Action): void {
     if (this.#depth >= MAX_DEPTH) {
       this.#pending.push(then);
@@ -48,7 +47,6 @@ export class OrderingResolver {
     for (let i = after.length - 1; i >= 0; i--) this.update(after[i] as Action);
   }
 
-  /** Records that a resource has lost its assigned node, so that relations are applied again. */
   recordUnassignment(): void {
     this.#unassignedAt = this.state.changes.now;
   }

@@ -1,10 +1,21 @@
 import { currentRoleOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import { Role } from '../state/role.ts';
 import { clearBecause } from './action-reasons.ts';
 
 export const Changed = { none: 0, first: 1, then: 2, disable: 4 } as const;
+
+/** Propagates a change of an action's flags to the actions that are ordered after it. */
+export interface Propagator {
+  readonly state: ClusterState;
+  /** Updates an action's flags from its inputs and propagates any change. */
+  update(then: Action): void;
+  updateAfter(action: Action): void;
+  /** Records that a resource has lost its assigned node, so that relations are applied again. */
+  recordUnassignment(): void;
+}
 
 const { optional, runnable, migratable, pseudo } = ActionFlag;
 

@@ -10,8 +10,7 @@ import { orderActions } from '../steps/add-ordering.ts';
 import { findAction } from '../steps/create-action.ts';
 import { childrenWithTask } from './children-with-task.ts';
 import { effectiveFlags, taskOfInstance } from './effective-flags.ts';
-import type { OrderingResolver } from './ordering-resolver.ts';
-import { Changed, mayHaveEffect, updateOrdered } from './update-ordered.ts';
+import { Changed, mayHaveEffect, type Propagator, updateOrdered } from './update-ordered.ts';
 
 export interface OrderedPair {
   readonly first: Action;
@@ -27,7 +26,7 @@ export interface OrderedPair {
  * also affects the same action of each member or instance. Interleaved instances are paired by node.
  */
 export function updateForResource(
-  resolver: OrderingResolver,
+  resolver: Propagator,
   resource: ResourceInstance,
   pair: OrderedPair,
 ): number {
@@ -46,14 +45,14 @@ export function updateForResource(
  * Applies an ordering to the two actions themselves. A change to a child's action is propagated before the ordering
  * reaches the next member, so that the propagated change is recorded as that member's reason.
  */
-function updatePair(resolver: OrderingResolver, pair: OrderedPair): number {
+function updatePair(resolver: Propagator, pair: OrderedPair): number {
   const { first, next: then } = pair;
   const changed = updateOrdered(first, then, pair.flags, pair.filter, pair.relation);
   if ((changed & Changed.then) !== 0 && then.resource?.parent !== undefined) resolver.update(then);
   return changed;
 }
 
-function updateGroup(resolver: OrderingResolver, pair: OrderedPair): number {
+function updateGroup(resolver: Propagator, pair: OrderedPair): number {
   let changed = updatePair(resolver, pair);
   if (pair.next.resource === undefined || !mayHaveEffect(pair)) return changed;
   for (const member of childrenWithTask(pair.next.resource, pair.next.task)) {
@@ -64,7 +63,7 @@ function updateGroup(resolver: OrderingResolver, pair: OrderedPair): number {
   return changed;
 }
 
-function updateCollective(resolver: OrderingResolver, pair: OrderedPair): number {
+function updateCollective(resolver: Propagator, pair: OrderedPair): number {
   const { first, next: then } = pair;
   if (then.resource === undefined) return 0;
   if (interleaves(first, then)) return updateInterleaved(resolver, pair);
@@ -86,7 +85,7 @@ function interleaves(first: Action, then: Action): boolean {
   return decisive.interleave;
 }
 
-function updateInstance(resolver: OrderingResolver, instance: ResourceInstance, pair: OrderedPair): number {
+function updateInstance(resolver: Propagator, instance: ResourceInstance, pair: OrderedPair): number {
   const own = findAction(instance, { key: instance.key(pair.next.task) }, pair.node);
   if (own === undefined || (effectiveFlags(own, pair.node) & ActionFlag.runnable) === 0) return 0;
   const changed = updateForResource(resolver, instance, { ...pair, next: own });
@@ -115,7 +114,7 @@ function instanceAction(
   return findAction(instance, { key: instance.key(task) }, where);
 }
 
-function updateInterleaved(resolver: OrderingResolver, pair: OrderedPair): number {
+function updateInterleaved(resolver: Propagator, pair: OrderedPair): number {
   const { first, next: then, node, relation } = pair;
   const firstCollective = first.resource as ResourceInstance;
   const thenCollective = then.resource as ResourceInstance;

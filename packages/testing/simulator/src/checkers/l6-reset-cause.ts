@@ -1,6 +1,6 @@
 import { isClusterInMaintenance } from '../operator/configured-services.ts';
 import type { Site } from '../operator/site.ts';
-import type { ResetObserver } from '../world/world.ts';
+import type { ResetObserver } from '../world/world-context.ts';
 
 /** Time within which connected nodes learn of a shutdown or of a committed change. Milliseconds. */
 const ANNOUNCEMENT_MS = 500;

@@ -1,5 +1,5 @@
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
-import type { DlmKernel, Lockspace } from '../dlm/dlm-kernel.ts';
+import type { DlmKernel, KernelChecker, Lockspace } from '../dlm/dlm-kernel.ts';
 import type { LockCall, LockOwner } from '../dlm/lock-owner.ts';
 import type { Report } from './finding.ts';
 
@@ -16,7 +16,7 @@ export interface DlmCounts {
  * S26: kernels never recover a lockspace without a member that still uses it, they all stop before any starts, and no
  * two processes hold conflicting POSIX locks. Also L4 for mounts and locks. Judges by the state of the kernels.
  */
-export class DlmChecker {
+export class DlmChecker implements KernelChecker {
   readonly counts: DlmCounts = { droppedByFencing: 0, droppedByReboot: 0, grantedAfterWaiting: 0 };
   readonly #report: Report;
   readonly #live = new Set<DlmKernel>();

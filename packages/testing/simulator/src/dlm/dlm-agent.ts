@@ -1,8 +1,7 @@
 import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { SeededRandom } from '../world/random.ts';
-import type { World } from '../world/world.ts';
-import { DlmKeeper } from './dlm-keeper.ts';
+import { DlmKeeper, type DlmWorld } from './dlm-keeper.ts';
 import type { DlmKernel } from './dlm-kernel.ts';
 
 const POLL_MS = 50;
@@ -12,7 +11,7 @@ const POLL_MS = 50;
  * before it: it unmounts every lockspace, and gives up a mount that still waits.
  */
 export class DlmAgent {
-  readonly #world: World;
+  readonly #world: DlmWorld;
   readonly #host: string;
   readonly #random: SeededRandom;
   /** The newest controller. After an exit it stays here, because its kernel may still have lockspaces. */
@@ -20,7 +19,7 @@ export class DlmAgent {
   /** When a stop last found a lockspace. This expires by itself, because a stop may die with its daemon. */
   #stoppingAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World, host: string, random: SeededRandom) {
+  constructor(world: DlmWorld, host: string, random: SeededRandom) {
     this.#world = world;
     this.#host = host;
     this.#random = random;

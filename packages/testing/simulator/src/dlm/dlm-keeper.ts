@@ -1,8 +1,25 @@
 import { DlmController, type KernelAction } from '@holdfast/dlm';
-import type { DlmBatchAnswer, DlmLockspace, DlmRequest, DlmView } from '@holdfast/protocol';
+import type {
+  ApiRequest,
+  ApiResponse,
+  DlmBatchAnswer,
+  DlmLockspace,
+  DlmRequest,
+  DlmView,
+} from '@holdfast/protocol';
+import type { DlmChecker } from '../checkers/s26-dlm.ts';
+import type { EventQueue } from '../world/event-queue.ts';
 import type { SeededRandom } from '../world/random.ts';
-import type { World } from '../world/world.ts';
 import { DlmKernel } from './dlm-kernel.ts';
+
+/** The parts of the world that the DLM's agent and keeper use. */
+export interface DlmWorld {
+  readonly queue: EventQueue;
+  readonly checkers: { readonly dlm: DlmChecker };
+  host(name: string): { readonly generation: number };
+  note(text: string): void;
+  request(name: string, request: ApiRequest, onResponse: (response: ApiResponse) => void): boolean;
+}
 
 const RETRY_MS = 250;
 /** The process sometimes reads a response this late, so that it skips states and acts on outdated ones. */
@@ -11,7 +28,7 @@ const STALL_MS = 500;
 /** The controller process of a host, as in resource-agents/ocf/dlm/dlm-keeper.ts. It outlives the host's daemon. */
 export class DlmKeeper {
   readonly kernel: DlmKernel;
-  readonly #world: World;
+  readonly #world: DlmWorld;
   readonly #random: SeededRandom;
   readonly #controller: DlmController;
   /** For each request that lacks its response, the function that fails it. */
@@ -19,7 +36,7 @@ export class DlmKeeper {
   #isSubmitting = false;
   #isKilled = false;
 
-  constructor(world: World, host: string, random: SeededRandom) {
+  constructor(world: DlmWorld, host: string, random: SeededRandom) {
     this.#world = world;
     this.#random = random;
     const controller = new DlmController(`${host}-${random.uint32()}`, host);

@@ -1,6 +1,5 @@
 import type { KernelAction } from '@holdfast/dlm';
 import type { PosixLockOutcome, PosixLockRequest } from '@holdfast/protocol';
-import type { DlmChecker } from '../checkers/s26-dlm.ts';
 import { type LockCall, LockOwner, OFFSET_MAX } from './lock-owner.ts';
 
 /** A lockspace in one kernel, and the processes that lock the single file of its filesystem. */
@@ -22,6 +21,19 @@ export interface KernelListener {
   lockRequest(request: PosixLockRequest): void;
 }
 
+/** Judges what all kernels do (S26). */
+export interface KernelChecker {
+  violated(message: string): void;
+  stopped(kernel: DlmKernel, generation: number): void;
+  started(
+    kernel: DlmKernel,
+    lockspace: Lockspace,
+    change: { readonly generation: number; readonly removed: readonly number[] },
+  ): void;
+  granted(kernel: DlmKernel, lockspace: Lockspace, owner: LockOwner, call: LockCall): void;
+  conflictingHost(lockspace: Lockspace, owner: LockOwner, call: LockCall): string | undefined;
+}
+
 const CLOSE: LockCall = {
   kind: 'unlock',
   start: '0',
@@ -41,10 +53,10 @@ export class DlmKernel {
   readonly lockspaces = new Map<string, Lockspace>();
   /** The requests that do not wait and lack their reply. The kernel matches replies to them by order alone. */
   readonly #ordered: PosixLockRequest[] = [];
-  readonly #checker: DlmChecker;
+  readonly #checker: KernelChecker;
   readonly #listener: KernelListener;
 
-  constructor(host: string, checker: DlmChecker, listener: KernelListener) {
+  constructor(host: string, checker: KernelChecker, listener: KernelListener) {
     this.host = host;
     this.#checker = checker;
     this.#listener = listener;

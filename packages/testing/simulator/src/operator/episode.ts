@@ -2,11 +2,20 @@ import type { Configuration } from '@holdfast/model';
 import { serviceOf } from '../world/service-name.ts';
 import { allowStopOf, edit } from './commands.ts';
 import { primitiveIds } from './configured-services.ts';
-import { type EventOdds, type EventPair, FAULT_ODDS, PROCEDURE_ODDS } from './event-odds.ts';
-import { FAULTS, type FaultName } from './faults.ts';
-import { PROCEDURES, type ProcedureName } from './procedures.ts';
+import {
+  type EventOdds,
+  type EventPair,
+  FAULT_ODDS,
+  type FaultName,
+  PROCEDURE_ODDS,
+  type ProcedureName,
+} from './event-odds.ts';
+import { FAULTS } from './faults.ts';
 import { type Script, spawn, waitFor } from './script.ts';
 import type { Site } from './site.ts';
+
+/** An operator task. It calls `faultPoint` on the episode wherever a fault would be most harmful. */
+export type Procedure = (site: Site, episode: Episode) => Script;
 
 const MAX_DURATION_MS = 900_000;
 
@@ -47,7 +56,7 @@ export class Episode {
   }
 
   /** Runs the episode. `pair` names a procedure and a fault to use instead of random ones. */
-  *run(pair?: EventPair): Script {
+  *run(procedures: Readonly<Record<ProcedureName, Procedure>>, pair?: EventPair): Script {
     const site = this.#site;
     const first = pair?.procedure ?? draw(site, PROCEDURE_ODDS);
     const names = [first];
@@ -59,7 +68,7 @@ export class Episode {
     const running = [];
     for (const name of new Set(names)) {
       site.world.note(`procedure: ${name}`);
-      running.push(spawn(site.world.queue, this.perform(name, PROCEDURES[name](site, this))));
+      running.push(spawn(site.world.queue, this.perform(name, procedures[name](site, this))));
       yield site.random.integer(0, 2000);
     }
     for (const { isDone } of running) yield* waitFor(isDone, MAX_DURATION_MS);

@@ -1,5 +1,3 @@
-import type { FaultName } from './faults.ts';
-import type { ProcedureName } from './procedures.ts';
 import type { Feature } from './site-design.ts';
 
 /** The relative probability of an event, and the cluster feature that it requires. */
@@ -8,11 +6,14 @@ export interface EventOdds {
   readonly needs?: Feature;
   /** The feature with which the event is most dangerous. It triples the weight. */
   readonly worstFeature?: Feature;
+}
+
+interface ProcedureOdds extends EventOdds {
   /** The fault that is most harmful to this procedure. It is drawn more often than its weight implies. */
   readonly worstFault?: FaultName;
 }
 
-export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
+const PROCEDURE_TABLE = {
   'cluster maintenance': { weight: 5 },
   'node maintenance': { weight: 3, worstFeature: 'promotable' },
   'resource maintenance': { weight: 1 },
@@ -41,9 +42,12 @@ export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, EventOdds>> = {
   'fatal failure': { weight: 5, needs: 'watchdog only' },
   'remote node': { weight: 1 },
   drain: { weight: 1 },
-};
+} satisfies Record<string, ProcedureOdds>;
 
-export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {
+export type ProcedureName = keyof typeof PROCEDURE_TABLE;
+export const PROCEDURE_ODDS: Readonly<Record<ProcedureName, ProcedureOdds>> = PROCEDURE_TABLE;
+
+const FAULT_TABLE = {
   'link cut': { weight: 6 },
   'long cut': { weight: 4, needs: 'watchdog', worstFeature: 'unequal timing' },
   'restart without quorum': { weight: 1 },
@@ -56,7 +60,10 @@ export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {
   'fencing outage': { weight: 1 },
   'store stall': { weight: 8, needs: 'witness object' },
   'object deletion': { weight: 4, needs: 'witness object' },
-};
+} satisfies Record<string, EventOdds>;
+
+export type FaultName = keyof typeof FAULT_TABLE;
+export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = FAULT_TABLE;
 
 /** A procedure and the fault that is injected during it. */
 export interface EventPair {

@@ -1,5 +1,6 @@
 import { HEALTHY_FENCING } from '../world/fence-device.ts';
 import { startNode, switchOff } from './commands.ts';
+import type { FaultName } from './event-odds.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
@@ -148,6 +149,4 @@ export const FAULTS = {
   'fencing outage': fencingOutage,
   'store stall': storeStall,
   'object deletion': objectDeletion,
-} as const satisfies Record<string, Fault>;
-
-export type FaultName = keyof typeof FAULTS;
+} as const satisfies Record<FaultName, Fault>;

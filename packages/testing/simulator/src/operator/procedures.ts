@@ -29,16 +29,14 @@ import {
 } from './commands.ts';
 import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { drain } from './drain.ts';
-import type { Episode } from './episode.ts';
+import type { Episode, Procedure } from './episode.ts';
+import type { ProcedureName } from './event-odds.ts';
 import { MIGRATION_FAULTS } from './migration-faults.ts';
 import { redefine } from './redefine.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { drawTiming, FOREIGN_MACHINE, TICKET, TICKET_SERVICE } from './site-design.ts';
 import { stopAll, stopAllWithAbsentNode } from './stop-all.ts';
-
-/** An operator task. It calls `faultPoint` on the episode wherever a fault would be most harmful. */
-type Procedure = (site: Site, episode: Episode) => Script;
 
 /** A service, and a node that runs it or its promoted instance. */
 interface Placement {
@@ -361,6 +359,4 @@ export const PROCEDURES = {
   'fatal failure': fatalFailure,
   'remote node': addRemoteNode,
   drain,
-} as const satisfies Record<string, Procedure>;
-
-export type ProcedureName = keyof typeof PROCEDURES;
+} as const satisfies Record<ProcedureName, Procedure>;

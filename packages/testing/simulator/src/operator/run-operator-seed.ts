@@ -18,6 +18,7 @@ import { World } from '../world/world.ts';
 import { allowStopOf } from './commands.ts';
 import { Episode } from './episode.ts';
 import { assignedPair } from './event-odds.ts';
+import { PROCEDURES } from './procedures.ts';
 import { recover, tidyUp } from './recovery.ts';
 import { type Script, spawn, waitFor } from './script.ts';
 import { type CommandVerdicts, Site } from './site.ts';
@@ -153,7 +154,10 @@ function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Scr
     stops.settled();
     const configuration = site.configuration();
     if (configuration) versions.push(configuration);
-    yield* new Episode(site, versions).run(count === EPISODES - 1 ? assignedPair(seed) : undefined);
+    yield* new Episode(site, versions).run(
+      PROCEDURES,
+      count === EPISODES - 1 ? assignedPair(seed) : undefined,
+    );
     yield* recover(site, advice);
     if (dlm) yield* settleDlm(site, dlm);
   }

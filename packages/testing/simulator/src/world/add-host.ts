@@ -6,7 +6,7 @@ import { DATABASE } from '../workload/extras.ts';
 import { type HostEnvironment, SimulatedHost } from './host.ts';
 import { HEALTHY_AGENTS, HostServices, type ServiceObserver } from './services.ts';
 import { SimulatedWatchdog } from './simulated-watchdog.ts';
-import type { World } from './world.ts';
+import type { WorldContext } from './world-context.ts';
 
 /** State and callbacks shared by all hosts of a world. */
 export interface SharedParts
@@ -17,7 +17,7 @@ export interface SharedParts
 }
 
 /** Adds a host to a world, with its services and watchdog, and connects it to the checkers. */
-export function addHost(world: World, name: string, shared: SharedParts): void {
+export function addHost(world: WorldContext, name: string, shared: SharedParts): void {
   const services = new HostServices({
     host: name,
     queue: world.queue,
@@ -42,7 +42,7 @@ export function addHost(world: World, name: string, shared: SharedParts): void {
 }
 
 /** Simulates `migrate_to` of a virtual machine, which resumes on the target if that is reachable. */
-function arrive(world: World, from: string, resource: string, target: string): boolean {
+function arrive(world: WorldContext, from: string, resource: string, target: string): boolean {
   const services = world.services.get(target);
   if (!services || !world.isOn(target)) return false;
   const connected = world.linkNumbers().some((link) => world.network.isConnected(from, target, link));
@@ -50,7 +50,7 @@ function arrive(world: World, from: string, resource: string, target: string): b
   return connected;
 }
 
-function observerOf(world: World): ServiceObserver {
+function observerOf(world: WorldContext): ServiceObserver {
   return {
     started: (host, resource) => {
       world.note(`${host}: ${resource} is active`);
@@ -82,7 +82,7 @@ function observerOf(world: World): ServiceObserver {
   };
 }
 
-function nodeOptionsOf(world: World, host: SimulatedHost, clusterUuid: string): NodeOptions {
+function nodeOptionsOf(world: WorldContext, host: SimulatedHost, clusterUuid: string): NodeOptions {
   const timing = world.timings.get(host.name) ?? world.design.timing ?? DEFAULT_TIMING;
   world.checkers.quorum.detectionMs.set(host.name, timing.detectionTimeoutMs);
   return {
@@ -103,7 +103,7 @@ function nodeOptionsOf(world: World, host: SimulatedHost, clusterUuid: string): 
 }
 
 function hostEnvironmentOf(
-  world: World,
+  world: WorldContext,
   name: string,
   services: HostServices,
   shared: SharedParts,

@@ -2,7 +2,6 @@ import { HoldfastError } from '@holdfast/model';
 import { ClusterNode, type NodeInput, type NodeOptions, type NodeOutput } from '@holdfast/node';
 import type { StoreOperation } from '@holdfast/ports';
 import { REQUEST_HANDLERS } from '@holdfast/requests';
-import type { Connection } from './connection.ts';
 import { SimulatedDisk } from './disk.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
@@ -56,7 +55,6 @@ export class SimulatedHost {
   sentFrames = 0;
   /** The admitted peers that this host does not dial. It is replaced together with `admitted`. */
   passive: ReadonlySet<string> = new Set();
-  readonly connections = new Map<string, Connection>();
   /** Highest feature level that the host's software supports; undefined for the current release. */
   featureLevel: number | undefined;
   /** Whether the disk refuses writes: it is read-only, or full with the store's reserve used up. */

@@ -4,7 +4,7 @@ import { CodecSample } from './codec-sample.ts';
 import { Connection } from './connection.ts';
 import type { SimulatedHost } from './host.ts';
 import { OrderedStreams } from './streams.ts';
-import type { World } from './world.ts';
+import type { WorldContext } from './world-context.ts';
 
 /** A message in flight, with the peer id of the sender's connection. */
 interface Frame {
@@ -18,12 +18,14 @@ interface Frame {
 export class Messenger {
   /** Undefined if the design is unordered. */
   readonly streams: OrderedStreams | undefined;
-  readonly #world: World;
+  readonly #world: WorldContext;
   readonly #clusterUuid: string;
+  /** By sender and the name of the receiver. */
+  readonly #connections = new Map<SimulatedHost, Map<string, Connection>>();
   /** Set only if messages are serialized. */
   readonly #sample: CodecSample | undefined;
 
-  constructor(world: World, options: { readonly clusterUuid: string; readonly codec: boolean }) {
+  constructor(world: WorldContext, options: { readonly clusterUuid: string; readonly codec: boolean }) {
     this.#world = world;
     this.streams = world.design.isUnordered
       ? undefined
@@ -89,12 +91,13 @@ export class Messenger {
   }
 
   #connection(from: SimulatedHost, to: string): Connection | undefined {
-    const known = from.connections.get(to);
+    const known = this.#connections.get(from)?.get(to);
     if (known) return known;
     const receiver = this.#world.hosts.get(to);
     if (!receiver) return undefined;
     const connection = new Connection(from, receiver);
-    from.connections.set(to, connection);
+    const own = this.#connections.get(from) ?? new Map<string, Connection>();
+    this.#connections.set(from, own.set(to, connection));
     return connection;
   }
 

@@ -5,7 +5,7 @@ import { deliverForecast } from './forecast.ts';
 import type { SimulatedHost } from './host.ts';
 import type { Messenger } from './messenger.ts';
 import { ObjectStore } from './object-store.ts';
-import type { World } from './world.ts';
+import type { WorldContext } from './world-context.ts';
 
 /** Mean duration of a policy engine run, in milliseconds. */
 export const MEAN_COMPUTATION_MS = 3;
@@ -13,14 +13,14 @@ const PROBE_MS = 250;
 
 /** Executes the outputs of node cores as a daemon would, and feeds the results back as inputs. */
 export class NodeEffects {
-  readonly #world: World;
+  readonly #world: WorldContext;
   readonly #messenger: Messenger;
   readonly #computePolicy: (input: ClusterInformation) => PolicyAnswer;
   readonly #callbacks = new Map<string, (response: ApiResponse) => void>();
   #requestId = 0;
 
   constructor(
-    world: World,
+    world: WorldContext,
     messenger: Messenger,
     computePolicy: (input: ClusterInformation) => PolicyAnswer,
   ) {

@@ -1,5 +1,5 @@
 import type { Connection } from './connection.ts';
-import type { World } from './world.ts';
+import type { WorldContext } from './world-context.ts';
 
 /** TCP's shortest retransmission timeout, which doubles with each failure. Milliseconds. */
 const RETRANSMIT_MS = 200;
@@ -27,12 +27,12 @@ interface Stream {
 export class OrderedStreams {
   /** Hosts whose streams deliver nothing although datagrams pass, as behind a firewall that has lost its state. */
   readonly stalled = new Set<string>();
-  readonly #world: World;
+  readonly #world: WorldContext;
   readonly #deliver: (frame: unknown) => void;
   readonly #streams = new Map<Connection, Stream[]>();
   readonly #troubleUntilMs = new Map<string, number>();
 
-  constructor(world: World, deliver: (frame: unknown) => void) {
+  constructor(world: WorldContext, deliver: (frame: unknown) => void) {
     this.#world = world;
     this.#deliver = deliver;
   }

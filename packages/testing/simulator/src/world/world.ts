@@ -9,7 +9,7 @@ import { addHost, type SharedParts } from './add-host.ts';
 import { hostsWithMajority, QuorumTracker } from './connectivity.ts';
 import { EventQueue } from './event-queue.ts';
 import type { FaultHooks } from './fault-hooks.ts';
-import { FenceDevice, HEALTHY_FENCING, type PowerSwitch } from './fence-device.ts';
+import { FenceDevice, HEALTHY_FENCING } from './fence-device.ts';
 import type { ForecastLoss } from './forecast.ts';
 import type { SimulatedHost } from './host.ts';
 import { Messenger } from './messenger.ts';
@@ -21,6 +21,7 @@ import type { SeededRandom } from './random.ts';
 import type { HostServices } from './services.ts';
 import type { SimulatedWatchdog } from './simulated-watchdog.ts';
 import { Trace } from './trace.ts';
+import type { EffectObserver, ResetObserver, WorldContext } from './world-context.ts';
 
 /** Cluster UUID of every simulated cluster. */
 export const CLUSTER_UUID = '00000000-0000-4000-8000-000000000001';
@@ -39,24 +40,8 @@ export interface WorldOptions {
   readonly keepsCleanExits?: boolean;
 }
 
-/** Receives the events that stop a daemon or reset a machine. */
-export interface ResetObserver {
-  /** Called when a fence agent on `from` is about to power `target` off. */
-  fencing(from: string, target: string): void;
-  watchdogExpired(host: string): void;
-  daemonExited(host: string, reason: string, clean: boolean): void;
-}
-
-/** Receives the effects of the cluster's actions, just after they have occurred. */
-export interface EffectObserver {
-  /** Called when a fence device or a watchdog has cut the power of a running host. */
-  reset(host: string): void;
-  /** Called when an agent has started a service, or has stopped one that was running. */
-  changed(kind: 'started' | 'stopped', host: string, service: string): void;
-}
-
 /** A simulated cluster: hosts, links, disks, services and a fence device on one virtual clock and one seed. */
-export class World implements PowerSwitch {
+export class World implements WorldContext {
   readonly queue = new EventQueue(() => this.checkers.report('assertion', 'time does not go on'));
   readonly hosts = new Map<string, SimulatedHost>();
   readonly services = new Map<string, HostServices>();

@@ -20,10 +20,7 @@ import { PowerOn } from './power-on.ts';
 import { PreRetryChecks } from './pre-retry-checks.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
-import { WatchdogFencing } from './watchdog-fencing.ts';
-
-/** Called when a fencing request finishes. `confirmed` is true if it succeeded and any confirmation is committed. */
-export type FenceDone = (confirmed: boolean, reason: string) => void;
+import { type FenceDone, WatchdogFencing } from './watchdog-fencing.ts';
 
 /** Fencing in progress for one target, with the callbacks that wait for it. */
 interface Work {

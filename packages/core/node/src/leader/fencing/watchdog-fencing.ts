@@ -8,10 +8,12 @@ import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { leaseOf } from '../../timing.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
-import type { FenceDone } from './fence-coordinator.ts';
 
 /** Lowest feature level at which a node can be ordered to reset itself. */
 const RESET_LEVEL = 8;
+
+/** Called when a fencing request finishes. `confirmed` is true if it succeeded and any confirmation is committed. */
+export type FenceDone = (confirmed: boolean, reason: string) => void;
 
 interface Request {
   readonly order: FenceOrder;
