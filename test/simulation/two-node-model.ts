@@ -307,7 +307,7 @@ function stepsOfRejoin(state: State, at: 0 | 1, emit: Emit): void {
 
 function violationOf({ members, acknowledged }: State): string | undefined {
   const [a, b] = members;
-  if (a.active && b.active) return 'S1: two active copies';
+  if (a.active && b.active) return 'S1: two active instances';
   if (isSole(a, 0) && isSole(b, 1)) return 'rule 1: two sole voters';
   for (const at of [0, 1] as const) {
     const member = members[at];

@@ -1,4 +1,4 @@
-# Only promotions matter to the other copies. Whoever is promoted waits for their reports, so the cluster need not.
+# Only promotions matter to the other instances. Whoever is promoted waits for their reports, so the cluster need not.
 if [ "$1" = notify ]; then
   [ "$OCF_RESKEY_CRM_meta_notify_operation" = promote ] || exit 0
   case "$OCF_RESKEY_CRM_meta_notify_type $OCF_RESKEY_CRM_meta_notify_promote_uname " in

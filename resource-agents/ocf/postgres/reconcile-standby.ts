@@ -49,36 +49,36 @@ export async function reconcileStandby(
   facts: ServerStatus,
   promoted?: string,
 ): Promise<Repair> {
-  const copies = await readClusterView(context);
+  const view = await readClusterView(context);
   clearRestoreIfCaughtUp(context, BigInt(facts.at));
-  const primary = promoted ?? copies.primary?.node;
+  const primary = promoted ?? view.primary?.node;
   if (facts.paused && (await needsHigherSettings(context, facts))) {
-    await copies.board.report({
+    await view.board.report({
       ...reportOf(context, facts),
       trouble: 'the standby is restarting to apply the higher settings of the primary',
     });
-    await copies.board.setPromotionScore(undefined);
+    await view.board.setPromotionScore(undefined);
     return 'restart';
   }
   if (primary === undefined) {
     resetStallTimer(context);
-    await waitForPromotion(context, copies);
+    await waitForPromotion(context, view);
     return undefined;
   }
-  const connection = connectionTo(context, copies, primary);
-  const settings = streamSettings(context, copies, primary);
+  const connection = connectionTo(context, view, primary);
+  const settings = streamSettings(context, view, primary);
   const isConfigured = facts.conninfo === settings.primary_conninfo;
   if (!isConfigured)
     await withFileLock(streamLock(context), async () => {
       // Retract the final position before streaming resumes, or a promotion could rely on it.
-      await copies.board.report(reportOf(context, facts));
+      await view.board.report(reportOf(context, facts));
       changeSettings(context, settings);
     });
   else if (facts.slots.primarySlot !== settings.primary_slot_name)
     await changeSettingsLocked(context, facts, { primary_slot_name: settings.primary_slot_name });
   const follows = facts.receiving && isConfigured;
   const own = positionOf(context, facts);
-  const others = copies.primary?.position;
+  const others = view.primary?.position;
   const hasDiverged = own && others && isOnOtherTimeline(own, others);
   // Silence is no stall while the standby is still replaying local WAL, since it requests none until then.
   const mayBeSilent = follows || !isConfigured || !facts.complete || promoted !== undefined;
@@ -91,9 +91,9 @@ export async function reconcileStandby(
     : `the server has not yet loaded the settings for streaming from ${primary}`;
   const trouble = follows ? undefined : (refusal ?? silence);
   // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
-  await reportStandby(context, { copies, facts, primary, trouble, isScored: promoted === undefined });
+  await reportStandby(context, { view, facts, primary, trouble, isScored: promoted === undefined });
   if (hasDiverged) return 'rewind';
-  if (promoted === undefined) await maintainSlots(context, copies, facts);
+  if (promoted === undefined) await maintainSlots(context, view, facts);
   return isStuck && refusal === undefined && (await hasRemovedWal(context, connection, facts))
     ? 'renew'
     : undefined;
@@ -107,13 +107,13 @@ async function needsHigherSettings(context: Context, { ordered }: ServerStatus):
 /** Stops the WAL receiver and reports the final position. Streaming stays off until a node is promoted. */
 export async function stopWalReceiver(
   context: Context,
-  copies: Pick<ClusterView, 'board' | 'record'>,
+  view: Pick<ClusterView, 'board' | 'record'>,
   warning: ReportWarning = {},
 ): Promise<ServerStatus> {
   let facts: ServerStatus | undefined;
   // Lock, because a notify and a monitor may conflict, and the report must match the actual state.
   await withFileLock(streamLock(context), async () => {
-    facts = await stopWalReceiverLocked(context, copies, warning);
+    facts = await stopWalReceiverLocked(context, view, warning);
   });
   if (facts) return facts;
   throw new AgentError('timed out waiting for another action to change primary_conninfo of this standby');
@@ -165,12 +165,12 @@ async function stopWalReceiverLocked(
   return facts;
 }
 
-async function waitForPromotion(context: Context, copies: ClusterView): Promise<void> {
-  const { board, node, record, own } = copies;
+async function waitForPromotion(context: Context, view: ClusterView): Promise<void> {
+  const { board, node, record, own } = view;
   // Explain a refusal only from the second monitor on, so that it neither delays nor accompanies an ordinary failover.
   const isWaiting = own?.cutAt === (record?.revision ?? 0);
   const trouble = isWaiting ? refusalText(await chooseAmong(context, board)) : undefined;
-  await stopWalReceiver(context, copies, trouble === undefined ? {} : { trouble });
+  await stopWalReceiver(context, view, trouble === undefined ? {} : { trouble });
   const election = await chooseAmong(context, board);
   const { choice } = election;
   if (choice.kind === 'chosen') {
@@ -186,7 +186,7 @@ async function waitForPromotion(context: Context, copies: ClusterView): Promise<
 async function reportStandby(
   context: Context,
   standby: {
-    readonly copies: ClusterView;
+    readonly view: ClusterView;
     readonly facts: ServerStatus;
     readonly primary: string;
     /** Why the standby is not streaming from the primary; undefined if it is. */
@@ -194,12 +194,12 @@ async function reportStandby(
     readonly isScored: boolean;
   },
 ): Promise<void> {
-  const { copies, facts, primary, trouble, isScored } = standby;
+  const { view, facts, primary, trouble, isScored } = standby;
   const follows = trouble === undefined;
-  const { count = 0, among = [] } = copies.record?.acknowledgement ?? {};
-  const waits = count > 0 && among.includes(copies.node);
+  const { count = 0, among = [] } = view.record?.acknowledgement ?? {};
+  const waits = count > 0 && among.includes(view.node);
   const lag = BigInt(facts.lag);
-  await publishReport(copies, {
+  await publishReport(view, {
     ...reportOf(context, facts),
     ...(follows ? { upstream: primary, lag, lagMs: lag === 0n ? 0 : facts.ageMs } : {}),
     sync: waits ? 'waits' : 'follows',
@@ -207,13 +207,12 @@ async function reportStandby(
   });
   if (!isScored) return;
   const loss = acceptedLoss(context);
-  const isNearEnough =
-    loss === 'within-lag-limit' ? copies.record?.withinLagLimit?.includes(copies.node) : loss;
+  const isNearEnough = loss === 'within-lag-limit' ? view.record?.withinLagLimit?.includes(view.node) : loss;
   const isAsync = isNearEnough && follows;
   const byData = waits ? SCORE.whole : isAsync ? SCORE.behind : undefined;
   const score = facts.paused ? undefined : scoreForDiskSpace(context, byData);
   // Delay clearing the score, which would abort the move of the virtual IP. After a promotion it returns shortly.
-  await copies.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
+  await view.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
 }
 
 /** Lowers or clears a promotion score according to the free disk space. */

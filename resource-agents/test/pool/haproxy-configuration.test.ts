@@ -13,7 +13,7 @@ import { desiredService } from '../desired-service.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'haproxy-configuration-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-const room = { socket: join(directory, 'control'), peers: join(directory, 'peers') };
+const paths = { socket: join(directory, 'control'), peers: join(directory, 'peers') };
 const six = {
   address: 'fd00::100',
   shares: [{ server: readServer('[fd00::1]:80') as PoolServer, parts: 1 }],
@@ -34,7 +34,7 @@ describe.skipIf(skipped)('HAProxy accepts the generated configuration', () => {
     ['no server', { shares: [], resting: [] }],
   ])('%s', (_, more) => {
     const file = join(directory, 'haproxy.cfg');
-    writeFileSync(file, haproxyConfiguration(desiredService(more), room).text);
+    writeFileSync(file, haproxyConfiguration(desiredService(more), paths).text);
     const { status, stderr } = spawnSync('haproxy', ['-c', '-q', '-f', file], { encoding: 'utf8' });
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   });

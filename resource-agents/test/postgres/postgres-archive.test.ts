@@ -46,7 +46,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
         `archive_mode = on\narchive_command = 'cp %p ${archive}/new && mv ${archive}/new ${archive}/%f'
         restore_command = 'cp ${archive}/%f %p'\nwal_retrieve_retry_interval = 200ms\nbgwriter_lru_maxpages = 0\n`,
       );
-      // These copies write no page, so their control files will not even show the timeline of the first promotion.
+      // These replicas write no page, so their control files will not even show the timeline of the first promotion.
       for (const { pgdata } of [n2, n3])
         sh(`cp -a ${n1.pgdata}/. ${pgdata} && touch ${pgdata}/standby.signal`);
       for (const each of [n1, n2, n3]) {

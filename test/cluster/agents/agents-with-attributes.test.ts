@@ -39,8 +39,8 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
 
   async function promoted(): Promise<string[]> {
     const { resources } = await cluster.status();
-    const copies = resources.filter(({ id }) => id === 'db').flatMap((each) => each.copies ?? []);
-    return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
+    const instances = resources.filter(({ id }) => id === 'db').flatMap((each) => each.copies ?? []);
+    return instances.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
   }
 
   test('ping moves a virtual IP off a node that cannot reach the router', async () => {
@@ -58,12 +58,12 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
   });
 
   test('Stateful is promoted by its promotion scores, and fails over when the promoted node is lost', async () => {
-    const [first = ''] = await until('a promoted copy', 30_000, async () => {
+    const [first = ''] = await until('a promoted instance', 30_000, async () => {
       const nodes = await promoted();
       return nodes.length === 1 && nodes;
     });
     await cluster.powerOff(cluster.machine(first));
-    const [next] = await until('another promoted copy', 60_000, async () => {
+    const [next] = await until('another promoted instance', 60_000, async () => {
       const nodes = await promoted();
       return nodes.length === 1 && nodes[0] !== first && nodes;
     });
@@ -83,7 +83,7 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
     await cluster.settled(90_000);
     const names = cluster.machines.map(({ name }) => name);
     // A claim from a node without a running instance expires quickly.
-    await until('a copy on each machine', 60_000, async () => {
+    await until('an instance on each machine', 60_000, async () => {
       const { resources } = await cluster.status();
       return resources.find(({ id }) => id === 'router')?.nodes.length === names.length;
     });

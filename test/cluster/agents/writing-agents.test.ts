@@ -95,7 +95,7 @@ describe('the guide for agent authors', () => {
   });
 
   test('produces an agent that resumes writing after its promoted process is killed', async () => {
-    const pid = await until('the promoted copy', 10_000, () => promotedProcess());
+    const pid = await until('the promoted instance', 10_000, () => promotedProcess());
     process.kill(pid, 'SIGKILL');
     await until('another one', 60_000, () => ![undefined, pid].includes(promotedProcess()));
     const killedMs = Date.now();

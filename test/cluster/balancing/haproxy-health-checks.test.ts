@@ -85,9 +85,9 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
     });
 
   const promoted = () =>
-    until('a promoted copy', 60_000, async () => {
-      const copies = (await cluster.status()).resources.find(({ id }) => id === 'db')?.copies ?? [];
-      return copies.find(({ role }) => role === 'Promoted')?.node;
+    until('a promoted instance', 60_000, async () => {
+      const instances = (await cluster.status()).resources.find(({ id }) => id === 'db')?.copies ?? [];
+      return instances.find(({ role }) => role === 'Promoted')?.node;
     });
 
   beforeAll(async () => {

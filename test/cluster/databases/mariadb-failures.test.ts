@@ -85,7 +85,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
     for (const name of [first, second]) await cluster.machine(promoted).holdfast(`node standby ${name}`);
-    await until('a promoted copy alone', 60_000, async () =>
+    await until('a promoted instance alone', 60_000, async () =>
       (await cluster.machine(promoted).holdfast('db status')).includes('commits do not wait for any replica'),
     );
     await sql(promoted, 'create table old.alone (value integer)');

@@ -72,7 +72,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     expect(await databases.promoted()).toBe(promoted);
     await databases.queryPrimary('create table written_without_room (value integer);');
     for (const name of others(promoted)) await runWithRetry(promoted, `node online ${name}`);
-    const next = await until('a promoted copy elsewhere', 90_000, async () => {
+    const next = await until('a promoted instance elsewhere', 90_000, async () => {
       const name = await databases.promoted();
       return name !== undefined && name !== promoted && name;
     });
@@ -96,7 +96,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     const alone = 'set synchronous_commit = local';
     await sql(stray, 'select pg_promote()', alone, 'create table written_by_hand (value integer)');
     await databases.repair(stray);
-    const follows = await until('the copy as a standby', 90_000, async () => {
+    const follows = await until('the instance as a standby', 90_000, async () => {
       const text = await whileFollowing();
       return text !== false && text.includes('saved in') && text;
     });

@@ -30,7 +30,7 @@ describe.skipIf(reason)('Redis after a failure of all nodes', () => {
     const runWithRetry = (machine: Machine, command: string) =>
       until(command, 90_000, () => machine.holdfast(`${command} ${machine.name}`));
     for (const machine of others) await runWithRetry(machine, 'node standby');
-    await until('the end of the other copies', 90_000, async () => {
+    await until('the end of the other instances', 90_000, async () => {
       const running = [...(await databases.roles())].filter(([, role]) => role !== 'Stopped');
       return running.length === 1;
     });

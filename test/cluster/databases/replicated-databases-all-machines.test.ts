@@ -62,7 +62,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       const { lost } = await databases.underWriteLoad(async (promoted) => {
         first = promoted;
         await cluster.cut(cluster.machine(promoted));
-        await until('a promoted copy elsewhere', 120_000, async () => {
+        await until('a promoted instance elsewhere', 120_000, async () => {
           const next = await databases.promoted();
           return next !== undefined && next !== promoted;
         });

@@ -88,7 +88,7 @@ describe.skipIf(reason)("Debian's services on two hosts at the default timing", 
       test(name, async () => {
         await pair.settle();
         active = await until('the service', 60_000, async () => (await answers()) && pair.hostsOf(server)[0]);
-        const ranTwice = pair.watchCopies(server);
+        const ranTwice = pair.watchInstances(server);
         row[column] = await fault(pair.processesOf(active, server));
         expect(ranTwice()).toBe(false);
       });

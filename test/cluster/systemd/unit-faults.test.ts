@@ -62,7 +62,7 @@ describe.skipIf(reason)('a systemd unit', () => {
     await pair.move(to, async () => {
       await logged(from, 'stopping');
       await meanwhile();
-      // A cluster that took the stop for finished starts the second copy in this time.
+      // A cluster that took the stop for finished starts the second instance in this time.
       await pause(2000);
       delayStops(false);
       await logged(to, 'started');
@@ -108,7 +108,7 @@ describe.skipIf(reason)('a systemd unit', () => {
     await m2.type('systemctl start parent');
     await until('the child', 10_000, () => pair.processesOf(m2, 'parent').length > 1);
     await m2.type('systemctl stop parent');
-    const ranTwice = pair.watchCopies('parent');
+    const ranTwice = pair.watchInstances('parent');
     await pair.manage(['parent'], 4000);
     await until(
       'the end of the leftover',

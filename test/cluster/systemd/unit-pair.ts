@@ -124,8 +124,8 @@ export class UnitPair extends SystemdCluster {
     return this.machines.filter((machine) => this.processesOf(machine, unit).length > 0);
   }
 
-  /** Watches for a second copy of a service. The returned function ends that, and returns whether there was one. */
-  watchCopies(unit: string): () => boolean {
+  /** Watches for a second instance of a service. The returned function stops, and returns whether there was one. */
+  watchInstances(unit: string): () => boolean {
     let ranTwice = false;
     const timer = setInterval(() => {
       // The second reading rules out a move between the readings of the two hosts.

@@ -71,7 +71,7 @@ export async function playSession(
   try {
     const session = await openSession(createClient({ file }), {
       asks: false,
-      run: (id, argv, copy) => runTyped(id, [...argv, '--file', copy ?? file]),
+      run: (id, argv, shadow) => runTyped(id, [...argv, '--file', shadow ?? file]),
       confirm: async () => true,
       print: (line) => void printed.push(line),
     });

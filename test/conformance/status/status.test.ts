@@ -86,14 +86,14 @@ describe.skipIf(!existsSync(CRM_MON))("compared with Pacemaker's crm_mon on the 
         );
         // Pacemaker 2.1.5 treats a degraded result of any operation but a monitor as a failure.
         const older = degradedOutsideMonitor(cluster);
-        const settled = (copies: readonly CrmMonInstance[]) =>
-          copies
+        const settled = (instances: readonly CrmMonInstance[]) =>
+          instances
             .filter(({ resource }) => !busy.has(resource) && !older.has(resource))
             .map((instance) => JSON.stringify(instance))
             .sort();
         expect(settled(reported), `seed ${seed}`).toEqual(settled(expected));
-        const places = (copies: readonly CrmMonInstance[]) =>
-          copies.map(({ resource, node }) => `${resource} ${node}`);
+        const places = (instances: readonly CrmMonInstance[]) =>
+          instances.map(({ resource, node }) => `${resource} ${node}`);
         expect(places(reported), `seed ${seed}`).toEqual(expect.arrayContaining(places(expected)));
       }
       expect(answered).toBeGreaterThan(40);

@@ -58,19 +58,19 @@ const SET_REPORT = `role=primary atMs=${NOW_MS} replicaSet=name%3Ds%20state%3Dpr
 
 function useDatabase(recordText: string, replicaText: string): void {
   const record = model.replicationRecordFromText(recordText);
-  const copies = [report('primary'), replicaText].flatMap(
+  const reports = [report('primary'), replicaText].flatMap(
     (text, at) => model.replicaReportFromText(`n${at + 1}`, text) ?? [],
   );
-  const safeToLose = model.safeToLose(record, copies, NOW_MS);
-  const replicaSet = model.replicaSetState(copies, NOW_MS);
+  const safeToLose = model.safeToLose(record, reports, NOW_MS);
+  const replicaSet = model.replicaSetState(reports, NOW_MS);
   formatDatabase(
-    { id: 'db', copies, safeToLose, ...(record && { record }), ...(replicaSet && { replicaSet }) },
+    { id: 'db', copies: reports, safeToLose, ...(record && { record }), ...(replicaSet && { replicaSet }) },
     NOW_MS,
     PLAIN,
   );
-  for (const each of copies) model.replicaReportToText(each);
+  for (const each of reports) model.replicaReportToText(each);
   model.isMerelyAdvanced(RECORD, recordText);
-  if (record) model.advancedRecord(record, copies);
+  if (record) model.advancedRecord(record, reports);
   else
     expect({ safeToLose, isNamed: model.isUnreadableRecord(recordText) }).toEqual({
       safeToLose: [],

@@ -13,7 +13,7 @@ export interface CommandCall {
   /** Reads one of the caller's files, or standard input for `-`. Absent in the daemon. @throws Error */
   readonly readInput?: (path: string) => string;
   /** The caller's shadow CIB files. Absent in the daemon. */
-  readonly copies?: ShadowCibStore;
+  readonly shadows?: ShadowCibStore;
 }
 
 /** Returns whether a resource agent or a handler of DRBD makes the call. */

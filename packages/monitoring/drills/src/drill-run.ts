@@ -294,8 +294,8 @@ function isWanted({ resource }: DrillHome, status: StatusReport): boolean {
 /** Returns the nodes on which the resource runs, or, if `promoted` is set, those on which it is promoted. */
 function nodesOf({ resource, promoted }: DrillHome, status: StatusReport): string[] {
   const inside = resourcesIn(resource, status);
-  const copies = inside.flatMap((each) => each.copies ?? []);
-  if (promoted) return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
+  const instances = inside.flatMap((each) => each.copies ?? []);
+  if (promoted) return instances.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
   const all = inside.filter((each) => !isStoppedOnPurpose(each)).map(({ nodes }) => nodes);
   return (all[0] ?? []).filter((node) => all.every((nodes) => nodes.includes(node)));
 }

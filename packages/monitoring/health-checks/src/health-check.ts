@@ -56,8 +56,13 @@ export function evaluateHealthCheck(view: ServiceView, question: HealthCheckQuer
     question.resource === undefined ? solePromotable(status) : resourcesNamed(status, question.resource);
   if (typeof requested === 'string') return { state: 'unclear', text: requested };
   if (probe === 'patroni') return patroniResult(view, requested);
-  const copies = requested.map((resource) => ({ resource, copy: instanceOn(resource, status.answeredBy) }));
-  const results = copies.map(({ resource, copy }) => checkInstance({ view, node, question, resource, copy }));
+  const instances = requested.map((resource) => ({
+    resource,
+    instance: instanceOn(resource, status.answeredBy),
+  }));
+  const results = instances.map(({ resource, instance }) =>
+    checkInstance({ view, node, question, resource, instance }),
+  );
   // A group or bundle gets the worst state of its members, because clients need all of them.
   return results.reduce((worst, each) =>
     RANK.indexOf(each.state) > RANK.indexOf(worst.state) ? each : worst,
@@ -71,7 +76,7 @@ function patroniResult(view: ServiceView, resources: readonly ResourceReport[]):
   const resource = resources.find(({ id }) => view.replicationOf(id)) ?? resources[0]!;
   const node = view.status.answeredBy;
   const report = view.replicationOf(resource.id)?.report;
-  const document = patroniDocument({ resource, node, copy: instanceOn(resource, node), report });
+  const document = patroniDocument({ resource, node, instance: instanceOn(resource, node), report });
   return { state: 'up', text: `${resource.id} is ${document.state}`, document };
 }
 
@@ -92,36 +97,38 @@ interface InstanceCheck {
   readonly node: NodeReport;
   readonly question: HealthCheckQuery;
   readonly resource: ResourceReport;
-  readonly copy: Pick<CopyReport, 'role' | 'failed' | 'removed'> | undefined;
+  readonly instance: Pick<CopyReport, 'role' | 'failed' | 'removed'> | undefined;
 }
 
-function checkInstance({ view, node, question, resource, copy }: InstanceCheck): HealthCheckResult {
+function checkInstance({ view, node, question, resource, instance }: InstanceCheck): HealthCheckResult {
   const { id: name } = resource;
-  if (!copy || !isSteady(copy)) {
-    const text = copy ? `${name} is ${copy.role.toLowerCase()}` : `${name} is not running on this node`;
-    return { state: 'down', text, resource: name, ...(copy && { role: copy.role }) };
+  if (!instance || !isSteady(instance)) {
+    const text = instance
+      ? `${name} is ${instance.role.toLowerCase()}`
+      : `${name} is not running on this node`;
+    return { state: 'down', text, resource: name, ...(instance && { role: instance.role }) };
   }
   const replication = view.replicationOf(name);
   const known = {
     resource: name,
-    role: copy.role,
+    role: instance.role,
     ...(replication && { lagBytes: replication.lagBytes }),
   };
-  if (!isServing(copy, resource))
+  if (!isServing(instance, resource))
     return {
       ...known,
       state: 'down',
-      text: copy.failed ? `${name} has failed` : `I/O is suspended on ${name}`,
+      text: instance.failed ? `${name} has failed` : `I/O is suspended on ${name}`,
     };
-  const refusal = mismatchReason(copy.role, question, replication);
+  const refusal = mismatchReason(instance.role, question, replication);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
-  const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
+  const isUnwanted = resource.disabled || resource.removed === true || instance.removed === true;
   // A guest serves here until it has migrated, and no other node could take its clients meanwhile.
   const isEvicted = isStandby(node) && resource.liveMigration === undefined;
   const leaves = resource.managed && !resource.maintenance && (isUnwanted || isEvicted);
   if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop on this node` };
-  return { ...known, state: 'up', text: `${name} is ${copy.role.toLowerCase()}` };
+  return { ...known, state: 'up', text: `${name} is ${instance.role.toLowerCase()}` };
 }
 
 /** Returns why the instance does not match the query, as a phrase to follow the resource name. */
@@ -168,7 +175,7 @@ function resourcesNamed({ resources }: StatusReport, name: string): ResourceRepo
 }
 
 /** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */
-function instanceOn(resource: ResourceReport, node: string): InstanceCheck['copy'] {
+function instanceOn(resource: ResourceReport, node: string): InstanceCheck['instance'] {
   const all = instancesOf(resource);
   const here = all
     .filter((each) => each.node === node)

@@ -28,10 +28,10 @@ export function isStreaming({ role, upstream }: DatabaseReport): boolean {
 export function patroniDocument(facts: {
   readonly resource: ResourceReport;
   readonly node: string;
-  readonly copy: Instance | undefined;
+  readonly instance: Instance | undefined;
   readonly report: DatabaseReport | undefined;
 }): PatroniDocument {
-  const { resource, node, copy: instance, report } = facts;
+  const { resource, node, instance, report } = facts;
   const state = stateOf(instance, report);
   const isEmpty = report?.role === 'empty' || report?.role === 'building';
   return {

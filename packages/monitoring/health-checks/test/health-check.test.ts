@@ -17,13 +17,13 @@ const instance = (id: string, on: string, role: CopyReport['role'], more = {}) =
   failed: false,
   ...more,
 });
-const resource = (id: string, parents: string[], copies: unknown[], more = {}) => ({
+const resource = (id: string, parents: string[], instances: unknown[], more = {}) => ({
   id,
   parents,
   managed: true,
   disabled: false,
-  nodes: copies.map((each) => (each as CopyReport).node),
-  copies,
+  nodes: instances.map((each) => (each as CopyReport).node),
+  copies: instances,
   ...more,
 });
 const db = resource(

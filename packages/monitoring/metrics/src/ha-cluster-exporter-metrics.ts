@@ -121,10 +121,10 @@ function* resources(view: ClusterView): Generator<Sample> {
   }
 }
 
-/** One instance of a resource. `copy` is absent if the resource is not running anywhere. */
+/** One instance of a resource. `instance` is absent if the resource is not running anywhere. */
 interface PlacedInstance {
   readonly id: string;
-  readonly copy?: CopyReport;
+  readonly instance?: CopyReport;
 }
 
 /** Lists a resource's instances: by instance id for a globally unique clone, otherwise one per node. */
@@ -133,7 +133,7 @@ function instancesOf({ facts }: ClusterView, { id, copies = [] }: ResourceReport
   const isUnique = facts.primitives.get(id)?.unique === true;
   const found = new Map<string, PlacedInstance>();
   for (const instance of copies) {
-    const placed = { id: isUnique ? instance.id : id, copy: instance };
+    const placed = { id: isUnique ? instance.id : id, instance };
     found.set(`${placed.id} ${instance.node}`, placed);
   }
   return found.values();
@@ -141,7 +141,7 @@ function instancesOf({ facts }: ClusterView, { id, copies = [] }: ResourceReport
 
 function* instanceSamples(
   { managed, blocked, failed, agent }: ResourceReport,
-  { id, copy: instance }: PlacedInstance,
+  { id, instance }: PlacedInstance,
   containers: Labels,
 ): Generator<Sample> {
   const labels = {

@@ -35,14 +35,14 @@ test('resources are exported per instance, with their group and clone', async ()
     clone dbs db meta promotable=true
     location here web 100: n1
     location never web -inf: n2`;
-  const copies = [
+  const instances = [
     { node: 'n1', role: 'Promoted' as const },
     { node: 'n2', role: 'Unpromoted' as const, failed: true },
   ];
   const status = statusOf({
     resources: [
       resource('web', [{ node: 'n1' }], { parents: ['site'] }),
-      resource('db', copies, { parents: ['dbs'], agent: 'ocf:pacemaker:Stateful' }),
+      resource('db', instances, { parents: ['dbs'], agent: 'ocf:pacemaker:Stateful' }),
       resource('off', [], { disabled: true }),
     ],
     failures: [
@@ -140,8 +140,8 @@ test('a host that belongs to no cluster exports only daemon metrics', async () =
 test('exports a thousand resources without blocking the event loop for 20 ms', async () => {
   const names = Array.from({ length: 1000 }, (_, index) => `r${index}`);
   const configuration = names.map((name) => `primitive ${name} ocf:heartbeat:Dummy`).join('\n');
-  const copies = [{ node: 'n1' }, { node: 'n2' }, { node: 'n3' }];
-  const status = statusOf({ resources: names.map((name) => resource(name, copies)) });
+  const instances = [{ node: 'n1' }, { node: 'n2' }, { node: 'n3' }];
+  const status = statusOf({ resources: names.map((name) => resource(name, instances)) });
   const member = memberOf({ status, configuration });
   const metrics = new DaemonMetrics({ configuration: SETTINGS, version: '1' });
   // Measure the CPU time of this thread, because other processes on a busy build host inflate wall-clock time.

@@ -182,16 +182,16 @@ test('the timeline records each step once, in failover order', () => {
   const here = { role: 'Started', nodes: ['n1'] };
   const there = { role: 'Started', nodes: ['n2'] };
   const old = { history: [{ target: 'n1', atMs: 999, state: 'done' }] };
-  const proof = { history: [{ target: 'n1', atMs: 1001, state: 'done' }] };
+  const fencing = { history: [{ target: 'n1', atMs: 1001, state: 'done' }] };
   recorder.observe(statusOf('online', here, old));
   expect(recorder.timeline).toEqual({});
   recorder.observe(
     statusOf('unclean', { role: 'Stopped', nodes: [] }, { pending: [{ target: 'n1', atMs: 1001 }] }),
   );
-  recorder.observe(statusOf('fenced', { role: 'Starting', nodes: ['n2'] }, proof));
+  recorder.observe(statusOf('fenced', { role: 'Starting', nodes: ['n2'] }, fencing));
   expect(Object.keys(recorder.timeline)).toEqual(['detected', 'fencingAsked', 'fencingProven', 'starting']);
-  recorder.observe(statusOf('fenced', there, proof));
-  recorder.observe(statusOf('online', there, proof));
+  recorder.observe(statusOf('fenced', there, fencing));
+  recorder.observe(statusOf('online', there, fencing));
   expect(Object.keys(recorder.timeline).slice(4)).toEqual(['started', 'rejoined']);
 });
 

@@ -105,7 +105,7 @@ export const FAILURE_SCENARIOS: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a probe that finds two copies stops both',
+    name: 'a probe that finds two instances stops both',
     steps: [
       {
         run: { m2: 'echo 0 0 > /run/recorder.twice', m3: 'echo 0 0 > /run/recorder.twice' },

@@ -28,7 +28,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     // See the recorded case `promotable-colocation-with-node-attribute`.
-    name: 'promoted copies are with a role of others by an attribute of nodes (3.0.0: on the same node only)',
+    name: 'promoted instances are with a role of others by an attribute of nodes (3.0.0: on the same node only)',
     applies: (cluster) => promotedByAttribute(cluster).size > 0,
     without: withoutPromotedByAttribute,
   },

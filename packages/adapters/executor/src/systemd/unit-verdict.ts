@@ -47,7 +47,7 @@ export function verdictOf(tree: UnitTree): UnitVerdict {
 }
 
 /**
- * Judges a resource for a probe. A probe that fails is no evidence of a copy, so the cluster might start another one. A
+ * Judges a resource for a probe. A failed probe is no evidence of an instance, so the cluster might start another. A
  * broken service that has processes is therefore reported as running, but degraded. Its recurring monitor then fails.
  */
 export function probeVerdictOf(tree: UnitTree): UnitVerdict {

@@ -94,8 +94,8 @@ function translateCommand([first, ...rest]: readonly string[]): TranslatedComman
   if (typed === 'help') return { id: 'help', argv: helpTopic(args, level) };
   // The shell implements the longer `cib` commands, such as `cib new NAME empty`.
   const cibArgs = level === 'cib' ? rest.map((each) => each.replace(/^--force$/, 'force')) : [];
-  const { words: copyWords } = takeFlags(cibArgs);
-  if (copyWords.length > 2 || copyWords[0] === 'import') return inShell(['cib', ...cibArgs]);
+  const { words: cibWords } = takeFlags(cibArgs);
+  if (cibWords.length > 2 || cibWords[0] === 'import') return inShell(['cib', ...cibArgs]);
   if (level === 'node' && IN_SHELL.includes(typed) && !args.includes('--json'))
     return inShell(['node', ...rest]);
   const verb = level === 'configure' ? (expandAbbreviation(typed, CONFIGURE_KEYWORDS) ?? typed) : typed;

@@ -43,7 +43,7 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
 /** Implements `crm_shadow`. It never starts a shell, but behaves as Pacemaker's does with `--batch`. */
 export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
-  const { copies: shadows } = call;
+  const { shadows } = call;
   if (!shadows)
     throw new CommandFailure(EXIT.software, 'the daemon cannot read files on behalf of a command');
   const command = lastOf(given, [...QUERIES, ...COMMANDS]);

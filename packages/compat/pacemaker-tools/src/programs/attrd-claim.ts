@@ -20,14 +20,14 @@ export async function claim(
 ): Promise<ToolResult> {
   if (command !== 'update' && command !== 'delete' && command !== 'query')
     throw new CommandFailure(EXIT.usage, '--claim requires --update, --delete or --query');
-  const copy = environment.OCF_RESOURCE_INSTANCE ?? '';
+  const instance = environment.OCF_RESOURCE_INSTANCE ?? '';
   const update = command === 'query' ? {} : { value: command === 'delete' ? null : value };
-  const request = { kind: 'claim', name, copy, ...update, origin: 'agent' } as const;
+  const request = { kind: 'claim', name, copy: instance, ...update, origin: 'agent' } as const;
   const owner = (await sendRequest(cluster, request)) as ClaimReport | null;
   if (command === 'delete') return succeed('');
   if (!owner) throw new CommandFailure(EXIT.configuration, `${name} is not claimed`);
   const line = `name="${name}" host="${owner.node}" value="${owner.value}"\n`;
   if (command === 'query') return succeed(line);
-  if (owner.node === cluster.self && owner.copy === copy) return succeed('');
+  if (owner.node === cluster.self && owner.copy === instance) return succeed('');
   throw new CommandFailure(EXIT.exists, `${name} is claimed by ${owner.copy} on ${owner.node}`, line);
 }

@@ -73,10 +73,10 @@ export function positionText(shown: string | null | undefined): string {
 
 function promotionText(
   { node, atMs, lost, keptIn }: PromotionNote,
-  copies: readonly CopyReport[],
+  reports: readonly CopyReport[],
   nowMs: number,
 ): string {
-  const unit = copies.find((each) => each.unit !== undefined)?.unit;
+  const unit = reports.find((each) => each.unit !== undefined)?.unit;
   const cost =
     lost === undefined
       ? 'data loss unknown until the previous primary returns'

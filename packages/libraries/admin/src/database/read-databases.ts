@@ -20,6 +20,7 @@ import { reportsOf } from '../status/resource-state.ts';
 /** A replicated database as its agents describe it. */
 export interface DatabaseView {
   readonly id: string;
+  /** The report of each replica. `db status --json` publishes them under this name. */
   readonly copies: readonly CopyReport[];
   /** The nodes of which any one can fail without losing an acknowledged commit. */
   readonly safeToLose: readonly string[];
@@ -40,19 +41,25 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
     const name = replicationRecordName(id);
     const text = valueIn(configuration.options, name);
     const record = text === undefined ? undefined : replicationRecordFromText(text);
-    const copies = status.nodes.flatMap((node) => {
+    const reports = status.nodes.flatMap((node) => {
       const report = valueIn(node.transientAttributes, privateAttribute(name));
       return (report !== undefined && replicaReportFromText(node.name, report)) || [];
     });
-    const online = copies.filter(({ node }) => isOnline(information, node));
+    const online = reports.filter(({ node }) => isOnline(information, node));
     const replicaSet = replicaSetState(online, nowMs);
     if (replicaSet) return { id, copies: online, safeToLose: replicaSet.safeToLose, replicaSet };
-    if (copies.length > 0 || record) {
-      const safe = safeToLose(record, copies, nowMs).filter(
+    if (reports.length > 0 || record) {
+      const safe = safeToLose(record, reports, nowMs).filter(
         (node) => !blocksCommits(parametersOf(information, id), online, nowMs, [node]),
       );
       const blocked = blocksCommits(parametersOf(information, id), online, nowMs);
-      return { id, copies, safeToLose: safe, ...(record ? { record } : {}), ...(blocked ? { blocked } : {}) };
+      return {
+        id,
+        copies: reports,
+        safeToLose: safe,
+        ...(record ? { record } : {}),
+        ...(blocked ? { blocked } : {}),
+      };
     }
     return databaseOfPgsql(information, id) ?? [];
   });
@@ -125,7 +132,7 @@ function databaseOfPgsql(
   { configuration, status }: ClusterInformation,
   id: string,
 ): DatabaseView | undefined {
-  const copies = status.nodes.flatMap((node): CopyReport[] => {
+  const reports = status.nodes.flatMap((node): CopyReport[] => {
     const has = (name: string) => valueIn(node.transientAttributes, `${id}-${name}`);
     const state = has('status');
     if (state === undefined || state === 'STOP' || state === 'UNKNOWN') return [];
@@ -145,9 +152,13 @@ function databaseOfPgsql(
       },
     ];
   });
-  if (copies.length === 0) return undefined;
-  const primary = copies.find(({ role }) => role === 'primary');
-  const others = copies.filter((each) => each !== primary).map(({ node }) => node);
-  const hasSyncStandby = copies.some(({ sync }) => sync === 'waits');
-  return { id, copies, safeToLose: !primary ? [] : hasSyncStandby ? [primary.node, ...others] : others };
+  if (reports.length === 0) return undefined;
+  const primary = reports.find(({ role }) => role === 'primary');
+  const others = reports.filter((each) => each !== primary).map(({ node }) => node);
+  const hasSyncStandby = reports.some(({ sync }) => sync === 'waits');
+  return {
+    id,
+    copies: reports,
+    safeToLose: !primary ? [] : hasSyncStandby ? [primary.node, ...others] : others,
+  };
 }

@@ -39,14 +39,14 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
 /** Warns if a self-electing replica set would lose its majority. Members that are still stopping do not count. */
 function majorityRisk(
   id: string,
-  copies: readonly CopyReport[],
+  reports: readonly CopyReport[],
   stays: (node: string) => boolean,
   leaves: (node: string) => boolean,
   nowMs: number,
 ): string[] {
-  const nodes = copies.map(({ node }) => node);
+  const nodes = reports.map(({ node }) => node);
   const after = replicaSetState(
-    copies,
+    reports,
     nowMs,
     nodes.filter((node) => !stays(node)),
   );

@@ -141,13 +141,13 @@ export class Example extends EditCommand {
   async #write(text: string, machines: readonly string[], values: ExampleValues): Promise<void> {
     this.printLines(text.trimEnd());
     if (machines.length > MAX_FORECAST_NODES) return;
-    const {
-      forecastPlacement: foretell,
-      formatPlacementForecast: foretoldLines,
-      hasFencing,
-    } = await import('@holdfast/admin/example-forecast');
+    const { forecastPlacement, formatPlacementForecast, hasFencing } = await import(
+      '@holdfast/admin/example-forecast'
+    );
     const configuration = readConfiguration(text);
-    const lines = foretoldLines(foretell(configuration, machines)).map((line) => `#   ${line}`);
+    const lines = formatPlacementForecast(forecastPlacement(configuration, machines)).map(
+      (line) => `#   ${line}`,
+    );
     const needsOperator = !hasFencing(configuration) && values.get(GUARANTEE) !== 'availability';
     const advice = needsOperator ? [...UNFENCED, ...guaranteeAdvice(values)] : [];
     this.printLines('', '# Expected placement:', ...lines, ...advice);

@@ -58,7 +58,7 @@ export class Shell extends HoldfastCommand {
     const session = await openSession(client, {
       asks: !isFile && !flags.yes,
       ...(isFile || shadow !== undefined ? { describeAgents: describeLocalAgents } : {}),
-      copy: shadow,
+      initialShadow: shadow,
       run: async (id, argv, file) => {
         const original = [isFile ? '--file' : '--socket', client.socketPath];
         const to = id === 'help' ? [] : file === undefined ? original : ['--file', file];

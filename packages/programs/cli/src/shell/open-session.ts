@@ -20,7 +20,7 @@ import { ShellSession } from './shell-session.ts';
 
 /** The session options that differ between a terminal and a script. */
 export interface ShellSessionOptions
-  extends Pick<ShellHost, 'copy' | 'confirm' | 'isScript' | 'print' | 'warn'> {
+  extends Pick<ShellHost, 'initialShadow' | 'confirm' | 'isScript' | 'print' | 'warn'> {
   /** Runs a `holdfast` command by its id. @param file the shadow CIB file to operate on, if any */
   readonly run: (id: string, argv: readonly string[], file: string | undefined) => Promise<void>;
   /** Whether a commit that stops resources needs confirmation. False for a CIB file. */
@@ -40,7 +40,7 @@ export async function openSession(
     file = shadow === undefined ? undefined : shadowFile(shadow);
     client = file === undefined ? original : createClient({ file });
   };
-  use(options.copy);
+  use(options.initialShadow);
   const { cluster } = await client.status();
   const agentSource = describeAgents ? { describeAgents } : original;
   return new ShellSession({

@@ -20,7 +20,7 @@ export class ShadowCibLevel {
 
   constructor(host: ShellHost) {
     this.#host = host;
-    this.#name = host.copy;
+    this.#name = host.initialShadow;
   }
 
   /** Name of the shadow CIB in use; undefined if there is none. */

@@ -9,7 +9,7 @@ export interface ShellHost {
   /** Shown in the prompt. */
   readonly clusterName: string;
   /** The shadow CIB that the session starts with. @default none */
-  readonly copy?: string | undefined;
+  readonly initialShadow?: string | undefined;
   /** Switches to a shadow CIB or, if undefined, back to the session's original target. */
   use(shadow: string | undefined): void;
   /** Prepares a configuration for display. Passwords are masked on a terminal. */

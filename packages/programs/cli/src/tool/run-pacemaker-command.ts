@@ -43,7 +43,7 @@ export async function runPacemakerCommand(
   const input = new ProgramInput();
   try {
     const environment = { ...process.env };
-    const call = { program, args, environment, readInput: input.read, copies: SHADOW_CIBS };
+    const call = { program, args, environment, readInput: input.read, shadows: SHADOW_CIBS };
     const { answeredBy, needsCluster, given } = routeOf(call);
     if (typeof answeredBy === 'object') return await runProgram(call, undefined);
     const remote = remoteNode();

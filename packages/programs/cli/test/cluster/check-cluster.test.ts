@@ -230,8 +230,8 @@ describe('cluster check', () => {
   test('counts armed watchdogs when no fence device is configured', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: [] };
     const status = { ...statusOf([LINK], { configured: false }), resources: [] };
-    const levels = [true, false].map((proof) => {
-      const forecast = ['a', 'b'].map((member) => ({ member, quorum: true, proof, stops: [] }));
+    const levels = [true, false].map((canFence) => {
+      const forecast = ['a', 'b'].map((member) => ({ member, quorum: true, proof: canFence, stops: [] }));
       const findings = checkCluster({ status: { ...status, forecast }, machines });
       return findings.find(({ subject }) => subject === 'fencing')?.level;
     });

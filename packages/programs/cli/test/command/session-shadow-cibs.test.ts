@@ -14,7 +14,7 @@ const read = (path: string): string => readFileSync(path, 'utf8');
 const readShadow = (name: string): string => read(join(directory, `shadow.${name}`));
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'holdfast-copies-'));
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-shadows-'));
   cluster = join(directory, 'cluster.crm');
   writeFileSync(cluster, 'primitive web Dummy\n');
   vi.stubEnv('CIB_shadow_dir', directory);
@@ -31,7 +31,7 @@ async function runScript(lines: readonly string[], begin?: string): Promise<stri
   const session = await openSession(createClient({ file: cluster }), {
     asks: false,
     isScript: true,
-    copy: begin,
+    initialShadow: begin,
     run: async (id, argv, file) => {
       const { code, err, out } = await runById(id, [...argv, '--file', file ?? cluster]);
       printed.push(out);

@@ -182,15 +182,15 @@ test.each([
 });
 
 test('crm cib manages shadow CIBs', async () => {
-  process.env['CIB_shadow_dir'] = join(directory, 'copies');
+  process.env['CIB_shadow_dir'] = join(directory, 'shadows');
   try {
     const made = await runLine('crm cib new sandbox', '--file', file);
     expect(made).toMatchObject({ code: 0, out: expect.stringContaining('shadow.sandbox') });
     expect((await runLine('crm cib new sandbox', '--file', file)).code).not.toBe(0);
     expect(await runLine('crm cib list', '--file', file)).toMatchObject({ code: 0, out: 'sandbox\n' });
-    const copy = shadowFile('sandbox');
-    expect(statSync(copy).mode & 0o777).toBe(0o600);
-    await runLine('crm configure primitive db Dummy', '--file', copy);
+    const shadow = shadowFile('sandbox');
+    expect(statSync(shadow).mode & 0o777).toBe(0o600);
+    await runLine('crm configure primitive db Dummy', '--file', shadow);
     expect((await runLine('crm cib diff sandbox', '--file', file)).out).toBe('+ primitive db Dummy\n');
     expect(await runLine('crm cib delete sandbox', '--file', file)).toMatchObject({ code: 0 });
     expect((await runLine('crm cib list', '--file', file)).out).toBe('');
@@ -219,7 +219,7 @@ test('pcs stonith level adds, lists and removes the fencing levels of each node'
 
 test('pcs cluster cib-push diff-against preserves concurrent changes', async () => {
   const [original, changed] = [join(directory, 'original.xml'), join(directory, 'changed.xml')];
-  for (const copy of [original, changed]) writeFileSync(copy, CIB);
+  for (const path of [original, changed]) writeFileSync(path, CIB);
   await runLine('pcs resource create db ocf:heartbeat:Dummy', '--file', changed);
   await runLine('pcs property set stonith-enabled=', '--file', changed);
   await runLine('pcs resource create other ocf:heartbeat:Dummy', '--file', file);

@@ -30,7 +30,7 @@ beforeEach(() => {
   editor = (text) => text.replace('Dummy', 'Stateful');
   host = {
     clusterName: 'shop',
-    use: (copy) => void commands.push(`use ${copy ?? 'live'}`),
+    use: (shadow) => void commands.push(`use ${shadow ?? 'live'}`),
     shown: async (configuration) => configuration,
     secrets: async () => (name) => name === 'password',
     fetch: async () => state,

@@ -17,7 +17,7 @@ export interface UnitRiskWatcherOptions {
   readonly onChange: (warnings: readonly StatusWarning[]) => void;
 }
 
-/** Keeps a warning for each way in which systemd could start a second copy of a resource on this host. */
+/** Keeps a warning for each way in which systemd could start a second instance of a resource on this host. */
 export class UnitRiskWatcher implements Observer {
   readonly #options: UnitRiskWatcherOptions;
   #checked: Pick<Configuration, 'resources' | 'templates'> | undefined;

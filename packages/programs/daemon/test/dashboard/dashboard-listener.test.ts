@@ -7,7 +7,7 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import { DashboardListener } from '../../src/dashboard/dashboard-listener.ts';
 
 const host = '127.0.0.1';
-const directory = mkdtempSync(join(tmpdir(), 'holdfast-page-'));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-dashboard-'));
 let listener: DashboardListener | undefined;
 
 afterEach(() => listener?.stop());

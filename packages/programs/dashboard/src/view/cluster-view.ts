@@ -86,7 +86,7 @@ export interface ResourceView {
   /** The resource's state for display, such as `runs` or `failed`. */
   readonly state: string;
   readonly reason?: string;
-  /** The state of the instance on each node, by node name. */
+  /** The state of the instance on each node, by node name. It is sent to the browser under this name. */
   readonly copies: Readonly<Record<string, InstanceMark>>;
   /** The nodes on which the resource was last seen, and whose present state is unknown. */
   readonly lastSeen?: readonly string[];
