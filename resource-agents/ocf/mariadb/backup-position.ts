@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
-import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
+import { quoted } from '../../shared/mysql-family/sql.ts';
 import { binlogStateAt, includes, positionOf } from './gtid.ts';
 import { readState } from './read-state.ts';
 
@@ -40,7 +41,7 @@ export function readBackupInfo(directory: string): BackupInfo {
  * @throws AgentError unless `gtid` is in the primary's history and its binary log has all later transactions
  */
 export async function locateInHistory(
-  primary: Sql,
+  primary: SqlClient,
   gtid: string,
 ): Promise<{ binlogState: string; primaryPosition: string }> {
   const now = await readState(primary);

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError } from '@holdfast/agent-sdk';
 import { Addresses } from '../../shared/mysql-family/addresses.ts';
 import { findProgram, identityOf } from '../../shared/mysql-family/data-directory.ts';
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { acceptPrimary, receiveFrames } from './backup-channel.ts';
@@ -26,7 +27,11 @@ select concat('version ', substring_index(@@version, '.', 2), ', innodb_page_siz
   ', lower_case_table_names ', @@lower_case_table_names) as format`;
 
 /** Fills a directory with a prepared backup of the primary, and returns its GTID position. @throws Error */
-export async function receiveBackup(context: Context, primary: Sql, directory: string): Promise<string> {
+export async function receiveBackup(
+  context: Context,
+  primary: SqlClient,
+  directory: string,
+): Promise<string> {
   const [tool, mbstream] = [findProgram(context, 'mariadb-backup'), findProgram(context, 'mbstream')];
   const [own, other] = await Promise.all([new Sql(context).query(FORMAT), primary.query(FORMAT)]);
   if (own.format !== other.format)
@@ -55,7 +60,7 @@ export async function receiveBackup(context: Context, primary: Sql, directory: s
   return (await primary.query(lookup, SCAN_MS)).position ?? '';
 }
 
-async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
+async function requestBackup(context: Context, primary: SqlClient): Promise<Socket> {
   const address = await new Addresses(context).of(context.nodeName ?? '');
   if (address === undefined) throw new AgentError('the address of this node is unknown');
   const request = { address, token: randomBytes(32).toString('hex') };

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
 import { findProgram, logFile } from '../../shared/mysql-family/data-directory.ts';
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { Sql } from '../../shared/mysql-family/sql.ts';
 import { connectToReplica, FRAME, sendFrame } from './backup-channel.ts';
@@ -109,7 +110,7 @@ async function stream(context: Context, socket: Socket): Promise<void> {
 }
 
 /** Throws if the backup blocks the primary, as when the replica stops reading while commits are locked. */
-async function watchLocks(sql: Sql, signal: AbortSignal): Promise<never> {
+async function watchLocks(sql: SqlClient, signal: AbortSignal): Promise<never> {
   const startMs = performance.now();
   for (let freeMs = startMs; performance.now() - startMs < TRANSFER_MS; ) {
     await sleep(CHECK_MS, undefined, { signal });

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArgumentError, replication } from '@holdfast/agent-sdk';
-import type { Context, Flavor, Source } from '../../shared/mysql-family/flavor.ts';
+import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
-import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
+import { quoted } from '../../shared/mysql-family/sql.ts';
 import {
   includes,
   newestOf,
@@ -120,7 +120,7 @@ function acknowledge(isOn: boolean): string {
 
 async function replicateFrom(
   { parameters }: Context,
-  sql: Sql,
+  sql: SqlClient,
   { address, acknowledges }: Source,
 ): Promise<void> {
   const { port, replication_user, replication_password, tls_ca } = parameters;

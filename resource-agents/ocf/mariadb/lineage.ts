@@ -1,6 +1,7 @@
 import { replication } from '@holdfast/agent-sdk';
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { FIRST_REPLICA_ID, replicaServerId } from '../../shared/mysql-family/server.ts';
-import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
+import { quoted } from '../../shared/mysql-family/sql.ts';
 import { binlogStateAt, includes, primaryIdsIn } from './gtid.ts';
 import type { MariadbState } from './read-state.ts';
 
@@ -49,7 +50,7 @@ export function lostCommits(
  * Prepares data from outside the cluster. A restored backup, or a replica that did not log what it replicated, gets a
  * new binary log. Its own has a gap, and shows another history than the server's position.
  */
-export async function prepareAdoptedData(sql: Sql, state: MariadbState): Promise<void> {
+export async function prepareAdoptedData(sql: SqlClient, state: MariadbState): Promise<void> {
   const { position, binlogState, gtid } = state;
   // The server cannot replicate while it remembers a relay log with another name than the agent's.
   if (primaryIdsIn(position).length === 0) await sql.query('reset slave');

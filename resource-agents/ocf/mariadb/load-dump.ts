@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { findProgram } from '../../shared/mysql-family/data-directory.ts';
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { exitOf } from './child-exit.ts';
 import { binlogStateAt } from './gtid.ts';
@@ -45,7 +46,7 @@ export async function loadDump(context: Context, address: string): Promise<strin
 }
 
 /** Drops the databases left by an interrupted load, which may no longer exist on the source. */
-async function dropLeftoverDatabases(own: Sql): Promise<void> {
+async function dropLeftoverDatabases(own: SqlClient): Promise<void> {
   const { rest = '' } = await own.query(`
     select coalesce(group_concat(concat('drop database \`', replace(schema_name, '\`', '\`\`'), '\`')
       separator ';'), '') as rest from information_schema.schemata
@@ -53,7 +54,7 @@ async function dropLeftoverDatabases(own: Sql): Promise<void> {
   if (rest !== '') await own.query(`set session sql_log_bin=0; ${rest}`);
 }
 
-function transfer(context: Context, source: Sql, own: Sql): Promise<void> {
+function transfer(context: Context, source: SqlClient, own: SqlClient): Promise<void> {
   const from = source.connection;
   const to = own.connection;
   const environment = (more: Readonly<Record<string, string>>) => ({ ...context.environment, ...more });

@@ -1,10 +1,10 @@
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import {
   commonState,
-  type ReplicationState,
   SEMI_SYNC_TIMEOUT_MS,
   upstreamOf,
 } from '../../shared/mysql-family/replication-state.ts';
-import type { Sql } from '../../shared/mysql-family/sql.ts';
+import type { ReplicationState } from '../../shared/mysql-family/server-state.ts';
 import { includes, isOriginal, newestOf, positionOf } from './gtid.ts';
 
 /** The state of a MariaDB server. Its `gtid` is the last GTID of each replication domain. */
@@ -47,7 +47,7 @@ const AWAIT_SYNC = 'show master status';
 const SYNC_TIMEOUT_MS = 2000;
 
 /** Queries a server's replication state, after running the statements in `before`. @throws AgentError */
-export async function readState(sql: Sql, before = ''): Promise<MariadbState> {
+export async function readState(sql: SqlClient, before = ''): Promise<MariadbState> {
   const row = await sql.query(`${before}${STATE_QUERY}`);
   const common = commonState(row);
   const { binlog_state: binlogState = '', binlog_end = '', applied = '', domain = '0' } = row;
@@ -78,7 +78,7 @@ export async function readState(sql: Sql, before = ''): Promise<MariadbState> {
  * Returns true once the GTID position that was last read is on disk. The position includes a commit that is blocked by
  * a full or hung disk, which crash recovery discards.
  */
-export async function isPositionDurable(sql: Sql): Promise<boolean> {
+export async function isPositionDurable(sql: SqlClient): Promise<boolean> {
   // The server cannot end a blocked statement, so one in each monitor would use up its connections.
   const { blocked } = await sql.query(
     `select count(*) as blocked from information_schema.processlist where info = '${AWAIT_SYNC}'`,

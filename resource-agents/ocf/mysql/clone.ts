@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { AgentError } from '@holdfast/agent-sdk';
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { type Context, runFile, type Seeding } from '../../shared/mysql-family/flavor.ts';
 import { finishSeeding, isSeeding, TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
@@ -34,7 +35,7 @@ export const seeding: Seeding = {
 };
 
 /** Returns a warning if there are tables whose rows the clone plugin would leave out. */
-export async function findUnclonableTables(sql: Sql): Promise<string[]> {
+export async function findUnclonableTables(sql: SqlClient): Promise<string[]> {
   const { example = 'NULL', total } = await sql.query(`
     select min(concat(table_schema, '.', table_name, ' (', engine, ')')) as example, count(*) as total
     from information_schema.tables where engine not in ('InnoDB', 'BLACKHOLE', 'FEDERATED')

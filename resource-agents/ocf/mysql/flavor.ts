@@ -1,6 +1,6 @@
-import type { Context, Flavor, Source } from '../../shared/mysql-family/flavor.ts';
+import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
-import { quoted, type Sql } from '../../shared/mysql-family/sql.ts';
+import { quoted } from '../../shared/mysql-family/sql.ts';
 import { findUnclonableTables, seeding } from './clone.ts';
 import { prepareInstallation, rejectForeignData } from './data-directory.ts';
 import { countMissing } from './gtid-set.ts';
@@ -119,7 +119,11 @@ function acknowledge(isOn: boolean): string {
   return `set global rpl_semi_sync_replica_enabled=${isOn ? 'on' : 'off'}`;
 }
 
-async function replicateFrom(context: Context, sql: Sql, { address, acknowledges }: Source): Promise<void> {
+async function replicateFrom(
+  context: Context,
+  sql: SqlClient,
+  { address, acknowledges }: Source,
+): Promise<void> {
   const { port, replication_user, replication_password, tls_ca } = context.parameters;
   const delay = await stopReceiving(context, sql);
   const source = [
@@ -152,7 +156,7 @@ async function replicateFrom(context: Context, sql: Sql, { address, acknowledges
  * Stops receiving, and kills a multithreaded applier that has begun a transaction whose end has not arrived. STOP
  * REPLICA and a shutdown would wait for that end for 60 s. Returns the replication delay, which a reset discards.
  */
-async function stopReceiving(context: Context, sql: Sql): Promise<number> {
+async function stopReceiving(context: Context, sql: SqlClient): Promise<number> {
   const find = `select max(processlist_id) as id from performance_schema.replication_applier_status_by_coordinator
     join performance_schema.replication_connection_status using (channel_name)
     join performance_schema.threads on threads.thread_id = replication_applier_status_by_coordinator.thread_id

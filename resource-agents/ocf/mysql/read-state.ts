@@ -1,13 +1,12 @@
+import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import {
   commonState,
   FATAL_READ_ERROR,
   INCIDENT_ERROR,
-  type ReplicationState,
   SEMI_SYNC_TIMEOUT_MS,
-  type Upstream,
   upstreamOf,
 } from '../../shared/mysql-family/replication-state.ts';
-import type { Sql } from '../../shared/mysql-family/sql.ts';
+import type { ReplicationState, Upstream } from '../../shared/mysql-family/server-state.ts';
 import { countMissing, positionOf } from './gtid-set.ts';
 
 /** The state of a MySQL server. Its `gtid` is `gtid_executed`. */
@@ -50,7 +49,7 @@ select thread_id as io_thread, replace(received_transaction_set, '\\n', '') as r
 show replica status for channel '';`;
 
 /** Queries a server's replication state, after running the statements in `before`. @throws AgentError */
-export async function readState(sql: Sql, before = ''): Promise<MysqlState> {
+export async function readState(sql: SqlClient, before = ''): Promise<MysqlState> {
   const row = await sql.query(`${before}${STATE_QUERY}`);
   const common = commonState(row);
   const { gtid = '', uuid = '', received = '' } = row;

@@ -2,23 +2,6 @@ import type { PoolServer } from '@holdfast/model';
 import type { PoolSettings } from './pool-settings.ts';
 import type { Share } from './server-shares.ts';
 
-/** The supported load balancer backends. */
-export const BACKENDS = ['nftables', 'haproxy', 'ipvs'] as const;
-export type Backend = (typeof BACKENDS)[number];
-
-/**
- * Scheduling methods for new connections. `source-hash` always picks the same server for a client address, and
- * `flow-hash` for a connection, whichever node balances it.
- */
-export const METHODS = ['round-robin', 'least-connections', 'source-hash', 'flow-hash'] as const;
-export type Method = (typeof METHODS)[number];
-
-export const MODES = ['tcp', 'http'] as const;
-export type Mode = (typeof MODES)[number];
-
-export const FORWARDINGS = ['nat', 'direct', 'tunnel'] as const;
-export type Forwarding = (typeof FORWARDINGS)[number];
-
 /** The desired state of a virtual service: its settings and the servers that get new connections. */
 export interface DesiredService extends PoolSettings {
   readonly shares: readonly Share[];

@@ -1,7 +1,8 @@
-import { BACKENDS, type Backend, type Balancer, type PoolIdentity } from './balancer.ts';
+import type { Balancer, PoolIdentity } from './balancer.ts';
 import { HaproxyBalancer } from './haproxy-balancer.ts';
 import { IpvsBalancer } from './ipvs-balancer.ts';
 import { NftBalancer } from './nft-balancer.ts';
+import { BACKENDS, type Backend } from './pool-settings.ts';
 
 const KINDS = { nftables: NftBalancer, haproxy: HaproxyBalancer, ipvs: IpvsBalancer } as const;
 

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
-import type { Method } from './balancer.ts';
 import type { ServerCheck } from './check-server.ts';
+import type { Method } from './pool-settings.ts';
 import type { Share } from './server-shares.ts';
 
 /** The desired nftables table: a virtual IP and how its new connections are distributed. */

@@ -1,9 +1,9 @@
 import type { PoolServerState, PoolState } from '@holdfast/agent-sdk';
 import { formatEndpoint, healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
 import type { PoolRegistry } from '../../shared/pool/pool-registry.ts';
-import type { Backend, Balancer, DesiredService } from './balancer.ts';
+import type { Balancer, DesiredService } from './balancer.ts';
 import { checkServer } from './check-server.ts';
-import type { PoolSettings } from './pool-settings.ts';
+import type { Backend, PoolSettings } from './pool-settings.ts';
 import { afterCheck, type ServerHealth } from './server-health.ts';
 import { computeShares, isInSlowStart, type Share, type ShareOptions } from './server-shares.ts';
 

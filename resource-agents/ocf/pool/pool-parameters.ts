@@ -1,7 +1,7 @@
 import { parameter } from '@holdfast/agent-sdk';
 import { POOL_COUNTS } from '@holdfast/model';
-import { BACKENDS, FORWARDINGS, METHODS, MODES } from './balancer.ts';
 import { CHECK_KINDS } from './check-server.ts';
+import { BACKENDS, FORWARDINGS, METHODS, MODES } from './pool-settings.ts';
 
 /** Parameters of `ocf:holdfast:pool`. */
 export const PARAMETERS = {

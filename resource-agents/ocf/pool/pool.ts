@@ -13,7 +13,7 @@ import {
 import { readPoolPorts, resourceIdOf } from '@holdfast/model';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { KILLED_CODE, ToolError } from '../../shared/processes/run-tool.ts';
-import type { Backend, Balancer, PoolIdentity } from './balancer.ts';
+import type { Balancer, PoolIdentity } from './balancer.ts';
 import { deleteUdpFlows } from './conntrack.ts';
 import { withHostLock } from './host-lock.ts';
 import {
@@ -26,7 +26,7 @@ import {
 } from './ip-forwarding.ts';
 import { everyBalancer, makeBalancer } from './make-balancer.ts';
 import { PARAMETERS } from './pool-parameters.ts';
-import type { PoolSettings } from './pool-settings.ts';
+import type { Backend, PoolSettings } from './pool-settings.ts';
 import { readSettings } from './read-settings.ts';
 
 type Context = AgentContext<typeof PARAMETERS>;

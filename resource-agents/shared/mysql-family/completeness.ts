@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { syncDirectorySync } from '@holdfast/store/files';
 import { type Context, runFile } from './flavor.ts';
-import type { ReplicationState } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
 
 /*
  * A semi-synchronous replica acknowledges a commit once it is in the relay log. With GTIDs, MariaDB deletes the

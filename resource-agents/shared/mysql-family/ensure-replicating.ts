@@ -1,6 +1,7 @@
 import { deleteProof, hasProof, recordProof } from './completeness.ts';
-import type { Context } from './flavor.ts';
-import { type ReplicationState, readReplicationState, reconnect } from './replication-state.ts';
+import type { Context, SqlClient } from './flavor.ts';
+import { readReplicationState, reconnect } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
 
 /** Milliseconds that one monitor waits for a replica to receive all of the primary's transactions. */
@@ -23,7 +24,7 @@ export interface ReplicationTarget {
  */
 export async function ensureReplicating(
   context: Context,
-  sql: Sql,
+  sql: SqlClient,
   target: ReplicationTarget,
 ): Promise<ReplicationState> {
   const { source, mayAcknowledge } = target;
@@ -52,7 +53,7 @@ export async function ensureReplicating(
  * Repoints a complete replica that has applied its whole relay log, and so loses nothing with it. It acknowledges from
  * the start, because it would never acknowledge a commit that it had received before.
  */
-async function followWithProof(context: Context, sql: Sql, source: string): Promise<void> {
+async function followWithProof(context: Context, sql: SqlClient, source: string): Promise<void> {
   deleteProof(context);
   await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: true });
   const state = await readReplicationState(sql);
@@ -62,7 +63,7 @@ async function followWithProof(context: Context, sql: Sql, source: string): Prom
 /** Restarts an SQL thread that has stopped. A replica that still cannot apply stops acknowledging. */
 async function resumeApplying(
   context: Context,
-  sql: Sql,
+  sql: SqlClient,
   { state, source }: ReplicationTarget,
 ): Promise<void> {
   let now = state;
@@ -82,7 +83,7 @@ async function resumeApplying(
 }
 
 /** Records a completeness proof once the replica has received everything up to the primary's current position. */
-async function proveComplete(context: Context, sql: Sql, source: string): Promise<ReplicationState> {
+async function proveComplete(context: Context, sql: SqlClient, source: string): Promise<ReplicationState> {
   const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
   let state = await readReplicationState(sql);
   if (!primary?.isWritable) return state;

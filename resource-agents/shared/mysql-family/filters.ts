@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
 import type { Context } from './flavor.ts';
 import { startedOptions } from './pending-restart.ts';
-import type { ReplicationState } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
 
 /*
  * A filtered replica reaches the primary's GTID position without having its data, and still lacks that data once the

@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { PARAMETERS } from './parameters.ts';
-import type { ReplicationState } from './replication-state.ts';
-import type { Sql } from './sql.ts';
+import type { ReplicationState } from './server-state.ts';
 
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
@@ -11,6 +10,17 @@ type ReplicationRecord = replication.ReplicationRecord;
 export type Context<P extends typeof PARAMETERS = typeof PARAMETERS> = AgentContext<P> & {
   readonly flavor: Flavor;
 };
+
+/** A client of one server. */
+export interface SqlClient {
+  readonly flavor: Flavor;
+  /** Arguments and environment for the client programs. */
+  readonly connection: { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> };
+  /** Runs statements in order and returns all result columns by name. @throws AgentError */
+  query(statements: string, timeoutMs?: number): Promise<Readonly<Record<string, string>>>;
+  /** Runs every statement and ignores their errors. */
+  attempt(statements: string): Promise<void>;
+}
 
 /** A server to replicate from. */
 export interface Source {
@@ -52,27 +62,31 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   /** Removes stored settings that would override these command-line options. */
   enforceOptions?(context: Context, options: readonly string[]): void;
   /** Ends whatever would delay the shutdown of a replica. */
-  prepareShutdown?(context: Context, sql: Sql): Promise<unknown>;
+  prepareShutdown?(context: Context, sql: SqlClient): Promise<unknown>;
 
   /** @throws ArgumentError if the data directory belongs to another kind of server */
   rejectForeignData(context: Context): void;
   /** Describes the data of a server that is not running. */
   inspectStopped(context: Context, options: string): Partial<replication.CopyReport>;
   /** Returns what endangers the data of a running server, apart from its settings. */
-  findHazards?(sql: Sql): Promise<string[]>;
+  findHazards?(sql: SqlClient): Promise<string[]>;
   /** Prepares the data of a started server for replication. Returns false if the server is starting again. */
-  prepareData(context: Context, parts: { sql: Sql; board: ReplicationBoard }, state: State): Promise<boolean>;
+  prepareData(
+    context: Context,
+    parts: { sql: SqlClient; board: ReplicationBoard },
+    state: State,
+  ): Promise<boolean>;
 
   /** Queries a server's state, after running the statements in `before`. @throws AgentError */
-  readState(sql: Sql, before?: string): Promise<State>;
+  readState(sql: SqlClient, before?: string): Promise<State>;
   /**
    * Makes the local server replicate from a source, starting after its own transactions and without waiting for
    * replicas of its own. This deletes the relay log, so the source must have every transaction in it that may
    * have been confirmed to a client.
    */
-  replicateFrom(context: Context, sql: Sql, source: Source): Promise<void>;
+  replicateFrom(context: Context, sql: SqlClient, source: Source): Promise<void>;
   /** Ends replication and semi-sync, and runs a new primary's `first` statements under its server ID. */
-  detach(context: Context, sql: Sql, serverId: number, first: string): Promise<void>;
+  detach(context: Context, sql: SqlClient, serverId: number, first: string): Promise<void>;
 
   /** Returns true if the GTID positions together cover `wanted`. */
   includes(positions: readonly string[], wanted: string): boolean;
@@ -102,7 +116,7 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   /** Returns the correction of a position that an earlier version has recorded wrongly, if there is one. */
   correctSince?(since: DataPosition, data: DataPosition): DataPosition | undefined;
   /** Returns true if the position that was last read survives a crash. @default always */
-  isPositionDurable?(sql: Sql): Promise<boolean>;
+  isPositionDurable?(sql: SqlClient): Promise<boolean>;
 }
 
 /** SQL that the servers spell differently. */

@@ -9,19 +9,14 @@ import { isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import { clearDeferredStart, deferStart, hasDeferralExpired, isStartDeferred } from './deferred-start.ts';
 import { ensureReplicating } from './ensure-replicating.ts';
 import { filterFlags, filterReason } from './filters.ts';
-import type { Context } from './flavor.ts';
+import type { Context, SqlClient } from './flavor.ts';
 import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
 import { isVerified, readRecordFor, refusalToFollow, wasGivenUp } from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
 import { pendingOptions } from './pending-restart.ts';
 import { discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
-import {
-  drainRelayLog,
-  hasLostPosition,
-  type ReplicationState,
-  readReplicationState,
-} from './replication-state.ts';
+import { drainRelayLog, hasLostPosition, readReplicationState } from './replication-state.ts';
 import { mirrorEvents } from './scheduled-events.ts';
 import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
 import { reconcileSemiSync } from './semi-sync.ts';
@@ -37,6 +32,7 @@ import {
   startServer,
   stopServer,
 } from './server.ts';
+import type { ReplicationState } from './server-state.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 /** Delay of the promotion score's removal at a stop, so that the transition it triggers does not delay a promotion. */
@@ -59,7 +55,7 @@ export class Instance {
   readonly #context: Context;
   readonly board: ReplicationBoard;
   readonly addresses: Addresses;
-  readonly sql: Sql;
+  readonly sql: SqlClient;
 
   constructor(context: Context) {
     this.#context = context;

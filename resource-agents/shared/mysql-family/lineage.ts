@@ -1,6 +1,7 @@
 import type { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { Context } from './flavor.ts';
-import { type ReplicationState, readReplicationState } from './replication-state.ts';
+import { readReplicationState } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
 
 type ReplicationRecord = replication.ReplicationRecord;

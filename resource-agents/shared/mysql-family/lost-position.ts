@@ -1,8 +1,10 @@
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import type { replication } from '@holdfast/agent-sdk';
 import { hasProof, recordProof } from './completeness.ts';
+import type { SqlClient } from './flavor.ts';
 import { type Context, runFile } from './flavor.ts';
-import { isAtDamagedEvent, type ReplicationState, readReplicationState } from './replication-state.ts';
+import { isAtDamagedEvent, readReplicationState } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
 
 /** Prefix of the error that a replica reports on losing its position. Other replicas match on this text. */
@@ -25,7 +27,11 @@ export interface LostReplica {
  * skips the truncated end of a crashed server's log. No data is discarded unless the primary is reachable and writable,
  * which shows that it has every acknowledged commit.
  */
-export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostReplica): Promise<boolean> {
+export async function retryOrGiveUp(
+  context: Context,
+  sql: SqlClient,
+  replica: LostReplica,
+): Promise<boolean> {
   const { state, source, term, reports } = replica;
   if (state.upstream?.isApplying && state.hasUnapplied) return false;
   const primary = new Sql(context, source);

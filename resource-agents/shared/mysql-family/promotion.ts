@@ -4,7 +4,7 @@ import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, isProofValid, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
 import { filterFlags, filterReason, isReportedFiltered, logFilters } from './filters.ts';
-import type { Context } from './flavor.ts';
+import type { Context, SqlClient } from './flavor.ts';
 import type { Instance } from './instance.ts';
 import { rememberWritable } from './last-role.ts';
 import { isVerified } from './lineage.ts';
@@ -12,12 +12,12 @@ import {
   closeClients,
   drainRelayLog,
   MustKillError,
-  type ReplicationState,
   readReplicationState,
   waitForGtid,
 } from './replication-state.ts';
 import { startScheduler, stopScheduler } from './scheduled-events.ts';
 import { killServer, replicaServerId } from './server.ts';
+import type { ReplicationState } from './server-state.ts';
 import { quoted, RefusedError, Sql } from './sql.ts';
 
 type CopyReport = replication.CopyReport;
@@ -185,7 +185,7 @@ function isBeingSeeded({ role }: CopyReport): boolean {
 }
 
 /** Makes the server read-only and closes its clients. @throws MustKillError */
-async function stopWrites(context: Context, sql: Sql): Promise<void> {
+async function stopWrites(context: Context, sql: SqlClient): Promise<void> {
   await stopScheduler(sql);
   // Free some connections: the next step needs two, and the server reserves only one for administrators.
   if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
@@ -201,14 +201,14 @@ async function stopWrites(context: Context, sql: Sql): Promise<void> {
   await closeClients(context, sql);
 }
 
-async function isAtConnectionLimit(sql: Sql): Promise<boolean> {
+async function isAtConnectionLimit(sql: SqlClient): Promise<boolean> {
   const { is_full } = await sql.query(`select variable_value > @@global.max_connections as is_full
     from ${sql.flavor.statements.statusTable} where variable_name = 'THREADS_CONNECTED'`);
   return is_full === '1';
 }
 
 /** Returns true if the server has sent its whole binary log to every connected replica. */
-async function hasSentAll(sql: Sql): Promise<boolean> {
+async function hasSentAll(sql: SqlClient): Promise<boolean> {
   const { sending } = await sql.query(`select count(*) as sending from information_schema.processlist
     where command like 'Binlog Dump%' and state not like '%has sent all binlog%'`);
   return sending === '0';

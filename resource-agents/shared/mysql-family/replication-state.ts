@@ -1,57 +1,8 @@
-import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { AgentError } from '@holdfast/agent-sdk';
 import { freeBytes } from '../database/disk-space.ts';
-import type { Context } from './flavor.ts';
-import { quoted, type Sql } from './sql.ts';
-
-/** The replication state of a server, as queried from it. */
-export interface ReplicationState {
-  readonly isWritable: boolean;
-  readonly position: replication.DataPosition;
-  /** The transactions that the server has, in its own format. */
-  readonly gtid: string;
-  /** Whether the server wrote its data outside the cluster, so that no GTID shows it to be a copy of other data. */
-  readonly isOriginal: boolean;
-  /** Whether the relay log has transactions that the server has not applied. */
-  readonly hasUnapplied: boolean;
-  /** Names of the settings with which this replica skips changes. */
-  readonly filters: readonly string[];
-  /** Names of the settings with which a commit stops waiting for a replica without the agent's knowledge. */
-  readonly fallbacks: readonly string[];
-  /** Names of the settings with which a power loss undoes commits on this server. */
-  readonly unsynced: readonly string[];
-  /** Whether commits wait for a replica. */
-  readonly waits: boolean;
-  /** Number of connected semi-synchronous replicas. */
-  readonly acknowledging: number;
-  /** Number of commits currently waiting for an acknowledgement. */
-  readonly waiting: number;
-  /** Whether the server acknowledges what it receives. */
-  readonly acknowledges: boolean;
-  /** Whether the database has scheduled events. */
-  readonly hasEvents: boolean;
-  /** Ids of the replication threads; absent for a stopped thread. */
-  readonly threads: { readonly io?: string; readonly sql?: string };
-  /** The replication source; undefined if none is configured. */
-  readonly upstream: Upstream | undefined;
-}
-
-/** The state of a replica's connection to its source, from SHOW REPLICA STATUS. */
-export interface Upstream {
-  readonly address: string;
-  readonly isConnected: boolean;
-  readonly isApplying: boolean;
-  /** Whether the IO thread is connected or trying to connect. */
-  readonly isReceiving: boolean;
-  /** Number of the error that stopped replication; 0 if none. */
-  readonly error: number;
-  readonly problem: string;
-  /** The transactions received, in the format of `gtid`. */
-  readonly received: string;
-  /** Known only while the replica is connected and applying. */
-  readonly lagMs: number | undefined;
-  /** Whether the DBA has made the replica apply each transaction late. */
-  readonly isDelayed: boolean;
-}
+import type { Context, SqlClient } from './flavor.ts';
+import type { ReplicationState, Upstream } from './server-state.ts';
+import { quoted } from './sql.ts';
 
 /** Semi-sync timeout in milliseconds, effectively infinite: only the agent may fall back to asynchronous. */
 export const SEMI_SYNC_TIMEOUT_MS = 2_147_483_647;
@@ -73,7 +24,7 @@ const CLOSE_MS = 10_000;
 const ACKNOWLEDGE_MS = 3000;
 
 /** Queries a server's replication state. @throws AgentError if the server does not respond */
-export async function readReplicationState(sql: Sql): Promise<ReplicationState> {
+export async function readReplicationState(sql: SqlClient): Promise<ReplicationState> {
   return sql.flavor.readState(sql);
 }
 
@@ -129,7 +80,7 @@ export function isAtDamagedEvent({ error, problem }: Pick<Upstream, 'error' | 'p
  * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. `hasUnapplied` in the
  * result shows whether it finished. @throws AgentError if the server does not respond
  */
-export async function drainRelayLog(sql: Sql, applyMs: number): Promise<ReplicationState> {
+export async function drainRelayLog(sql: SqlClient, applyMs: number): Promise<ReplicationState> {
   const endMs = performance.now() + applyMs;
   let state = await readReplicationState(sql);
   const { statements, keepsRelayLog } = sql.flavor;
@@ -152,13 +103,13 @@ export async function drainRelayLog(sql: Sql, applyMs: number): Promise<Replicat
 }
 
 /** Restarts only the IO thread, which preserves the relay log as long as the SQL thread is running. */
-export async function reconnect(sql: Sql, acknowledges: boolean): Promise<void> {
+export async function reconnect(sql: SqlClient, acknowledges: boolean): Promise<void> {
   const { stopReceiving, acknowledge, startReceiving } = sql.flavor.statements;
   await sql.query(`${stopReceiving}; ${acknowledge(acknowledges)}; ${startReceiving}`);
 }
 
 /** Waits for a server to reach a GTID position. Returns false on timeout or error. */
-export async function waitForGtid(sql: Sql, gtid: string, seconds: number): Promise<boolean> {
+export async function waitForGtid(sql: SqlClient, gtid: string, seconds: number): Promise<boolean> {
   try {
     const wait = `select ${sql.flavor.statements.gtidWaitFunction}(${quoted(gtid)}, ${seconds}) as outcome`;
     return (await sql.query(wait, (seconds + 2) * 1000)).outcome === '0';
@@ -174,7 +125,7 @@ export class MustKillError extends AgentError {}
  * Kills all existing client connections and waits until they are gone. Clients that reconnect, as some do at once, get
  * the current global settings. @throws MustKillError
  */
-export async function closeClients(context: Context, sql: Sql): Promise<void> {
+export async function closeClients(context: Context, sql: SqlClient): Promise<void> {
   const { newest = '' } = await sql.query('select connection_id() as newest');
   const find = `
     select coalesce(group_concat(concat('kill ', id) separator ';'), '') as kills,

@@ -1,5 +1,5 @@
 import { AgentError } from '@holdfast/agent-sdk';
-import type { Context } from './flavor.ts';
+import type { Context, SqlClient } from './flavor.ts';
 import { readConfigOptions, wantsEvents } from './server.ts';
 import { quoted, Sql } from './sql.ts';
 
@@ -17,7 +17,7 @@ interface ScheduledEvent {
 }
 
 /** Copies the enabled status of the scheduled events from the primary to a replica. */
-export async function mirrorEvents(context: Context, sql: Sql, source: string): Promise<void> {
+export async function mirrorEvents(context: Context, sql: SqlClient, source: string): Promise<void> {
   await stopScheduler(sql);
   const own = await readEvents(sql);
   const primary = await readEvents(new Sql(context, source));
@@ -36,7 +36,7 @@ export async function mirrorEvents(context: Context, sql: Sql, source: string): 
 }
 
 /** Starts the scheduler on a new primary, if it is configured. A failure here does not undo the promotion. */
-export async function startScheduler(context: Context, sql: Sql): Promise<void> {
+export async function startScheduler(context: Context, sql: SqlClient): Promise<void> {
   try {
     if (wantsEvents(context, await readConfigOptions(context)))
       await sql.query('set global event_scheduler=on');
@@ -47,13 +47,13 @@ export async function startScheduler(context: Context, sql: Sql): Promise<void> 
 }
 
 /** Stops the event scheduler. An event whose definer can bypass read_only would make a replica diverge. */
-export async function stopScheduler(sql: Sql): Promise<void> {
+export async function stopScheduler(sql: SqlClient): Promise<void> {
   const { scheduler } = await sql.query('select @@global.event_scheduler as scheduler');
   if (scheduler === 'ON') await sql.query('set global event_scheduler=off');
 }
 
 /** Lists the scheduled events. The query encodes their names, which may contain any character. */
-async function readEvents(sql: Sql): Promise<ScheduledEvent[]> {
+async function readEvents(sql: SqlClient): Promise<ScheduledEvent[]> {
   const { events = '' } = await sql.query(`
     select coalesce(group_concat(concat_ws(' ', hex(db), hex(name), hex(definer), status)), '') as events
     from ${sql.flavor.statements.eventTable}`);

@@ -1,8 +1,9 @@
 import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { Addresses } from './addresses.ts';
 import { isReportedFiltered } from './filters.ts';
-import type { Context } from './flavor.ts';
-import { type ReplicationState, readReplicationState, waitForGtid } from './replication-state.ts';
+import type { Context, SqlClient } from './flavor.ts';
+import { readReplicationState, waitForGtid } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
 
 /** Maximum number of steps per monitor. The next monitor continues with the rest. */
@@ -18,7 +19,7 @@ const STUCK_GROUPS = 2;
 export interface PrimaryParts {
   readonly board: ReplicationBoard;
   readonly addresses: Addresses;
-  readonly sql: Sql;
+  readonly sql: SqlClient;
 }
 
 /**
@@ -84,7 +85,7 @@ export async function reconcileSemiSync(
 /** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
 async function hasNoSemiSyncReplica(
   context: Context,
-  sql: Sql,
+  sql: SqlClient,
   { acknowledging, waits }: ReplicationState,
 ): Promise<boolean> {
   if (acknowledging > 0 || !waits) return acknowledging === 0;

@@ -1,6 +1,6 @@
 import { AgentError } from '@holdfast/agent-sdk';
 import { findProgram } from './data-directory.ts';
-import type { Context, Flavor } from './flavor.ts';
+import type { Context, Flavor, SqlClient } from './flavor.ts';
 
 const CONNECT_SECONDS = 2;
 /** Clears SQL modes such as `NO_BACKSLASH_ESCAPES`, which would change the meaning of statements and passwords. */
@@ -28,7 +28,7 @@ export class RefusedError extends AgentError {}
 export class TooManyConnectionsError extends RefusedError {}
 
 /** SQL client for one server: the local one through its socket, or a remote one by address. */
-export class Sql {
+export class Sql implements SqlClient {
   readonly #context: Context;
   readonly #address: string | undefined;
 
@@ -41,7 +41,6 @@ export class Sql {
     return this.#context.flavor;
   }
 
-  /** Arguments and environment for the client programs. */
   get connection(): { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> } {
     const { socket, port, admin_user, admin_password, replication_user, replication_password, tls_ca } =
       this.#context.parameters;
@@ -57,7 +56,6 @@ export class Sql {
     };
   }
 
-  /** Runs statements in order and returns all result columns by name. @throws AgentError */
   async query(statements: string, timeoutMs = 10_000): Promise<Readonly<Record<string, string>>> {
     const endMs = performance.now() + FREE_CONNECTION_MS;
     for (;;) {
@@ -71,7 +69,6 @@ export class Sql {
     }
   }
 
-  /** Runs every statement and ignores their errors. */
   async attempt(statements: string): Promise<void> {
     await this.#run(statements, 10_000, '--force');
   }

@@ -18,8 +18,8 @@ import { lostCommits, mayBeErrant } from '../../ocf/mariadb/lineage.ts';
 import type { Context } from '../../ocf/mariadb/parameters.ts';
 import { configuredFilters, filterFlags } from '../../shared/mysql-family/filters.ts';
 import { isVerified, wasGivenUp } from '../../shared/mysql-family/lineage.ts';
-import type { ReplicationState } from '../../shared/mysql-family/replication-state.ts';
 import { replicaServerId } from '../../shared/mysql-family/server.ts';
+import type { ReplicationState } from '../../shared/mysql-family/server-state.ts';
 
 const at = (state: string) => positionOf(state, newestOf(state, ''));
 const stateOf = (gtid: string) => ({ position: at(gtid), gtid }) as ReplicationState;

@@ -6,7 +6,6 @@ import {
   type FamilyOfLines,
   generateLines,
   type InvocationMode,
-  type TypedLine,
 } from './generate-lines.ts';
 import { InProcessTools } from './in-process-tools.ts';
 import { isIntentional } from './intentional-differences.ts';
@@ -24,6 +23,7 @@ import {
 } from './shell-process.ts';
 import { type LineResult, type LineRunner, ShellRunner } from './shell-runner.ts';
 import { TOOL_CIB } from './tool-cib.ts';
+import type { TypedLine } from './typed-line.ts';
 
 /** An input line with the result of its comparison. */
 export interface ComparedLine extends TypedLine {

@@ -1,8 +1,8 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { KNOWN } from './base-cib.ts';
 import { generateEdit, generateQuery } from './generate-edit.ts';
-import type { TypedLine } from './generate-lines.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
+import type { TypedLine } from './typed-line.ts';
 
 type Writer = (random: RandomChoices) => string;
 

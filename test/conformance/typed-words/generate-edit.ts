@@ -1,6 +1,6 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { KNOWN } from './base-cib.ts';
-import type { TypedLine } from './generate-lines.ts';
+import type { TypedLine } from './typed-line.ts';
 
 type Writer = (random: RandomChoices) => string;
 

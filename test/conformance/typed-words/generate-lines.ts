@@ -8,15 +8,7 @@ import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 import { formOfTool, generateTool } from './generate-tool.ts';
 import { mutateSession } from './mutate-session.ts';
 import type { ShellLevel } from './shell-process.ts';
-
-/** A generated input line. */
-export interface TypedLine {
-  /** The category under which the line is counted in the summary table. */
-  readonly kind: string;
-  readonly line: string;
-  /** Whether the line is a query, whose output is compared instead of the resulting CIB. */
-  readonly isQuestion?: true;
-}
+import type { TypedLine } from './typed-line.ts';
 
 /** The invocation mode: either one interactive shell for all lines, or one process per line. */
 export type InvocationMode = 'shell' | 'crm' | 'prompt' | 'pcs' | 'tool' | 'option';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { KNOWN } from './base-cib.ts';
 import { some } from './generate-clauses.ts';
-import type { TypedLine } from './generate-lines.ts';
+import type { TypedLine } from './typed-line.ts';
 
 type Writer = (random: RandomChoices) => string;
 

@@ -1,7 +1,7 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { generateEdit, generateQuery } from './generate-edit.ts';
-import type { TypedLine } from './generate-lines.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
+import type { TypedLine } from './typed-line.ts';
 
 /** The files placed in the shell's working directory for `load` commands. */
 export const FILES: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { KNOWN } from './base-cib.ts';
 import { anyNode, anyResource } from './generate-clauses.ts';
-import type { TypedLine } from './generate-lines.ts';
+import type { TypedLine } from './typed-line.ts';
 
 type Writer = (random: RandomChoices) => string;
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { haveCases, loadCases } from '../crm-syntax/cases.ts';
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
-import type { TypedLine } from './generate-lines.ts';
+import type { TypedLine } from './typed-line.ts';
 
 /** Matches lines that open an editor, pager or wizard, leave or reset the level, or control the recording. */
 const SKIPPED =

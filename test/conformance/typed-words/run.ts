@@ -17,9 +17,9 @@ import {
   type FamilyOfLines,
   generateLines,
   type InvocationMode,
-  type TypedLine,
 } from './generate-lines.ts';
 import { mutatedStatements } from './mutate-statements.ts';
+import type { TypedLine } from './typed-line.ts';
 
 const args = process.argv.slice(2);
 

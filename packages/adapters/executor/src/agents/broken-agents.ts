@@ -5,7 +5,8 @@ import type { AgentResult, AgentRun } from '@holdfast/ports';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { isExecutable } from './agent-locator.ts';
-import { type InvocationHost, invocationFor } from './invocation.ts';
+import { invocationFor } from './build-invocation.ts';
+import type { InvocationHost } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 
 /** The fields of a result that show that the agent itself is at fault. */

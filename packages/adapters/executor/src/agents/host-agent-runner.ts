@@ -12,7 +12,8 @@ import {
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { type AgentFile, BrokenAgents } from './broken-agents.ts';
-import { type Invocation, type InvocationHost, invocationFor } from './invocation.ts';
+import { invocationFor } from './build-invocation.ts';
+import type { Invocation, InvocationHost } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 import { ResourceExitTracker } from './resource-exit-tracker.ts';
 import { prepareRunDirectory } from './run-folder.ts';

@@ -1,8 +1,4 @@
-import { ocfEnvironment } from '@holdfast/formats';
-import { OCF } from '@holdfast/model';
-import type { AgentRun } from '@holdfast/ports';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import { systemdInvocation } from '../systemd/systemd-invocation.ts';
 import type { AgentLocator } from './agent-locator.ts';
 
 /** The command line that runs an agent, and the mapping of its exit status to an OCF code. */
@@ -49,77 +45,4 @@ export interface InvocationHost {
   readonly systemctl: string | undefined;
   /** systemd's runtime unit directory, which is cleared at boot. @default /run/systemd/system */
   readonly unitDirectory?: string;
-}
-
-/** Builds the command line for an agent run without executing it. */
-export function invocationFor(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
-  switch (run.class) {
-    case 'ocf':
-      return ocfInvocation(run, host.locator);
-    case 'systemd':
-      return systemdInvocation(run, host);
-    case 'lsb':
-      return lsbInvocation(run, host.locator);
-    case 'service':
-      // As in Pacemaker, an LSB script takes precedence over a systemd unit of the same name.
-      return host.locator.lsb(run.type) === undefined
-        ? systemdInvocation(run, host)
-        : lsbInvocation(run, host.locator);
-    default:
-      return { rcCode: OCF.notInstalled, reason: `unsupported agent class ${run.class}` };
-  }
-}
-
-function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInvocation {
-  const provider = run.provider ?? 'heartbeat';
-  const file = locator.ocf(provider, run.type);
-  if (file === undefined) {
-    return {
-      rcCode: OCF.notInstalled,
-      reason: `agent ocf:${provider}:${run.type} is not installed or not executable`,
-    };
-  }
-  return { file, args: [run.operation], env: ocfEnvironment({ ...run, provider }), exitCode: (code) => code };
-}
-
-/** Maps LSB `status` exit codes to OCF codes. Other LSB actions already use the OCF numbers. */
-const LSB_STATUS: Readonly<Record<number, number>> = {
-  0: OCF.ok,
-  1: OCF.notRunning,
-  2: OCF.notRunning,
-  3: OCF.notRunning,
-  150: OCF.notInstalled,
-  151: OCF.insufficientPrivileges,
-};
-const LSB_ACTIONS: Readonly<Record<string, string>> = {
-  start: 'start',
-  stop: 'stop',
-  monitor: 'status',
-  restart: 'restart',
-  'reload-agent': 'reload',
-};
-
-function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInvocation {
-  const file = locator.lsb(run.type);
-  if (file === undefined) return { rcCode: OCF.notInstalled, reason: `init script ${run.type} not found` };
-  const action = LSB_ACTIONS[run.operation];
-  if (action === undefined) return unimplemented(run);
-  return {
-    file,
-    args: [action],
-    env: {},
-    exitCode: (code, { stdout, stderr }) => {
-      if (action !== 'status') return code <= OCF.notRunning ? code : OCF.error;
-      // 1 and 2 mean "dead", but are also the exit codes of a shell that aborts, which prints only an error.
-      const hasAborted = (code === 1 || code === 2) && stdout.trim() === '' && stderr.trim() !== '';
-      return hasAborted ? OCF.error : (LSB_STATUS[code] ?? OCF.error);
-    },
-  };
-}
-
-function unimplemented(run: AgentRun): NoInvocation {
-  return {
-    rcCode: OCF.unimplemented,
-    reason: `${run.class} services do not support the action ${run.operation}`,
-  };
 }

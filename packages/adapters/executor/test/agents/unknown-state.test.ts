@@ -8,7 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { OCF } from '@holdfast/model';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AgentLocator } from '../../src/agents/agent-locator.ts';
-import { type Invocation, invocationFor } from '../../src/agents/invocation.ts';
+import { invocationFor } from '../../src/agents/build-invocation.ts';
+import type { Invocation } from '../../src/agents/invocation.ts';
 import { TestExecutor } from './test-executor.ts';
 
 const MONITORS = Number(process.env.HOLDFAST_MONITORS ?? 300);

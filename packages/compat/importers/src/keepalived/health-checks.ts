@@ -4,9 +4,9 @@ import { BlockReader, durationOf, numberIn } from './block-reader.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneOnHosts, type Parameters } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { commandLine, commandWords, INVALID_COMMAND, userOf } from './script-command.ts';
 import { consequenceOf, inspectScript, RETURNS_BY_ITSELF } from './script-inspection.ts';
-import type { ParsedHost } from './shared-instances.ts';
 import { keywordOf } from './statement-outcomes.ts';
 
 /** The kinds of checks that have a top-level definition. */

@@ -4,12 +4,13 @@ import { ImportReport, type ImportResult } from '../import-result.ts';
 import { HealthChecks } from './health-checks.ts';
 import { LineOutcomes } from './line-outcomes.ts';
 import { type KeepalivedStatement, parseKeepalived } from './parse-keepalived.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { findVirtualServers, poolStatements } from './pool-statements.ts';
 import { type KeepalivedHost, refuse } from './read-lines.ts';
 import { readScriptDefaults } from './script-command.ts';
 import { followedServers } from './server-tracks.ts';
 import { serviceStatements } from './service-statements.ts';
-import { findServices, type ParsedHost } from './shared-instances.ts';
+import { findServices } from './shared-instances.ts';
 import { TOP_LEVEL_OUTCOMES } from './statement-outcomes.ts';
 import { FIRST_RULE_PREFERENCE } from './virtual-routes.ts';
 

@@ -2,9 +2,9 @@ import { POOL_COUNTS } from '@holdfast/model';
 import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneStatement, type Parameters, parametersByNode } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { poolOutcome } from './pool-outcomes.ts';
 import { checkOf, chosenCheck, commonCheck, isCheck, type PoolCheck } from './server-check.ts';
-import type { ParsedHost } from './shared-instances.ts';
 import { keywordOf } from './statement-outcomes.ts';
 import { canonicalIp } from './virtual-address.ts';
 

@@ -1,5 +1,5 @@
 import { KEEPALIVED_STOP } from '@holdfast/model';
-import type { ParsedHost } from './shared-instances.ts';
+import type { ParsedHost } from './parsed-host.ts';
 
 /** What a script does to keepalived. Many recipes give up the virtual IP by stopping it. */
 export interface Inspection {

@@ -1,11 +1,11 @@
 import { BlockReader, durationOf, numberIn } from './block-reader.ts';
 import type { HealthChecks } from './health-checks.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { checkTiming, type VirtualServer } from './pool-statements.ts';
 import { commandLine, commandWords, userOf } from './script-command.ts';
 import { consequenceOf, inspectScript, RETURNS_BY_ITSELF } from './script-inspection.ts';
 import { chosenCheck } from './server-check.ts';
-import type { ParsedHost } from './shared-instances.ts';
 import type { Track } from './vrrp-tracks.ts';
 
 /** A real server whose failure makes a host give up a virtual IP. */

@@ -1,9 +1,10 @@
 import type { HealthChecks } from './health-checks.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneOnHosts, type Parameters, parametersByNode } from './node-parameters.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { type Candidate, translatePreemption } from './preemption.ts';
 import { type FollowedServer, serverTracks } from './server-tracks.ts';
-import type { ParsedHost, Service, SharedInstance } from './shared-instances.ts';
+import type { Service, SharedInstance } from './shared-instances.ts';
 import type { RoutingEntry } from './virtual-routes.ts';
 import { readTracks, trackParameter } from './vrrp-tracks.ts';
 

@@ -1,7 +1,5 @@
 import type { ReportOutcome } from './line-outcomes.ts';
-import type { KeepalivedStatement } from './parse-keepalived.ts';
-import type { KeepalivedHost } from './read-lines.ts';
-import type { ScriptDefaults } from './script-command.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { readInstance, type VrrpInstance } from './vrrp-instance.ts';
 
 /** A `vrrp_instance` or `vrrp_sync_group`, as its definition on each host that has it. */
@@ -13,18 +11,6 @@ export interface Service {
   readonly instances: readonly SharedInstance[];
   /** Empty without a sync group. */
   readonly group: SharedInstance;
-}
-
-/** A host with its parsed configuration. */
-export interface ParsedHost {
-  readonly name: string;
-  readonly statements: readonly KeepalivedStatement[];
-  readonly defaults: ScriptDefaults;
-  /** Returns the preference for the host's next routing rule that has none. */
-  readonly nextRulePreference: () => number;
-  readonly readScript: KeepalivedHost['readScript'];
-  /** Reports a line that the reader must see before all others. */
-  readonly reportFirst: ReportOutcome;
 }
 
 /** Matches VRRP instances across hosts and groups them into services. */

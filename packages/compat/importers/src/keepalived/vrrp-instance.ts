@@ -4,9 +4,9 @@ import { reportDetectionTime } from './detection-time.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import type { Parameters } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
+import type { ParsedHost } from './parsed-host.ts';
 import { commandLine, commandWords, INVALID_COMMAND, userOf } from './script-command.ts';
 import { consequenceOf, inspectScript } from './script-inspection.ts';
-import type { ParsedHost } from './shared-instances.ts';
 import { readAddress, type VirtualAddress } from './virtual-address.ts';
 import { type RoutingEntry, readRoute, readRule } from './virtual-routes.ts';
 

@@ -6,7 +6,9 @@ import {
   parseDurationMs,
   type Resource,
 } from '@holdfast/model';
-import type { ReportChange } from './object-differences.ts';
+
+/** Receives one way in which an object behaves differently than under Pacemaker. */
+export type ReportChange = (id: string, reason: string) => void;
 
 /** Meta attributes that make a virtual machine a guest node. */
 const GUEST_META = [

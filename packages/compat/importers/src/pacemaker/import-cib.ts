@@ -19,10 +19,11 @@ import {
   shownPair,
   withOption,
 } from './cluster-options.ts';
+import type { ReportChange } from './convert-resource.ts';
 import { convertResource } from './convert-resource.ts';
 import { type ImportedCluster, importedCluster, missingFencing } from './imported-cluster.ts';
 import { reportLockUsers } from './lock-users.ts';
-import { defaultOutcome, type ReportChange, reportDifferences } from './object-differences.ts';
+import { defaultOutcome, reportDifferences } from './object-differences.ts';
 import { replaceAgents, usesPoisonPill } from './replaced-agents.ts';
 import { pinScsiKeys, type ScsiKeySource } from './scsi-keys.ts';
 import { reportTickets, ticketStateOutcome } from './site-tickets.ts';

@@ -1,6 +1,5 @@
 import { isTrue } from '@holdfast/model';
 import type { ForeignFile, ImportReport, Outcome } from '../import-result.ts';
-import type { ImportedCluster } from './imported-cluster.ts';
 import { linesOf, type VariableLine } from './shell-variables.ts';
 
 /** The settings read from sbd's configuration. */
@@ -64,12 +63,14 @@ export function readSbd({ text }: ForeignFile): SbdFacts {
   };
 }
 
+/** What the converted cluster still uses of sbd's work. */
+interface SbdUse {
+  readonly usesSbd: boolean;
+  readonly usesWatchdog: boolean;
+}
+
 /** Reports each line of sbd's settings. */
-export function reportSbd(
-  { name: file, text }: ForeignFile,
-  cluster: ImportedCluster,
-  list: ImportReport,
-): void {
+export function reportSbd({ name: file, text }: ForeignFile, cluster: SbdUse, list: ImportReport): void {
   const lines = linesOf(text);
   for (const each of lines) {
     const { line, key, value } = each;
@@ -85,7 +86,7 @@ const UNARMED: Outcome = [
   'the watchdog stays unarmed, because the CIB does not enable watchdog fencing: set fencing-watchdog-timeout',
 ];
 
-function outcomeOf(setting: VariableLine, lines: readonly VariableLine[], cluster: ImportedCluster): Outcome {
+function outcomeOf(setting: VariableLine, lines: readonly VariableLine[], cluster: SbdUse): Outcome {
   if (lines.some(({ key, line }) => key === setting.key && line > setting.line))
     return ['dropped', 'a later assignment replaces it'];
   return cluster.usesSbd ? poisonPillOutcome(setting) : disklessOutcome(setting, lines, cluster.usesWatchdog);

@@ -1,5 +1,5 @@
 import { type Configuration, isTrue, primitivesOf, resourceValues } from '@holdfast/model';
-import type { ReportChange } from './object-differences.ts';
+import type { ReportChange } from './convert-resource.ts';
 import { agentOf, usesDlm } from './replaced-agents.ts';
 
 /** Says how a resource differs, given a reader of its parameters. Returns false if it does not. */

@@ -20,11 +20,9 @@ import {
 } from '@holdfast/model';
 import type { Outcome } from '../import-result.ts';
 import type { SourceObject } from './cib-source-objects.ts';
+import type { ReportChange } from './convert-resource.ts';
 import type { ImportedCluster } from './imported-cluster.ts';
 import { agentOf } from './replaced-agents.ts';
-
-/** Receives one way in which an object behaves differently than under Pacemaker. */
-export type ReportChange = (id: string, reason: string) => void;
 
 /** The parameters that spare a fence device from being asked for its targets with `list`. */
 const TARGET_PARAMETERS = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];

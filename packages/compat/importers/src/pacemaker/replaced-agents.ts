@@ -8,9 +8,9 @@ import {
   resourceValues,
   type Template,
 } from '@holdfast/model';
+import type { ReportChange } from './convert-resource.ts';
 import { mapPrimitives } from './convert-resource.ts';
 import { sbdDisks } from './import-sbd.ts';
-import type { ReportChange } from './object-differences.ts';
 
 export const CONTROLD = 'ocf:pacemaker:controld';
 const DLM = 'ocf:holdfast:dlm';

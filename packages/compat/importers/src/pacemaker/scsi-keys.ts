@@ -2,8 +2,8 @@ import { setInBlocks } from '@holdfast/formats';
 import { type Configuration, type Primitive, resourceValues } from '@holdfast/model';
 import { entryOf, parseCorosync, sectionsOf } from '../corosync/parse-corosync.ts';
 import type { ForeignFile } from '../import-result.ts';
+import type { ReportChange } from './convert-resource.ts';
 import { mapPrimitives } from './convert-resource.ts';
-import type { ReportChange } from './object-differences.ts';
 import { agentOf } from './replaced-agents.ts';
 
 /** What `fence_scsi` derived the reservation keys from under Corosync. */

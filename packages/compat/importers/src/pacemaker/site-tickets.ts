@@ -8,7 +8,7 @@ import {
   type TicketState,
 } from '@holdfast/model';
 import type { Outcome } from '../import-result.ts';
-import type { ReportChange } from './object-differences.ts';
+import type { ReportChange } from './convert-resource.ts';
 import { agentOf } from './replaced-agents.ts';
 
 const GUIDE = 'docs/sites.md, "Migrate a site from Pacemaker"';

@@ -1,5 +1,5 @@
 import type { AgentsReport } from '@holdfast/client';
-import type { Finding } from './check-cluster.ts';
+import type { Finding } from './finding.ts';
 
 /** Reports the agents whose metadata cannot be read, with one finding for all nodes that have the same problem. */
 export function checkAgentFiles({ unreadable = [] }: Pick<AgentsReport, 'unreadable'> = {}): Finding[] {

@@ -1,5 +1,5 @@
 import { describeUnitRisks } from '@holdfast/admin';
-import type { AgentsReport, MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
+import type { MachineReport, NodeReport, StatusReport } from '@holdfast/client';
 import {
   clockSkews,
   FAILOVER_ALTERNATIVES,
@@ -15,25 +15,7 @@ import {
 import { checkAgentFiles } from './check-agent-files.ts';
 import { checkLossyLinks } from './check-lossy-links.ts';
 import { checkSecrets } from './check-secrets.ts';
-
-/** The result of one check. */
-export interface Finding {
-  /** The severity. `advice` means that the cluster works but could be safer. */
-  readonly level: 'good' | 'advice' | 'problem';
-  readonly subject: string;
-  readonly text: string;
-  /** The suggested fix. */
-  readonly action?: string;
-}
-
-export interface CheckInput {
-  readonly status: StatusReport;
-  readonly machines: MachinesReport;
-  /** The result of running the agents' metadata action on every node; absent if it was not run. */
-  readonly agents?: Pick<AgentsReport, 'unreadable' | 'unheard'>;
-  /** Number of alerts in the configuration; absent if unknown. */
-  readonly alerts?: number;
-}
+import type { CheckInput, Finding } from './finding.ts';
 
 const ADD_LINK =
   'on one node at a time, list two "links" in /etc/holdfast/holdfast.json and restart the daemon; ' +

@@ -1,4 +1,4 @@
-import type { CheckInput, Finding } from './check-cluster.ts';
+import type { CheckInput, Finding } from './finding.ts';
 
 const ACTIONS = {
   unavailable:

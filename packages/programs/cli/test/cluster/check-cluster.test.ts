@@ -1,7 +1,8 @@
 import type { MachineReport, StatusReport } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
-import { checkCluster, type Finding } from '../../src/cluster/check-cluster.ts';
+import { checkCluster } from '../../src/cluster/check-cluster.ts';
+import type { Finding } from '../../src/cluster/finding.ts';
 
 const LINK = { link: 0, up: true, lastHeardMs: 10 };
 const machine = (node: string, other: Partial<MachineReport> = {}): MachineReport => ({

@@ -11,8 +11,9 @@ import { joinByToken } from '../join/join-by-token.ts';
 import { decodeJoinToken } from '../join/join-token.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { awaitAddress, requireAddress } from './await-address.ts';
-import { Member, type MemberOptions } from './member.ts';
+import { Member } from './member.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
+import type { MemberOptions } from './member-options.ts';
 import { loadOwnIdentity } from './own-identity.ts';
 import { BARRED_KEY, refuseBarred, refuseNeedlessRecovery } from './recovery.ts';
 

@@ -1,10 +1,9 @@
 import { OutOfBandRunner } from '@holdfast/drills';
 import { EarlyWarningMonitor } from '@holdfast/early-warning';
-import type { EventSource, History } from '@holdfast/history';
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import { type FirstRecord, hasBootedSince } from '@holdfast/node';
+import { hasBootedSince } from '@holdfast/node';
 import { type Cluster, FenceQueryRunner } from '@holdfast/pacemaker-tools';
-import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
+import type { LinkState, Transport, TransportPeer } from '@holdfast/ports';
 import {
   type AgentsReport,
   type AgentsRequest,
@@ -25,15 +24,13 @@ import {
 } from '@holdfast/protocol';
 import { secretReferenceError } from '@holdfast/requests';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
-import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
-import type { StatePaths } from '../configuration/state-directory.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import type { MachineQuery } from '../machines/machine-directory.ts';
 import { PeerProbe } from '../machines/peer-probe.ts';
-import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
+import { EnvelopePort } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
-import { MemberDriver, type MemberExit, PENDING_REQUEST_LIMIT } from '../member/member-driver.ts';
+import { MemberDriver, PENDING_REQUEST_LIMIT } from '../member/member-driver.ts';
 import { SYSTEM_CLOCK } from '../member/monotonic-clock.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { PolicyThread } from '../policy/policy-thread.ts';
@@ -41,36 +38,15 @@ import { PrivateParameters } from '../secrets/private-parameters.ts';
 import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
 import { createClusterView } from './cluster-view.ts';
-import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
-import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
+import type { MeasuredMember } from './daemon-metrics.ts';
+import type { MemberAdapters } from './member-adapters.ts';
+import type { MemberOptions } from './member-options.ts';
 import { identityWitnesses, linkedPeers, memberReach, pingPeer } from './member-reach.ts';
-import type { NodeFaults } from './node-faults.ts';
 import { nodeOptions } from './node-options.ts';
 import { Observers } from './observers.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { RequestRelay } from './request-relay.ts';
 import { stopPart } from './stop-part.ts';
-
-export interface MemberOptions {
-  readonly configuration: LocalConfiguration;
-  readonly paths: StatePaths;
-  readonly adapters: MemberAdapters;
-  readonly identity: DaemonIdentity;
-  readonly first: FirstRecord;
-  readonly store: Store;
-  readonly stored: StoredState;
-  readonly filter: FrameFilter;
-  readonly history: History;
-  readonly logger: Logger;
-  readonly metrics: DaemonMetrics;
-  readonly events: EventSource;
-  readonly faults: NodeFaults;
-  readonly onExit: (exit: MemberExit) => void;
-  readonly onFatal: (error: unknown) => void;
-  readonly onActivity: () => void;
-  /** Called with the cluster's new identity if a forced recovery has excluded this node. */
-  readonly onLeftBehind: (cluster: string) => void;
-}
 
 /** Timeout of the policy engine. Longer indicates a fault, as Pacemaker's slowest test cases take one second. */
 const POLICY_TIMEOUT_MS = 60_000;

@@ -12,7 +12,7 @@ import { UnitRiskWatcher } from '../machines/unit-risk-watcher.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
-import type { MemberOptions } from './member.ts';
+import type { MemberOptions } from './member-options.ts';
 import type { Observer } from './observer.ts';
 
 /** The parts of the running node that the observers use. */

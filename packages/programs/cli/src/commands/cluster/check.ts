@@ -1,7 +1,8 @@
 import { fetchConfiguration, withoutNode } from '@holdfast/admin';
 import { formatTable, HoldfastError, namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { checkCluster, type Finding } from '../../cluster/check-cluster.ts';
+import { checkCluster } from '../../cluster/check-cluster.ts';
+import type { Finding } from '../../cluster/finding.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
