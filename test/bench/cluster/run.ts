@@ -13,7 +13,6 @@ import { busyHost, largeChange } from './overload.ts';
 import { closeClusters, interruption, type Run } from './scenario.ts';
 import { type Results, tables } from './tables.ts';
 import { tolerance } from './tolerance.ts';
-import { twoNodes } from './two-nodes.ts';
 
 /** `measure` runs on one product after the other, and `together` on both at once. */
 type Scenario = { readonly peer?: Product } & (
@@ -39,7 +38,6 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   ipmi: { peer: 'pacemaker', measure: ipmi },
   large: { peer: 'pacemaker', measure: large },
   tolerance: { peer: 'pacemaker', together: tolerance },
-  'two-nodes': { peer: 'pacemaker', measure: twoNodes },
 };
 
 const { values: flags, positionals } = parseArgs({
