@@ -12,7 +12,7 @@ export function writeDocuments(directory) {
   const own = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`);
-  const texts = new Map([...own, 'SECURITY.md'].map((page) => [page, read(page)]));
+  const texts = new Map([...own, 'CONTRIBUTING.md', 'SECURITY.md'].map((page) => [page, read(page)]));
   for (const [page, text] of [...texts])
     for (const [, , target] of text.matchAll(LINK)) {
       const other = posix.join(posix.dirname(page), target);

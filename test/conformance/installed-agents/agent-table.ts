@@ -61,7 +61,7 @@ corrected copy on every node and use it as \`ocf:local:portblock\`:
 
 The [cluster tests](../../test/cluster/README.md) and the [kernel tests](../../test/kernel/README.md)
 run these ${run.length} agents.
-\`podman\` and \`VirtualDomain\` run only in the [soak tier](../internals/contributing.md#run-the-tests).
+\`podman\` and \`VirtualDomain\` run only in the [soak tier](../../CONTRIBUTING.md#run-the-tests).
 
 ${run.map(entry).join('')}${untested.join('')}`;
 }
