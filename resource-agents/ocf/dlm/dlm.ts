@@ -12,7 +12,6 @@ import { keeperState, startKeeper } from '../../shared/processes/keeper-process.
 import { programOf } from '../../shared/processes/server-processes.ts';
 import { CONFIGFS, listLockspaces } from './kernel-lockspaces.ts';
 
-/** The settings of the controller process. */
 export interface DlmSettings {
   readonly readyFile: string;
   /** The file whose lock admits one controller per host. */

@@ -2,7 +2,6 @@ import { parameter } from '@holdfast/agent-sdk';
 import type { Context as FamilyContext } from '../../shared/mysql-family/flavor.ts';
 import { PARAMETERS as COMMON } from '../../shared/mysql-family/parameters.ts';
 
-/** Parameters of the agent. */
 export const PARAMETERS = {
   ...COMMON,
   backup_port: parameter.integer({
@@ -23,5 +22,4 @@ export const PARAMETERS = {
   }),
 };
 
-/** Context of every action. */
 export type Context = FamilyContext<typeof PARAMETERS>;

@@ -4,7 +4,6 @@ import { resourceIdOf } from '@holdfast/model';
 /** The value of `keyfile` that turns access control off. */
 export const NO_KEYFILE = 'none';
 
-/** Parameters of the agent. */
 export const PARAMETERS = {
   keyfile: parameter.string({
     text: 'Key file of the replica set',
@@ -47,7 +46,6 @@ export const PARAMETERS = {
   }),
 };
 
-/** Context of every action. */
 export type Context = AgentContext<typeof PARAMETERS>;
 
 /** Returns the id of the primitive, without the clone instance number. */

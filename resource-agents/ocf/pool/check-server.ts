@@ -10,7 +10,6 @@ import { startCheck } from '../../shared/scripts/start-check.ts';
 /** Maximum number of characters kept of a check command's stderr. */
 const MAX_STDERR_CHARS = 1000;
 
-/** Kinds of health checks. */
 export const CHECK_KINDS = ['tcp', 'http', 'https', 'dns', 'command', 'none'] as const;
 
 /** One health check, the same for all servers of a pool. */

@@ -38,7 +38,6 @@ export function haproxyServers({ shares, resting }: DesiredService): HaproxyServ
   ];
 }
 
-/** Returns the name of a server in HAProxy. */
 export function haproxyName(server: PoolServer): string {
   return serverKey(server).replace(' ', '-');
 }

@@ -2,7 +2,6 @@ import { formatEndpoint, type PoolServer } from '@holdfast/model';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import type { DesiredService } from './balancer.ts';
 
-/** A real server in the IPVS table. */
 export interface IpvsServer {
   /** `-m`, `-g` or `-i`. The kernel reports none for a local address. */
   readonly forwarding: string;

@@ -6,7 +6,6 @@ import { BACKENDS, type Backend } from './pool-settings.ts';
 
 const KINDS = { nftables: NftBalancer, haproxy: HaproxyBalancer, ipvs: IpvsBalancer } as const;
 
-/** Creates the balancer for a backend. */
 export function makeBalancer(backend: Backend, identity: PoolIdentity): Balancer {
   return new KINDS[backend](identity);
 }

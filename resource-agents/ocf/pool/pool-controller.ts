@@ -25,7 +25,6 @@ interface Watched {
   timer: NodeJS.Timeout | undefined;
 }
 
-/** The dependencies of a pool controller. */
 export interface ControllerDependencies {
   readonly registry: PoolRegistry;
   readonly balancerOf: (backend: Backend) => Balancer;

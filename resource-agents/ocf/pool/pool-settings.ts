@@ -19,7 +19,6 @@ export type Mode = (typeof MODES)[number];
 export const FORWARDINGS = ['nat', 'direct', 'tunnel'] as const;
 export type Forwarding = (typeof FORWARDINGS)[number];
 
-/** Settings specific to IPVS. */
 export interface IpvsSettings {
   /** How packets reach a real server: NAT, direct routing or IP tunneling. */
   readonly forwarding: Forwarding;

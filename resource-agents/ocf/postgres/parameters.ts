@@ -94,7 +94,6 @@ export const PARAMETERS = {
   }),
 };
 
-/** Context of an action of the agent. */
 export type Context = AgentContext<typeof PARAMETERS>;
 
 /** Returns the cluster name of the local node. */

@@ -15,7 +15,6 @@ export function parseLsn(text: string): bigint {
   return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
 }
 
-/** Formats a byte position as an LSN. */
 export function formatLsn(bytes: bigint): string {
   return `${(bytes >> 32n).toString(16)}/${(bytes & 0xffffffffn).toString(16)}`.toUpperCase();
 }
@@ -76,7 +75,6 @@ export function newestTimeline(pgdata: string): number {
   return Math.max(1, ...files.flatMap((name) => (name === undefined ? [] : Number.parseInt(name, 16))));
 }
 
-/** Returns the name of a timeline's history file. */
 export function historyName(timeline: number): string {
   return `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
 }

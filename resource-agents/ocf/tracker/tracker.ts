@@ -58,7 +58,6 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 const SCRIPTS = ['notify_master', 'notify_backup', 'notify_fault', 'notify_stop', 'notify'] as const;
 
-/** The settings of the tracker's background process. */
 export interface TrackerSettings {
   readonly readyFile: string;
   readonly runFolder: string;

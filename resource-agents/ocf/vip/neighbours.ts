@@ -4,7 +4,6 @@ import { type AgentContext, AgentError, parameter, SupervisedProcess } from '@ho
 import { addressBytes, type NetworkInterface } from '../../shared/network/network.ts';
 import { hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
 
-/** An address on an interface. */
 export interface AddressOnInterface {
   readonly address: string;
   readonly on: NetworkInterface;

@@ -17,7 +17,6 @@ const DIRECTORIES = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', 
 /** Sibling directories of `bindir` in a tarball installation. */
 const PARTS = ['bin', 'scripts'];
 
-/** Returns the path of the server's log file. */
 export function logFile({ parameters }: Context): string {
   return parameters.logfile ?? `${parameters.datadir.replace(/\/+$/, '')}.log`;
 }

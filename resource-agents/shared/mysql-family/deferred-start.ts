@@ -20,7 +20,6 @@ export function hasDeferralExpired(context: Context): boolean {
   return Date.now() - statSync(mark(context)).mtimeMs > TAKEOVER_TIMEOUT_MS;
 }
 
-/** Clears the marker of a deferred start. */
 export function clearDeferredStart(context: Context): void {
   rmSync(mark(context), { force: true });
 }

@@ -6,7 +6,6 @@ import type { ReplicationState } from './server-state.ts';
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
 
-/** Context of every action. */
 export type Context<P extends typeof PARAMETERS = typeof PARAMETERS> = AgentContext<P> & {
   readonly flavor: Flavor;
 };

@@ -6,7 +6,6 @@ import { Machine } from '../../harness/namespaces/machine.ts';
 import { addressOf, Switch } from '../../harness/rack/switch.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-/** Port on which the servers listen. */
 const SERVER_PORT = 8000;
 
 /** The virtual IP that clients connect to. */

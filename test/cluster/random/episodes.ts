@@ -4,7 +4,6 @@ import { DETECTION_MS, type LockCheckedCluster } from './lock-checked-cluster.ts
 
 const LINKS = ['link0', 'link1'] as const;
 
-/** The context of one episode. */
 export interface EpisodeContext {
   readonly cluster: LockCheckedCluster;
   /** The node that the operator works on. */

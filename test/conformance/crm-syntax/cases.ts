@@ -48,7 +48,6 @@ export function haveCases(): boolean {
   return existsSync(join(RECORDED_CASES, 'crm-cases'));
 }
 
-/** Loads all cases of one kind. */
 export function loadCases(kind: Kind): CrmCase[] {
   const text = readFileSync(join(RECORDED_CASES, 'crm-cases', `crmsh-${kind}.jsonl`), 'utf8');
   return text

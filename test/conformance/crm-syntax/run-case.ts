@@ -24,7 +24,6 @@ import { evaluate } from './xpath.ts';
 /** The result of one case: undefined if it passes, otherwise a description of the difference. */
 export type Outcome = string | undefined;
 
-/** Runs a case. */
 export async function runCase(test: CrmCase): Promise<Outcome> {
   try {
     const run = RUNNERS[test.kind];

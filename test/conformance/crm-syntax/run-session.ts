@@ -40,7 +40,6 @@ const ADVICE: Readonly<Record<string, readonly AdvisedAction[]>> = {
   ],
 };
 
-/** The result of replaying a session. */
 export interface PlayedSession {
   readonly configuration: Configuration;
   /** The output of the last `show` command. */
@@ -49,7 +48,6 @@ export interface PlayedSession {
   readonly refused: readonly string[];
 }
 
-/** Options for `playSession`. */
 export interface PlayOptions {
   /** The initial configuration. @default an empty configuration */
   readonly configuration?: Configuration;

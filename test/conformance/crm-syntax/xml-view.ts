@@ -117,7 +117,6 @@ function isReference(element: Element): boolean {
   ].includes(element.name);
 }
 
-/** Returns whether an attribute has its default value. */
 function isDefault(element: Element, name: string, value: string): boolean {
   if (element.name === 'expression' && name === 'type') {
     const { operation, value: compared = '' } = element.attributes;

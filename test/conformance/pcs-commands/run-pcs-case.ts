@@ -22,7 +22,6 @@ import { runById } from '../../../packages/programs/cli/test/run-by-id.ts';
 import { splitWords } from '../typed-words/split-words.ts';
 import { MOCK_AGENTS } from './mock-agents.ts';
 
-/** One recorded pcs test case. */
 export interface PcsCase {
   readonly cli: string;
   /** The CIB section after the command, or null if the command is refused. */

@@ -14,7 +14,6 @@ export interface SchedulerCase {
   readonly args: readonly string[];
 }
 
-/** The simulation output for one case. */
 export interface CaseOutput {
   readonly summary: string;
   readonly graph: string;

@@ -238,7 +238,6 @@ const WRITERS: Readonly<Record<string, Writer>> = {
     `monitor ${random.pick([...KNOWN.primitives, 'pa'])}${random.pick(['', '', ':Started', ':Promoted', ':Master'])} ${random.pick(['60s', '30', '60s:30s', '1min:20', '10s:', '5m:60'])}`,
 };
 
-/** The kinds of statements that can be generated. */
 export const STATEMENT_KINDS: readonly string[] = Object.keys(WRITERS);
 
 /** Generates a statement of one kind, sometimes with a typo or an unusual layout. */

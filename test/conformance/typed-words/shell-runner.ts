@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { isRefused } from './is-refused.ts';
 import { prepareHome, type ShellLevel, ShellProcess, type ShellProgram } from './shell-process.ts';
 
-/** The result of running one input line. */
 export interface LineResult {
   readonly printed: readonly string[];
   readonly isRefused: boolean;

@@ -1,4 +1,3 @@
-/** A generated input line. */
 export interface TypedLine {
   /** The category under which the line is counted in the summary table. */
   readonly kind: string;

@@ -4,7 +4,6 @@ import { entryKey, recordFingerprint, recordKey, seal } from './record-codec.ts'
 import type { StoreHead } from './store-head.ts';
 import { STORE_FORMAT } from './store-options.ts';
 
-/** One LevelDB write operation. */
 export type LevelOperation =
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'del'; readonly key: string };

@@ -1,6 +1,5 @@
 import type { StoreCondition } from '@holdfast/ports';
 
-/** Options for opening a store. */
 export interface StoreOptions {
   /** The store's directory, created if missing. It must not be used for anything else. */
   readonly path: string;
@@ -21,7 +20,6 @@ export interface StoreOptions {
   readonly onCondition?: (condition: StoreCondition) => void;
 }
 
-/** Defaults of StoreOptions. */
 export const STORE_DEFAULTS = {
   maxQueuedBytes: 64 * 1024 * 1024,
   maxBatchBytes: 4 * 1024 * 1024,

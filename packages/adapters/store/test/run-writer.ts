@@ -37,7 +37,6 @@ export function runWriter(
   return { child, acknowledged, output: () => output, ended };
 }
 
-/** Waits until the condition holds. */
 export async function until(condition: () => boolean, timeoutMs = 60_000): Promise<void> {
   const deadline = Date.now() + timeoutMs;
   while (!condition()) {

@@ -8,7 +8,6 @@ import { PeerLink, type PeerLinkOwner } from './peer-link.ts';
 /** How recently a peer must have sent data to count as reachable; longer than the heartbeat interval. */
 const REACHABLE_WITHIN_MS = 1000;
 
-/** The links to all peers. */
 export class LinkTable {
   readonly #directory: PeerDirectory;
   readonly #owner: PeerLinkOwner;

@@ -6,7 +6,6 @@ const NOTHING = new Uint8Array();
 /** The number of peers to which a node forwards the messages of others. */
 const MESH_PEERS = 2;
 
-/** Options of `MemberGossip`. */
 export interface MemberGossipOptions {
   readonly topics: readonly string[];
   readonly limits: TransportLimits;

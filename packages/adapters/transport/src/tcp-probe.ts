@@ -1,7 +1,6 @@
 import { connect } from 'node:net';
 import { parseHostPort } from './peer-address.ts';
 
-/** The target and timeout of a TCP probe. */
 export interface TcpProbe {
   /** `host:port` */
   readonly address: string;

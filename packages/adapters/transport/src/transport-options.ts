@@ -71,7 +71,6 @@ export interface TransportTiming {
   readonly helloTimeoutMs: number;
   /** A link to a passive peer is closed after this long without a frame. Must be several heartbeat intervals. */
   readonly idleMs: number;
-  /** Timeout for a request handler. */
   readonly handlerTimeoutMs: number;
 }
 
@@ -89,7 +88,6 @@ export interface TransportLimits {
   readonly maxRequests: number;
 }
 
-/** Defaults of TransportTiming. */
 export const TRANSPORT_TIMING: TransportTiming = {
   dialTimeoutMs: 1000,
   redialMinMs: 20,
@@ -123,7 +121,6 @@ export function linkTiming({
   };
 }
 
-/** Defaults of TransportLimits. */
 export const TRANSPORT_LIMITS: TransportLimits = {
   maxFrameBytes: MAX_FRAME_BYTES,
   maxQueuedBytes: 16 * 1024 * 1024,

@@ -6,7 +6,6 @@ export type OutcomeKind = 'kept' | 'changed' | 'dropped';
 /** An import outcome and its explanation: what the setting became, or why it was dropped. */
 export type Outcome = readonly [OutcomeKind, string];
 
-/** One line of the import report. */
 export interface ImportNote {
   readonly outcome: OutcomeKind;
   readonly file: string;

@@ -13,7 +13,6 @@ import { CommandFailure, EXIT } from './command-call.ts';
 import type { FenceQuery } from './fencing/fence-query-runner.ts';
 import { timeText } from './time-text.ts';
 
-/** A node of the cluster. */
 export interface ClusterNode {
   readonly name: string;
   readonly online: boolean;

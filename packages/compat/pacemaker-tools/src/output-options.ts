@@ -40,7 +40,6 @@ export function takeOutputFile({ program, args }: CommandCall): {
   return { args: rest, file };
 }
 
-/** Whether the invocation requests XML output. */
 export function isXmlRequested({ args }: CommandCall): boolean {
   return extractOption(args, '--output-as').value === 'xml';
 }

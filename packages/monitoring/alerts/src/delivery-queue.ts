@@ -40,7 +40,6 @@ interface QueuedEvent {
   isDropped?: boolean;
 }
 
-/** One attempt to deliver a batch. */
 export interface DeliveryAttempt {
   /** The addresses of a mail that still lack the events; undefined for all. */
   readonly addresses: readonly string[] | undefined;

@@ -17,5 +17,4 @@ export const THRESHOLDS = {
   disk: { near: 0.95, floor: 0.7, horizonMs: 48 * HOUR_MS },
 } as const satisfies Readonly<Record<string, TrendRules>>;
 
-/** The name of a measured quantity. */
 export type MeasuredKind = keyof typeof THRESHOLDS;

@@ -30,7 +30,6 @@ function warningText(node: string, { kind, subject, outlook }: Finding): string 
   return `${node}: ${texts[kind]}.`;
 }
 
-/** An early warning of one node. */
 export interface EarlyWarning {
   /** What is measured, such as `agent monitor of web`. It stays the same while the warning lasts. */
   readonly key: string;

@@ -10,7 +10,6 @@ export function isAttributesLine({ text }: JournalLine): boolean {
   return text.includes('"event":"attributes"');
 }
 
-/** Whether the line is a drill report. */
 export function isDrillLine({ text }: JournalLine): boolean {
   return text.includes('"event":"drill-ended"');
 }

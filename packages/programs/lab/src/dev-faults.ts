@@ -75,7 +75,6 @@ function recordedPids(member: DevMember, resource: string): number[] {
     .filter((pid) => pid > 1);
 }
 
-/** Returns a control client for one node. */
 export function clientOf(member: DevMember): ControlClient {
   return new ControlClient({ socketPath: member.socket, origin: 'holdfast dev' });
 }

@@ -22,7 +22,6 @@ export interface HistoryInit {
   readonly steps: readonly Step[];
   /** Which of the recorded parameters differ from the configuration: all, or only reloadable ones. */
   readonly changed?: 'full' | 'reloadable' | undefined;
-  /** Whether to omit the digests. */
   readonly withoutDigests?: boolean;
   /** The age of the newest result, in seconds. */
   readonly ageSeconds: number;

@@ -23,7 +23,6 @@ export interface ProcedureContext {
   isSettling(mainPid: number): boolean;
 }
 
-/** The result of a procedure. */
 export interface ProcedureReport extends Omit<SpawnReport, 'type' | 'id' | 'execTimeMs'> {
   /** The main process of the service, if the procedure has looked for it; 0 if the service has none now. */
   readonly mainPid?: number;

@@ -1,4 +1,3 @@
-/** An agent run waiting in the queue. */
 export interface QueuedRun {
   /** Runs with the same key execute one at a time, in order. If absent, the run is unrestricted. */
   readonly key?: string;

@@ -17,7 +17,6 @@ import {
 } from './unit-verdict.ts';
 import { isWrapper, startedPartNames } from './wrapper-unit.ts';
 
-/** An operation on a systemd unit. */
 export interface UnitOperation {
   readonly run: AgentRun;
   readonly name: string;

@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 
-/** One line of a journal. */
 export interface JournalLine {
   /** The record type; a single token. */
   readonly kind: string;

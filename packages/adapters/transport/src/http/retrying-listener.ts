@@ -1,7 +1,6 @@
 import type { Server } from 'node:net';
 import type { Logger } from '@holdfast/ports';
 
-/** A TCP address to listen on. */
 export interface ListenAddress {
   /** An IP address, without brackets. */
   readonly host: string;

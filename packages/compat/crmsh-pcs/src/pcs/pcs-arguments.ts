@@ -99,7 +99,6 @@ export interface PcsDaemons {
   readonly nodes: readonly string[] | 'all';
 }
 
-/** The translation of a pcs command line. */
 export type PcsTranslation = PcsQuery | PcsEdit | PcsCall | PcsDaemons | { readonly text: string };
 
 /** A pcs command line, split into positional arguments and options, which may appear anywhere. */
@@ -205,7 +204,6 @@ function idProblem(id: string, wrong: string): string {
   return `an id cannot ${id.startsWith(wrong) ? 'start with' : 'contain'} "${wrong}"`;
 }
 
-/** Creates a usage error. */
 export function usageError(problem: string): HoldfastError {
   return new HoldfastError('USAGE', { problem });
 }

@@ -4,7 +4,6 @@ import { usageError } from './pcs-arguments.ts';
 
 type PrimitiveStatement = Extract<Statement, { kind: 'primitive' }>;
 
-/** A configuration statement that defines a resource. */
 export type ResourceStatement = Extract<Statement, { kind: 'primitive' | 'group' | 'clone' | 'bundle' }>;
 
 /** Returns the resource with the given id. @throws HoldfastError NO_SUCH_OBJECT */

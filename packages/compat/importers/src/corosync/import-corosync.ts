@@ -12,7 +12,6 @@ import { corosyncTiming } from './corosync-timing.ts';
 import { differingQuorumDefaults, ignoredLines, outcomeOf } from './option-outcomes.ts';
 import { entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';
 
-/** Context for importing a `corosync.conf`. */
 export interface CorosyncContext {
   readonly nodes: readonly NamedNode[];
   /** Resolves a host name to an address. Returns undefined if the name is unknown. */

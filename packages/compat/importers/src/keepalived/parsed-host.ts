@@ -3,7 +3,6 @@ import type { KeepalivedStatement } from './parse-keepalived.ts';
 import type { KeepalivedHost } from './read-lines.ts';
 import type { ScriptDefaults } from './script-command.ts';
 
-/** A host with its parsed configuration. */
 export interface ParsedHost {
   readonly name: string;
   readonly statements: readonly KeepalivedStatement[];

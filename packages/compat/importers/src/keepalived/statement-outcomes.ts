@@ -106,7 +106,6 @@ const ALIASES: Readonly<Record<string, string>> = {
   lvs_sync_daemon_inteface: 'lvs_sync_daemon_interface',
 };
 
-/** Returns the canonical spelling of a keyword. */
 export function keywordOf(word: string): string {
   return Object.hasOwn(ALIASES, word) ? (ALIASES[word] ?? word) : word;
 }

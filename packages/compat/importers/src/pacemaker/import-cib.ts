@@ -48,7 +48,6 @@ function transientAttributes({ nodes }: ClusterStatus): NodeAttribute[] {
   );
 }
 
-/** A parsed CIB. */
 export interface Cib {
   readonly file: ForeignFile;
   readonly information: ClusterInformation;

@@ -17,7 +17,6 @@ import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 import { withShownNodeIds } from './shown-cib.ts';
 
-/** The options of `cibadmin`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['query', 'Q'], value: 'none' },
   { names: ['create', 'C'], value: 'none' },

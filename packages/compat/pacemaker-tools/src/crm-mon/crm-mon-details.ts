@@ -33,7 +33,6 @@ function spanText(ms: number): string {
   return `${hours > 0 ? `${hours}h` : ''}${minutes > 0 ? `${minutes}m` : ''}${seconds > 0 ? `${seconds}s` : ''}`;
 }
 
-/** Formats the "Tickets" section. */
 export function ticketLines({ input }: ClusterState): StatusLine[] {
   return input.status.tickets.map(({ id, granted, standby, lastGranted }) => {
     const state = isTrue(granted) ? 'granted' : 'revoked';

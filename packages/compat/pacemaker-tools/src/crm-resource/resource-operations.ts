@@ -34,7 +34,6 @@ export async function operationLines(cluster: Cluster, wanted: OperationFilter):
     .join('');
 }
 
-/** Formats the selected operations as XML. */
 export async function operationsXml(cluster: Cluster, wanted: OperationFilter): Promise<XmlOutput[]> {
   const children = (await operationsOf(cluster, wanted)).map(({ id, agent, node, operation }) => ({
     name: 'operation',

@@ -6,7 +6,6 @@ import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
 
-/** The options of `crmadmin`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['dc_lookup', 'dc-lookup', 'D'], value: 'none' },
   { names: ['nodes', 'N'], value: 'maybe' },

@@ -66,7 +66,6 @@ export interface EditOptions extends CommitOptions {
   readonly base?: RevisionedConfiguration;
 }
 
-/** Result of a change. */
 export interface EditResult {
   /** Whether the edit differs from the current configuration. */
   readonly changed: boolean;

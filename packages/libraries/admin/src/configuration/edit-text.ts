@@ -9,7 +9,6 @@ import { readTextFile } from './read-input.ts';
 export interface EditedText {
   readonly text: string;
   readonly file: string;
-  /** Removes the file. */
   readonly remove: () => void;
 }
 

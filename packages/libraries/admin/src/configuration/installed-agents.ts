@@ -2,7 +2,6 @@ import type { ControlClient } from '@holdfast/client';
 import { type AdvisedAction, type AgentMetadata, knownAgents } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 
-/** A provider of agent metadata. */
 export type AgentSource = Pick<ControlClient, 'describeAgents'>;
 
 /** A name that no agent has. Querying it makes the daemon list the agents that are installed. */

@@ -5,7 +5,6 @@ import { previewChange } from './change-preview.ts';
 import { fetchConfiguration } from './edit-configuration.ts';
 import { primitivesIn } from './primitives-in.ts';
 
-/** The destination of a resource move. */
 export interface Destination {
   readonly id: string;
   /** The target node. If absent, any node other than `source`. */

@@ -137,7 +137,6 @@ function nodeData(
   return { node, data, position: shown, relations: Object.fromEntries(relations), problems };
 }
 
-/** Formats the result of `checkDatabase`. */
 export function formatDatabaseCheck({ id, nodes, primary, refusal }: DatabaseCheck): string[] {
   const rows = nodes.map(({ node, data, position, relations }) => [
     node,

@@ -73,7 +73,6 @@ export function parametersOf(
   return (name) => resourceValues(configuration, 'params')(id, name);
 }
 
-/** Returns true if a node is online. */
 export function isOnline({ status }: ClusterInformation, node: string): boolean {
   return status.nodes.some(({ name, crmd }) => name === node && crmd === 'online');
 }

@@ -3,7 +3,6 @@ import type { DatabaseState } from './database-state.ts';
 import { restartPrimary, restartReplica } from './restart-instance.ts';
 import { planSwitchover, requireSwitchover, switchOver } from './switchover.ts';
 
-/** One step of a rolling restart. */
 export type RestartStep =
   | { readonly kind: 'replica'; readonly node: string }
   | { readonly kind: 'primary'; readonly node: string; readonly reason: string }
@@ -39,7 +38,6 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
   return [...replicas, { kind: 'switchover', node, to: plan.to }, { kind: 'replica', node }];
 }
 
-/** Describes a restart step for the user. */
 export function describeStep(step: RestartStep): string {
   if (step.kind === 'switchover') return `switch over from ${step.node} to ${step.to}`;
   if (step.kind === 'replica') return `restart the replica on ${step.node}`;

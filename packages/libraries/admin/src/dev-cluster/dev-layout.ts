@@ -132,7 +132,6 @@ export function layOutMembers(options: DevLayoutOptions): DevMember[] {
   });
 }
 
-/** Writes a node's local configuration. */
 export function writeMemberConfiguration(
   member: DevMember,
   settings: Readonly<Record<string, unknown>>,

@@ -14,7 +14,6 @@ export interface Placeholder {
   readonly text: string;
 }
 
-/** A parsed example file. */
 export interface Example {
   readonly name: string;
   /** The first line of the file. */

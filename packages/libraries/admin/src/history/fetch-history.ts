@@ -12,7 +12,6 @@ import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type FetchedIncidents, incidentsWithin, statusOrNone } from './fetch-incidents.ts';
 import { type PeriodFlags, readPeriod } from './read-time.ts';
 
-/** Flags that filter the history. */
 export interface HistoryFlags extends PeriodFlags {
   readonly resource?: readonly string[] | undefined;
   readonly node?: readonly string[] | undefined;

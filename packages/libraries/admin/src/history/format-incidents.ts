@@ -27,7 +27,6 @@ export function incidentLine(incident: PastIncident): string {
   return `${timeText(sinceMs)}   ${severity}, ${outcome}${taken}: ${summary}  [${id}]`;
 }
 
-/** Formats the incidents of a period. */
 export function incidentListLines(fetched: FetchedIncidents): string[] {
   const { incidents, sinceMs, heard } = fetched;
   return [

@@ -15,7 +15,6 @@ import { formatResources } from './format-resources.ts';
 import { isIsolated } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
 
-/** Options for formatting a status report. */
 export interface StatusFormat {
   readonly paint: Paint;
   /** The current time in epoch milliseconds, used to compute ages. */

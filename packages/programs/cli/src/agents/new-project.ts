@@ -10,7 +10,6 @@ const TOOLS = { '@types/node': '^24.0.0', esbuild: '^0.28.2', typescript: '^7.0.
 export interface NewProject {
   /** The directory to create. It may already exist if it is empty. */
   readonly folder: string;
-  /** Name of the agent. */
   readonly name: string;
   readonly promotable: boolean;
   /** Directory of the SDK package in this installation. */

@@ -28,7 +28,6 @@ export interface FollowOptions {
   readonly timeoutMs?: number;
 }
 
-/** A confirmed fencing. */
 export interface ConfirmedFencing {
   /** The fence device that was used; null if unknown. */
   readonly device: string | null;

@@ -7,7 +7,6 @@ import { followFencing } from './follow-fencing.ts';
 const REJOIN_TIMEOUT_MS = 900_000;
 const LINKS_TIMEOUT_MS = 15_000;
 
-/** The result of a fencing test. */
 export interface FencingTestResult {
   readonly node: string;
   readonly device: string | null;

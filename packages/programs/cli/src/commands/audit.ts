@@ -2,7 +2,6 @@ import { type AuditRecord, withAuditWording } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast audit`: prints the audit log. */
 export class Audit extends HoldfastCommand {
   static override summary = 'Show the audit log of configuration changes and actions on nodes.';
   static override description =

@@ -1,7 +1,6 @@
 import { runDev } from '@holdfast/lab';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast dev`: runs a development cluster of real daemons on this host. */
 export class Dev extends HoldfastCommand {
   static override summary = 'Run a development cluster on this host and inject faults.';
   static override description =

@@ -49,7 +49,6 @@ const CHOOSE_AVAILABILITY = [
   '# server may, generate it with --set guarantee=availability.',
 ];
 
-/** `holdfast example [NAME]`: renders a bundled example configuration for the user's nodes. */
 export class Example extends EditCommand {
   static override summary = 'List the example configurations, or generate one for your nodes.';
   static override description =

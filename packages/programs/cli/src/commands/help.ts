@@ -1,6 +1,5 @@
 import { Command, Help } from '@oclif/core';
 
-/** `holdfast help [COMMAND]`. */
 export class HelpCommand extends Command {
   static override summary = 'List the commands, or show the help for one command.';
   static override strict = false;

@@ -7,7 +7,6 @@ import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../command/duration-
 import { EditCommand } from '../command/edit-command.ts';
 import { pacemakerManages } from '../import/pacemaker-manages.ts';
 
-/** `holdfast maintenance on|off`: sets maintenance mode for the whole cluster. */
 export class Maintenance extends EditCommand {
   static override summary = 'Turn cluster maintenance mode on or off.';
   static override description =

@@ -1,6 +1,5 @@
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast metrics`: prints metrics in Prometheus format. */
 export class Metrics extends HoldfastCommand {
   static override summary = 'Print metrics in Prometheus format.';
   static override description =

@@ -8,7 +8,6 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** `holdfast report`: collects a support bundle into one archive. */
 export class Report extends HoldfastCommand {
   static override summary =
     'Collect the configuration, status, history and logs of all nodes in a support archive.';

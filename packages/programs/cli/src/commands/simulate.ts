@@ -9,7 +9,6 @@ import { runSimulation } from '../simulate/run-simulation.ts';
 
 const many = (description: string) => Flags.string({ description, multiple: true, default: [] });
 
-/** `holdfast simulate [FILE]`: shows the actions that the cluster would take. */
 export class Simulate extends HoldfastCommand {
   static override summary = 'Simulate what the cluster would do, based on its current state or on a file.';
   static override description =

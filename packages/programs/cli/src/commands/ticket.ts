@@ -54,7 +54,6 @@ interface AppliedChange {
   readonly used: readonly string[];
 }
 
-/** `holdfast ticket list`, `holdfast ticket grant|revoke|standby|activate|show|time|delete NAME`. */
 export class Ticket extends HoldfastCommand {
   static override summary = 'Grant, revoke or show the tickets of this site.';
   static override description =

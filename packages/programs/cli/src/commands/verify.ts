@@ -6,7 +6,6 @@ import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-comma
 
 const NOT_CONNECTED = ['cannot reach a daemon, so parameters were not checked against the agent metadata'];
 
-/** `holdfast verify`: checks the configuration of the cluster or of a file. */
 export class Verify extends HoldfastCommand {
   static override summary = 'Validate the cluster configuration, or a file with crmsh statements or CIB XML.';
   static override description =

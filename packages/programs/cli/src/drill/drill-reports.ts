@@ -28,7 +28,6 @@ export function clockText(atMs: number): string {
   return `${day} ${two(date.getHours())}:${two(date.getMinutes())}`;
 }
 
-/** Formats a full drill report. */
 export function reportLines(report: DrillReport): string[] {
   const { id, by, runner, beganAtMs, tookMs, outcome, reason, probe, forecast, silences, differences } =
     report;

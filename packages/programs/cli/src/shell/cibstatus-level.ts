@@ -31,7 +31,6 @@ const CODES: Readonly<Record<string, number>> = {
 const FAILED = ['timeout', 'error', 'notsupported'];
 const SHOWN = ['scores', 'utilization'];
 
-/** The commands of the `cibstatus` level. */
 export const EVENT_COMMANDS = ['node', 'op', 'quorum', 'ticket', 'simulate', 'run', 'show', 'load', 'origin'];
 
 /** Collects events to simulate, like crmsh's `cibstatus` level. The cluster is not affected. */

@@ -3,7 +3,6 @@ import { shadowNames, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import type { ShellHost } from './shell-host.ts';
 
-/** The commands of the `cib` level. */
 export const SHADOW_COMMANDS = ['new', 'use', 'import', 'list', 'diff', 'commit', 'reset', 'delete'];
 /** Keywords of `cib new` and `cib use`. Any other argument is the name of a shadow CIB. */
 const KEYWORDS = ['force', '--force', 'withstatus', 'empty'];

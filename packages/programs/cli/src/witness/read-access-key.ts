@@ -1,7 +1,6 @@
 import { readSecretInput, TerminalPrompter } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 
-/** Access key of an object store. */
 export interface AccessKey {
   readonly keyId: string;
   readonly secret: string;

@@ -4,7 +4,6 @@ import type { ControlHandler } from './control-server.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { RequestFields } from './request-fields.ts';
 
-/** Returns the drill routes. */
 export function drillRoutes(
   drills: () => DrillCoordinator,
   authorOf: (peer: PeerIdentity | null, command: string) => Promise<Author>,

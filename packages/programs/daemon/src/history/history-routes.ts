@@ -3,7 +3,6 @@ import { CONTROL_PATHS } from '@holdfast/protocol';
 import type { ControlHandler } from '../control/control-server.ts';
 import { RequestFields } from '../control/request-fields.ts';
 
-/** Returns the history routes. */
 export function historyRoutes(history: History): Readonly<Record<string, ControlHandler>> {
   const route =
     (read: (fields: RequestFields) => Promise<JsonText>): ControlHandler =>

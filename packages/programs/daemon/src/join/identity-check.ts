@@ -81,7 +81,6 @@ function refuseReplaced(
 const MIN_CHECK_INTERVAL_MS = 5_000;
 const MAX_CHECK_INTERVAL_MS = 60_000;
 
-/** Options of a `ReplacementWatch`. */
 export interface ReplacementWatchOptions {
   readonly name: string;
   readonly stateDir: string;

@@ -12,7 +12,6 @@ const SILENCE_MS = 250;
 
 /** What a successful test has found. */
 interface Baseline {
-  /** The peer's addresses. */
   readonly addresses: readonly string[];
   /** Of those, the ones that responded on the network over which both nodes reach the fence devices. */
   readonly decisive: readonly string[];

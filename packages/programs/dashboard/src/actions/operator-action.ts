@@ -34,7 +34,6 @@ export type OperatorAction =
     }
   | { readonly about: 'member'; readonly kind: NodeActionKind; readonly name: string };
 
-/** Returns the button label of an action. */
 export function actionLabel({ about, kind }: OperatorAction): string {
   return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).label;
 }

@@ -17,7 +17,6 @@ export interface LiveState extends FreshnessInput {
   readonly others?: readonly string[];
 }
 
-/** The result of a command or of its dry run. */
 export interface ActionResult {
   readonly ok: boolean;
   readonly command: string;

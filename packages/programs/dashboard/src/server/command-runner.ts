@@ -6,7 +6,6 @@ export interface CommandRunnerOptions {
   readonly program: string;
 }
 
-/** The outcome and output of a command. */
 export interface CommandResult {
   readonly ok: boolean;
   readonly lines: readonly string[];

@@ -6,7 +6,6 @@ export interface OpenedConfiguration {
   readonly text: string;
 }
 
-/** What an edit would change. */
 export interface EditPreview {
   readonly changed: boolean;
   /** Lines that start with `- `, `+ ` or two spaces. */

@@ -76,7 +76,6 @@ export function tagsView(configuration: XmlElement, ids: readonly string[]): str
   ]);
 }
 
-/** Formats `alert config`. */
 export function alertsView(configuration: XmlElement): string[] {
   const alerts = sectionOf(configuration, 'alerts');
   if (alerts.length === 0) return ['Alerts:', ' No alerts defined'];

@@ -15,7 +15,6 @@ export function childrenOf({ children }: XmlElement, ...names: readonly string[]
   return children.filter(({ name }) => names.includes(name));
 }
 
-/** Returns the elements in a section of the configuration. */
 export function sectionOf(configuration: XmlElement, name: string): readonly XmlElement[] {
   return childrenOf(configuration, name).flatMap(({ children }) => children);
 }

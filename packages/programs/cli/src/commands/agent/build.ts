@@ -3,7 +3,6 @@ import { Args, Flags } from '@oclif/core';
 import { buildAgent } from '../../agents/build-agent.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast agent build [FILE]`. */
 export class AgentBuild extends HoldfastCommand {
   static override summary = 'Bundle an agent written with the SDK into one executable file.';
   static override description =

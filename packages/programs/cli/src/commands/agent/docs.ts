@@ -8,7 +8,6 @@ import { agentMarkdown } from '../../agents/agent-markdown.ts';
 import { AgentProgram } from '../../agents/agent-program.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast agent docs AGENT|FILE`. */
 export class AgentDocs extends HoldfastCommand {
   static override summary = 'Generate Markdown documentation from the metadata of an agent.';
   static override examples = [

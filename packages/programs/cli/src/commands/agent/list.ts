@@ -10,7 +10,6 @@ interface AgentAvailability {
   readonly missing: readonly string[];
 }
 
-/** `holdfast agent list [WORDS]`. */
 export class AgentList extends HoldfastCommand {
   static override summary = 'List the agents installed on this host.';
   static override examples = [

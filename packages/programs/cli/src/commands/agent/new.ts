@@ -9,7 +9,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 /** Matches agent names that every resource manager and file system accepts. */
 const NAME = /^[a-z][\w-]*$/i;
 
-/** `holdfast agent new FOLDER`. */
 export class AgentNew extends HoldfastCommand {
   static override summary = 'Create a TypeScript project for a new resource agent.';
   static override description =

@@ -4,7 +4,6 @@ import type { AgentMetadata, AgentParameter } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast agent show AGENT`. */
 export class AgentShow extends HoldfastCommand {
   static override summary = 'Show the description, parameters and recommended timeouts of an agent.';
   static override examples = ['<%= config.bin %> agent show ocf:heartbeat:IPaddr2'];

@@ -5,7 +5,6 @@ import { AgentProgram } from '../../agents/agent-program.ts';
 import { OcfTester, type RuleResult } from '../../agents/ocf-tester.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast agent test FILE [NAME=VALUE...]`. */
 export class AgentTest extends HoldfastCommand {
   static override summary = 'Test a resource agent on this host for OCF compliance.';
   static override description =

@@ -2,7 +2,6 @@ import type { Incident } from '@holdfast/client';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast alert acknowledge ID`. */
 export class AlertAcknowledge extends HoldfastCommand {
   static override summary = 'Acknowledge an open incident.';
   static override description = 'Works without quorum. Closes an incident that only records a past event.';

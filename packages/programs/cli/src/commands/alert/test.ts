@@ -3,7 +3,6 @@ import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast alert test`: sends a test alert and reports the delivery to each recipient. */
 export class AlertTestCommand extends HoldfastCommand {
   static override summary = 'Send a test alert and report delivery for each recipient.';
   static override description =

@@ -20,7 +20,6 @@ interface CheckResult {
   readonly trial?: FencingTestResult;
 }
 
-/** `holdfast cluster check`. */
 export class ClusterCheck extends PreviewableCommand {
   static override summary = 'Check nodes, links, clocks, versions, agents, fencing, watchdogs and alerts.';
   static override description =

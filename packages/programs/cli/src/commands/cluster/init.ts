@@ -10,7 +10,6 @@ import { readTiming } from '../../cluster/read-timing.ts';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast cluster init`. */
 export class ClusterInit extends HoldfastCommand {
   static override summary = 'Create a cluster with this host as its first node.';
   static override description =

@@ -9,7 +9,6 @@ import { ONLINE_TIMEOUT_MS, waitUntilOnline } from '../../cluster/wait-until-onl
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { readToken } from '../../command/read-token.ts';
 
-/** `holdfast cluster join [TOKEN]`. */
 export class ClusterJoin extends HoldfastCommand {
   static override summary = 'Join this host to a cluster with a join token.';
   static override description =

@@ -6,7 +6,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const POLL_MS = 500;
 
-/** `holdfast cluster remove NODE`. */
 export class ClusterRemove extends HoldfastCommand {
   static override summary = 'Move resources off a node and remove it from the cluster permanently.';
   static override description =

@@ -17,7 +17,6 @@ import { PreviewableCommand } from '../../command/previewable-command.ts';
 /** How long to wait for the shutdown: more than any reasonable sum of stop timeouts. Milliseconds. */
 const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 
-/** `holdfast cluster stop`. */
 export class ClusterStop extends PreviewableCommand {
   static override summary =
     'Move resources off this node and stop its daemon, or stop the whole cluster with --all.';

@@ -9,7 +9,6 @@ const POLL_MS = 200;
 /** A node shortens its detection timeout only after the previous one has passed, which is at most a minute. */
 const TIMEOUT_MS = 90_000;
 
-/** `holdfast cluster timing`. */
 export class ClusterTiming extends HoldfastCommand {
   static override summary = 'Show or change how long a node may be silent.';
   static override description =

@@ -3,7 +3,6 @@ import { Flags } from '@oclif/core';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast cluster token`. */
 export class ClusterToken extends HoldfastCommand {
   static override summary = 'Create a join token and print the join command for new nodes.';
   static override flags = {

@@ -23,7 +23,6 @@ interface WitnessResult extends Partial<StoreTrialsReport> {
   readonly decides: boolean;
 }
 
-/** `holdfast cluster witness [STORE]`. */
 export class ClusterWitness extends EditCommand {
   static override summary = 'Set, test or remove the S3 tiebreaker of a two-node cluster.';
   static override description =

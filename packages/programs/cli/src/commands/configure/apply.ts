@@ -7,7 +7,6 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 /** The exit code of `--check` if the cluster differs from the files. */
 const DRIFT = 2;
 
-/** `holdfast configure apply FILE|DIRECTORY`: makes the cluster match the files, in one transaction. */
 export class ConfigureApply extends EditCommand {
   static override summary = 'Make the configuration match a file or a directory, as one transaction.';
   static override description =

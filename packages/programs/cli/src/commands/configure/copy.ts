@@ -9,7 +9,6 @@ import { ConfigureLoad } from './load.ts';
 
 const ACTIONS = ['list', 'new', 'reset', 'diff', 'delete', 'commit'];
 
-/** `holdfast configure copy list|new|reset|diff|commit|delete [NAME]`: manages shadow CIBs. */
 export class ConfigureCopy extends HoldfastCommand {
   static override summary = 'Manage shadow CIBs, which are drafts of the configuration.';
   static override description =

@@ -2,7 +2,6 @@ import type { EditResult } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure delete ID...`: deletes objects and the references to them. */
 export class ConfigureDelete extends EditCommand {
   static override summary =
     'Delete configuration objects, and any constraints and tags that this leaves empty.';

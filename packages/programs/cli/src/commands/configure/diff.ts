@@ -7,7 +7,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const VERSION = /^(v?\d+|now)$/;
 
-/** `holdfast configure diff N|FILE`: shows the changes since a version, or those that applying files would make. */
 export class ConfigureDiff extends HoldfastCommand {
   static override summary = 'Compare two versions of the configuration, or the configuration with files.';
   static override description =

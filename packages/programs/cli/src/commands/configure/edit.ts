@@ -8,7 +8,6 @@ import {
 import { readStatements } from '@holdfast/formats';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure edit`: opens the configuration in an editor. */
 export class ConfigureEdit extends EditCommand {
   static override summary = 'Edit the configuration or selected objects in $EDITOR, and commit the result.';
   static override description =

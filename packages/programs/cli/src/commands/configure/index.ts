@@ -4,7 +4,6 @@ import { readStatements } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure STATEMENT`: commits one statement immediately. */
 export class Configure extends EditCommand {
   static override summary = 'Add a configuration object or set options, and commit immediately.';
   static override description =

@@ -15,7 +15,6 @@ const METHODS = ['update', 'replace', 'push'];
 /** Loading this empty file erases the configuration on purpose, so it needs no confirmation. */
 const NULL_DEVICE = '/dev/null';
 
-/** `holdfast configure load FILE`: loads statements or a CIB from a file in one transaction. */
 export class ConfigureLoad extends EditCommand {
   static override summary = 'Load crmsh statements or CIB XML from a file, as one transaction.';
   static override description =

@@ -3,7 +3,6 @@ import { modifyGroup } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure modgroup GROUP add|remove MEMBER`: changes the members of a group. */
 export class ConfigureModgroup extends EditCommand {
   static override summary = 'Add a primitive to a group, or remove one from it.';
   static override usage = 'configure modgroup GROUP add|remove MEMBER [before|after MEMBER]';

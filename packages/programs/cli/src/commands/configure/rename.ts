@@ -3,7 +3,6 @@ import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure rename ID NEW`: renames an object and all references to it. */
 export class ConfigureRename extends EditCommand {
   static override summary = 'Rename a configuration object and update all references to it.';
   static override description = 'A running primitive can be renamed only with --force, which restarts it.';

@@ -18,7 +18,6 @@ import {
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast configure restore N`: restores a configuration version in one transaction. */
 export class ConfigureRestore extends EditCommand {
   static override summary = 'Restore an earlier version of the configuration, as one transaction.';
   static override description =

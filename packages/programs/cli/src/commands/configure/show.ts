@@ -3,7 +3,6 @@ import { configurationToJson, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast configure show`: prints the configuration as statements, XML or JSON. */
 export class ConfigureShow extends HoldfastCommand {
   static override summary = 'Show the configuration or selected objects.';
   static override description =

@@ -2,7 +2,6 @@ import { fetchVersions, readTime, timeText, type Version } from '@holdfast/admin
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast configure versions`: lists the committed configuration versions. */
 export class ConfigureVersions extends HoldfastCommand {
   static override summary = 'List the versions of the configuration, with their changes and authors.';
   static override examples = [

@@ -11,7 +11,6 @@ const WIDE_SCOPE =
   'This CA was created by an older version. It can also sign for other hosts in the same networks and domains, and ' +
   `it fails strict certificate checks. Once all nodes are upgraded, run: ${REPLACE}`;
 
-/** `holdfast dashboard authority show|replace`. */
 export class DashboardAuthority extends HoldfastCommand {
   static override summary = 'Show or replace the CA that signs the TLS certificates of the dashboard.';
   static override description =

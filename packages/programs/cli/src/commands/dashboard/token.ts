@@ -6,7 +6,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const DAY_MS = 86_400_000;
 
-/** `holdfast dashboard token create|list|revoke`. */
 export class DashboardToken extends HoldfastCommand {
   static override summary = 'Create, list or revoke tokens for network access to the dashboard.';
   static override description =

@@ -14,7 +14,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 /** Longer than the daemon waits for the agents, in milliseconds. */
 const TIMEOUT_MS = 50_000;
 
-/** `holdfast db check`. */
 export class DbCheck extends HoldfastCommand {
   static override summary = "Compare the nodes' data, and show whose data a promotion would use.";
   static override description =

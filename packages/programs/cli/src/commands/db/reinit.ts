@@ -2,7 +2,6 @@ import { reinitReplica } from '@holdfast/admin';
 import { Args } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
-/** `holdfast db reinit NODE [ID]`. */
 export class DbReinit extends DatabaseCommand {
   static override summary = 'Rebuild the replica on a node from the primary.';
   static override description =

@@ -1,7 +1,6 @@
 import { describeStep, planRestart, type RestartStep, runRollingRestart } from '@holdfast/admin';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
-/** `holdfast db restart [ID]`. */
 export class DbRestart extends DatabaseCommand {
   static override summary = 'Restart the servers of a database one at a time, with at most one switchover.';
   static override description =

@@ -12,7 +12,6 @@ import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast db status`. */
 export class DbStatus extends HoldfastCommand {
   static override summary =
     'Show the roles, positions and lag of replicated databases, and which node failures are safe.';

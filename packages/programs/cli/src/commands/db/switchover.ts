@@ -2,7 +2,6 @@ import { requireSwitchover, switchOver } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
-/** `holdfast db switchover [ID] [--to NODE]`. */
 export class DbSwitchover extends DatabaseCommand {
   static override summary = 'Promote a replica to primary without losing a commit.';
   static override description =

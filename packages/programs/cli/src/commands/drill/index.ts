@@ -16,7 +16,6 @@ import { PreviewableCommand } from '../../command/previewable-command.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
 import { followDrill } from '../../drill/follow-drill.ts';
 
-/** `holdfast drill RESOURCE`: runs a failover test and compares the result with the forecast. */
 export class Drill extends PreviewableCommand {
   static override summary =
     'Run a failover test: disrupt a resource, measure the outage and restore the previous state.';

@@ -2,7 +2,6 @@ import type { DrillReport, DrillsReport } from '@holdfast/client';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { clockText, downtimeText, fetchReports } from '../../drill/drill-reports.ts';
 
-/** `holdfast drill list`. */
 export class DrillList extends HoldfastCommand {
   static override summary = 'List running, scheduled and finished drills.';
 

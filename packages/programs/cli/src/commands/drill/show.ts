@@ -4,7 +4,6 @@ import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { fetchReports, reportLines } from '../../drill/drill-reports.ts';
 
-/** `holdfast drill show ID`. */
 export class DrillShow extends HoldfastCommand {
   static override summary =
     'Show the report of a drill: the forecast, each outage and the differences from the forecast.';

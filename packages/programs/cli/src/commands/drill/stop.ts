@@ -1,7 +1,6 @@
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast drill stop NAME`. */
 export class DrillStop extends HoldfastCommand {
   static override summary =
     'Stop a running drill and restore the previous state, or delete a scheduled drill.';

@@ -8,7 +8,6 @@ import { withoutSecrets } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history diff A B`: shows the differences between the inputs of two transitions. */
 export class HistoryDiff extends HoldfastCommand {
   static override summary = 'Compare the configuration, nodes and resource placement at two points in time.';
   static override description =

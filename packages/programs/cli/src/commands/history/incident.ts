@@ -10,7 +10,6 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history incident [ID]`: lists the incidents, or prints the post-mortem of one. */
 export class HistoryIncident extends HoldfastCommand {
   static override summary = 'List incidents, or show the timeline, downtime and agent output of one.';
   static override description =

@@ -2,7 +2,6 @@ import { type FetchedHistory, fetchHistory, historyLines } from '@holdfast/admin
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history`: summarizes recent events on one screen. */
 export class History extends HoldfastCommand {
   static override summary = 'Show recent failures and changes, and how the cluster responded.';
   static override description =

@@ -3,7 +3,6 @@ import type { ControlClient, Story } from '@holdfast/client';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast history show ID`: shows one entry in full. */
 export class HistoryShow extends HoldfastCommand {
   static override summary =
     'Show a history entry in detail: the transition, operations with their durations, and agent output.';

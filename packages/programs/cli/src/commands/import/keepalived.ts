@@ -12,7 +12,6 @@ import { GUARANTEES, HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ImportCommand } from '../../import/import-command.ts';
 
-/** `holdfast import keepalived n1=FILE n2=FILE`. */
 export class ImportKeepalived extends ImportCommand {
   static override summary =
     'Convert the keepalived configurations of several hosts to one Holdfast configuration.';

@@ -3,7 +3,6 @@ import { Args, Flags } from '@oclif/core';
 import { ImportCommand } from '../../import/import-command.ts';
 import { addressesOf, localClusterFiles, md5, readLocalCib } from '../../import/pacemaker-files.ts';
 
-/** `holdfast import pacemaker [CIB]`. */
 export class ImportPacemaker extends ImportCommand {
   static override summary = 'Convert a Pacemaker/Corosync configuration to Holdfast.';
   static override description =

@@ -3,7 +3,6 @@ import { linkAddress } from '../../cluster/link-address.ts';
 import { acceptsConnections } from '../../cluster/port-probe.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast node address NODE ADDRESS...`. */
 export class NodeAddress extends HoldfastCommand {
   static override summary = 'Change the addresses at which the cluster contacts a node.';
   static override description =

@@ -4,7 +4,6 @@ import { HoldfastError } from '@holdfast/model';
 import { NodeEditCommand } from '../../command/node-edit-command.ts';
 import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
-/** `holdfast node attribute NODE set|show|delete NAME [VALUE]`. */
 export class NodeAttribute extends NodeEditCommand {
   static override summary = 'Set, show or delete a permanent attribute of a node.';
   static override usage = 'node attribute NODE set|show|delete NAME [VALUE]';

@@ -5,7 +5,6 @@ import { Args, Flags } from '@oclif/core';
 import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
-/** `holdfast node confirm NODE`: manually confirms that a node is fenced. */
 export class NodeConfirm extends PreviewableCommand {
   static override summary =
     'Confirm manually that a node is powered off, so that its resources can fail over.';

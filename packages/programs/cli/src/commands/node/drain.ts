@@ -9,7 +9,6 @@ import { DrainSession } from '../../drain/drain-session.ts';
 import { isShutdownPending } from '../../drain/pending-shutdown.ts';
 import { runDrain } from '../../drain/run-drain.ts';
 
-/** `holdfast node drain -- COMMAND`. */
 export class NodeDrain extends HoldfastCommand {
   static override summary =
     'Run a command, such as a reboot, on one node at a time with its resources moved away.';

@@ -4,7 +4,6 @@ import { followFencing } from '../../cluster/follow-fencing.ts';
 import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
-/** `holdfast node fence NODE`. */
 export class NodeFence extends PreviewableCommand {
   static override summary = 'Fence a node: reset it or power it off through its fence devices.';
   static override description =

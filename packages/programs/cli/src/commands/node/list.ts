@@ -4,7 +4,6 @@ import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast node list`. */
 export class NodeList extends HoldfastCommand {
   static override summary = 'List the nodes and their states.';
   static override aliases = ['node:status', 'node:show'];

@@ -3,7 +3,6 @@ import { setNodeSwitch } from '@holdfast/formats';
 import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../../command/duration-flag.ts';
 import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
-/** `holdfast node maintenance [NODE]`. */
 export class NodeMaintenance extends NodeEditCommand {
   static override summary = 'Put a node in maintenance mode.';
   static override description =

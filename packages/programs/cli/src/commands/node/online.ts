@@ -5,7 +5,6 @@ import { HoldfastError } from '@holdfast/model';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
-/** `holdfast node online [NODE]...`. */
 export class NodeOnline extends NodeEditCommand {
   static override summary = 'Take a node out of standby, so that it can run resources again.';
   static override args = NODE_ARGS;

@@ -2,7 +2,6 @@ import type { EditResult } from '@holdfast/admin';
 import { setNodeSwitch } from '@holdfast/formats';
 import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
-/** `holdfast node ready [NODE]`. */
 export class NodeReady extends NodeEditCommand {
   static override summary = 'Take a node out of maintenance mode.';
   static override args = NODE_ARGS;

@@ -8,7 +8,6 @@ import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit
 /** How long to wait for live migrations without `--wait`. Milliseconds. */
 const MIGRATION_MS = 1_800_000;
 
-/** `holdfast node standby [NODE]...`. */
 export class NodeStandby extends NodeEditCommand {
   static override summary = 'Put a node in standby and move its resources away.';
   static override description =

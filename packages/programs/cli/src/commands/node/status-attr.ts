@@ -4,7 +4,6 @@ import { HoldfastError } from '@holdfast/model';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
-/** `holdfast node status-attr NODE set|show|delete NAME [VALUE]`. */
 export class NodeStatusAttribute extends HoldfastCommand {
   static override summary =
     'Set, show or delete a transient node attribute, which lasts until the node restarts.';

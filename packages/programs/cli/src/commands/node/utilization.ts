@@ -4,7 +4,6 @@ import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
 import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
-/** `holdfast node utilization NODE set|show|delete NAME [VALUE]`. */
 export class NodeUtilization extends EditCommand {
   static override summary = 'Set, show or delete a utilization attribute (capacity) of a node.';
   static override usage = 'node utilization NODE set|show|delete NAME [VALUE]';

@@ -6,7 +6,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const POLL_MS = 200;
 
-/** `holdfast node vote NODE on|off`. */
 export class NodeVote extends HoldfastCommand {
   static override summary = 'Give a node a vote, or take it.';
   static override description =

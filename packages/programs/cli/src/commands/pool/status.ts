@@ -3,7 +3,6 @@ import { escapeControlCharactersDeep, HoldfastError, primitivesOf } from '@holdf
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast pool status`. */
 export class PoolStatus extends HoldfastCommand {
   static override summary =
     'Show which servers of a pool receive traffic, since when, and why the others do not.';

@@ -14,7 +14,6 @@ import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
-/** `holdfast resource ban ID [NODE]`. */
 export class ResourceBan extends ResourceCommand {
   static override summary = 'Ban a resource from a node until you run "resource clear".';
   static override args = {

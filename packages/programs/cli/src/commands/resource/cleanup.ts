@@ -3,7 +3,6 @@ import { Args } from '@oclif/core';
 import { waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
-/** `holdfast resource cleanup [ID] [NODE]`. */
 export class ResourceCleanup extends PreviewableCommand {
   static override summary = 'Clear the failures of resources and retry failed operations.';
   static override args = {

@@ -3,7 +3,6 @@ import { type ConfigurationDraft, clearMoves } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource clear ID [NODE]`. */
 export class ResourceClear extends EditCommand {
   static override summary = 'Remove the constraints created by "resource move" and "resource ban".';
   static override aliases = ['resource:unmove', 'resource:unban', 'resource:unmigrate'];

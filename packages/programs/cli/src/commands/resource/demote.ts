@@ -3,7 +3,6 @@ import { setPromotion } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource demote ID`. */
 export class ResourceDemote extends EditCommand {
   static override summary = 'Demote a promotable clone and keep all its instances unpromoted.';
   static override args = {

@@ -4,7 +4,6 @@ import { formatScore, HoldfastError, type NameValue, type NodeState, parseScore 
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast resource failcount ID show|delete|set NODE [COUNT]`. */
 export class ResourceFailcount extends HoldfastCommand {
   static override summary = 'Show, clear or set the fail count of a resource on a node.';
   static override usage = 'resource failcount ID show|delete|set [NODE] [COUNT]';

@@ -4,7 +4,6 @@ import { escapeControlCharactersDeep, isFenceAgent } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast resource list`. */
 export class ResourceList extends HoldfastCommand {
   static override summary = 'List resources and show where each is running, or why it is not.';
   static override aliases = ['resource:status', 'resource:show'];

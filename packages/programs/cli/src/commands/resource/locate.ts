@@ -3,7 +3,6 @@ import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast resource locate ID`. */
 export class ResourceLocate extends HoldfastCommand {
   static override summary = 'Show where a resource is running, or why it is not.';
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };

@@ -4,7 +4,6 @@ import { Args } from '@oclif/core';
 import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../../command/duration-flag.ts';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource maintenance ID [on|off]`. */
 export class ResourceMaintenance extends EditCommand {
   static override summary = 'Turn maintenance mode on or off for a resource.';
   static override description =

@@ -3,7 +3,6 @@ import { setManaged } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource manage ID`. */
 export class ResourceManage extends EditCommand {
   static override summary =
     'Make an unmanaged resource managed again, so that the cluster can start and stop it.';

@@ -30,7 +30,6 @@ import { Args, Flags } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
-/** `holdfast resource move ID [NODE]`. */
 export class ResourceMove extends ResourceCommand {
   static override summary = 'Move a resource to another node and wait until it is running there.';
   static override description =

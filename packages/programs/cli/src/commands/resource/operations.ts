@@ -9,7 +9,6 @@ import {
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** `holdfast resource operations [ID] [NODE]`. */
 export class ResourceOperations extends HoldfastCommand {
   static override summary = 'Show the latest operations of a resource on each node, with their results.';
   static override args = {

@@ -3,7 +3,6 @@ import { setPromotion } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource promote ID`. */
 export class ResourcePromote extends EditCommand {
   static override summary = 'Allow the cluster to promote instances of a promotable clone.';
   static override args = {

@@ -17,7 +17,6 @@ import { RESOURCE_WAIT_MS, ResourceCommand } from '../../command/resource-comman
 /** How much longer than the wait timeout the temporary stop lasts. Milliseconds. */
 const MARGIN_MS = 30_000;
 
-/** `holdfast resource restart ID`. */
 export class ResourceRestart extends ResourceCommand {
   static override summary = 'Stop a resource and start it again.';
   static override description =

@@ -5,7 +5,6 @@ import { Flags } from '@oclif/core';
 import { endBackoff } from '../../command/end-backoff.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
-/** `holdfast resource start ID...`. */
 export class ResourceStart extends ResourceCommand {
   static override summary = 'Start resources and wait until they are running.';
   static override flags = {

@@ -4,7 +4,6 @@ import { bundleOfPart, HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
-/** `holdfast resource stop ID...`. */
 export class ResourceStop extends ResourceCommand {
   static override summary = 'Stop resources and wait until they are stopped.';
   static override flags = {

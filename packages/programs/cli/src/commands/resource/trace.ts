@@ -3,7 +3,6 @@ import { traceOperations } from '@holdfast/formats';
 import { Args, Flags } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource trace ID [OPERATION [INTERVAL]]`. */
 export class ResourceTrace extends EditCommand {
   static override summary = 'Turn on tracing for the operations of a resource.';
   static override description =

@@ -3,7 +3,6 @@ import { setManaged } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource unmanage ID`. */
 export class ResourceUnmanage extends EditCommand {
   static override summary =
     'Make a resource unmanaged: the cluster still monitors it, but does not start or stop it.';

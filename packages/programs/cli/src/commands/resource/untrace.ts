@@ -3,7 +3,6 @@ import { untraceOperations } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
 
-/** `holdfast resource untrace ID [OPERATION [INTERVAL]]`. */
 export class ResourceUntrace extends EditCommand {
   static override summary = 'Turn off tracing for the operations of a resource.';
   static override args = {

@@ -14,7 +14,6 @@ interface Explained {
     | null;
 }
 
-/** `holdfast resource why ID`. */
 export class ResourceWhy extends HoldfastCommand {
   static override summary =
     'Explain the placement of a resource, or why it is not running and how to start it.';
