@@ -21,7 +21,6 @@ export async function withdrawRequest(context: Context): Promise<void> {
   await context.run('attrd_updater', [...name(context), '--delete', '--private']);
 }
 
-/** Returns the backup requests of all nodes. */
 export async function readRequests(context: Context): Promise<BackupRequest[]> {
   // Unset this variable, or `attrd_updater` returns only the local node's value, even with `--all`.
   const options = { env: { OCF_RESKEY_CRM_meta_on_node: undefined }, timeoutMs: QUERY_MS };

@@ -6,7 +6,6 @@ import type { Context } from '../../shared/mysql-family/flavor.ts';
 
 /* SET PERSIST writes settings to a file that overrides even the command line, so it could make a replica writable. */
 
-/** Returns the persisted value of a setting. */
 export function persistedValue(context: Context, wanted: string): string | undefined {
   let found: string | undefined;
   filterSettings(context, (name, value) => {

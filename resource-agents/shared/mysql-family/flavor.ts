@@ -10,7 +10,6 @@ export type Context<P extends typeof PARAMETERS = typeof PARAMETERS> = AgentCont
   readonly flavor: Flavor;
 };
 
-/** A client of one server. */
 export interface SqlClient {
   readonly flavor: Flavor;
   /** Arguments and environment for the client programs. */

@@ -24,7 +24,6 @@ const HUNG = { attempts: 2, silentMs: 1800 };
 /** Lowest server ID of replicas. Primaries use lower IDs. */
 export const FIRST_REPLICA_ID = 2 ** 31;
 
-/** Returns a handle to the server process. */
 export function serverProcess(context: Context): SupervisedProcess {
   return new SupervisedProcess(context);
 }

@@ -100,7 +100,6 @@ export class Sql implements SqlClient {
   }
 }
 
-/** Quotes a string as an SQL literal. */
 export function quoted(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 }

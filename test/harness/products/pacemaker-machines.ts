@@ -20,7 +20,7 @@ interface CorosyncSettings {
 }
 
 /** The token timeout is long because a busy host may stall for seconds, and Pacemaker would then fence a node. */
-export const GENEROUS_COROSYNC: CorosyncSettings = {
+const GENEROUS_COROSYNC: CorosyncSettings = {
   links: ['link0', 'link1'],
   totem: { cluster_name: 'shop', transport: 'knet', token: 6000, token_coefficient: 0 },
   logging: { to_syslog: 'yes' },

@@ -3,7 +3,6 @@ import { parseHostPort, toMultiaddr } from './peer-address.ts';
 
 const RETRY_MS = 2000;
 
-/** Callbacks from `LinkListeners`. */
 export interface ListenerEvents {
   readonly onListening: (link: number, host: string, port: number) => Promise<void>;
   readonly onFailed: (address: string, problem: Error) => void;

@@ -3,7 +3,6 @@ import type { Connection } from '@libp2p/interface';
 import { sendRequest } from './request-streams.ts';
 import type { TransportLimits } from './transport-options.ts';
 
-/** The argument of `Transport.request`. */
 export type TransportRequest = Parameters<Transport['request']>[0];
 
 /** A request got no response. Except for `not-connected`, the peer may still have executed it. */

@@ -22,7 +22,6 @@ export interface MachineSettings {
   readonly name: string;
   /** The node's address on each link. Absent if the files do not contain any. */
   readonly links?: readonly string[];
-  /** Watchdog device. */
   readonly watchdog?: string;
   readonly heartbeatIntervalMs?: number;
   readonly detectionTimeoutMs?: number;

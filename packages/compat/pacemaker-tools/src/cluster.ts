@@ -54,7 +54,6 @@ export interface Cluster {
   nodes(): readonly ClusterNode[];
   /** Returns the configuration as far as this node has applied the log. */
   configuration(): RevisionedConfiguration;
-  /** Returns a node's transient attributes. */
   attributesOf(node: string): Readonly<Record<string, string>>;
   /** Returns this node's transient attributes as the log has them. Available only inside the daemon. */
   replicatedAttributes?(): Readonly<Record<string, string>>;

@@ -64,7 +64,6 @@ export class LeaderWait {
     }
   }
 
-  /** Returns the leader's view of the cluster. */
   async leaderState(): Promise<ClusterInformation> {
     for (;;) {
       const response = await this.#send({ kind: 'preview' });

@@ -26,7 +26,6 @@ export interface Progress {
   matchRound: number;
   /** Whether the member has lost entries that it acknowledged. If so, its replies are ignored. */
   regressed: boolean;
-  /** Next index to send. */
   nextIndex: number;
   /** In `probe` mode: whether an append is in flight. */
   waiting: boolean;
@@ -38,7 +37,6 @@ export interface Progress {
   inflightBytes: number;
   /** Number of heartbeat replies received with appends in flight since `matchIndex` last advanced. */
   silentReplies: number;
-  /** In `snapshot` mode: the transfer in progress. */
   snapshot: SnapshotTransfer | undefined;
   /** The latest acknowledged heartbeat round. The send and reply times below are on the leader's clock. */
   ackedRound: number;

@@ -70,10 +70,6 @@ export class ReplicatedLog {
     return this.#entries.at(-1)?.term ?? this.#baseTerm;
   }
 
-  get length(): number {
-    return this.#entries.length;
-  }
-
   /** The member list that is active at the end of the log; empty if none has been received yet. */
   get members(): MembersAt {
     return this.#lists.at(-1) ?? noMembers;

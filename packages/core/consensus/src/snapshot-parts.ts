@@ -8,7 +8,6 @@ export function continueChecksum(checksum: number, text: string): number {
   return sum >>> 0;
 }
 
-/** One part of a serialized snapshot. */
 export interface Part {
   readonly text: string;
   /** Running checksum over this part and all earlier ones. */

@@ -85,7 +85,6 @@ export function targetCheckMs(device: FenceDevice, target: string): number {
   return (check && device.questions[check].timeoutMs) ?? 0;
 }
 
-/** Returns the device's name for the target. */
 export function targetName(device: FenceDevice, target: string): string {
   return device.hostMap.get(target.toLowerCase()) ?? target;
 }

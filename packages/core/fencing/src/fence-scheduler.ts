@@ -19,7 +19,6 @@ export interface FenceAttempt {
   readonly targetIncarnation: number;
   readonly device: FenceDevice;
   readonly agentAction: string;
-  /** The device's name for the target. */
   readonly targetName: string;
   /** The query to run first to verify that the device controls the target; absent if none is needed. */
   readonly targetCheck?: 'list' | 'status';
@@ -100,17 +99,9 @@ export class FenceScheduler {
     this.backOff.reconfigured((tried) => this.levelsOf(tried));
   }
 
-  get configured(): boolean {
-    return this.#devices.length > 0;
-  }
-
   /** Whether an agent is running for any request. */
   get isRunning(): boolean {
     return this.#running.size > 0;
-  }
-
-  pending(): readonly FenceOrder[] {
-    return [...this.#requests.values()].map(({ order }) => order);
   }
 
   isPending(target: string): boolean {
@@ -120,10 +111,6 @@ export class FenceScheduler {
   /** Returns the last error of a request that is still in progress, or an empty string. */
   problemOf(target: string): string {
     return this.#requests.get(target)?.problem ?? '';
-  }
-
-  pendingAction(target: string): FenceOrder['action'] | undefined {
-    return this.#requests.get(target)?.order.action;
   }
 
   retryAtMs(target: string): number {

@@ -6,7 +6,6 @@
 export type OwnHealth = 'good' | 'late' | 'lossy' | 'isolated';
 
 interface FromIncarnation {
-  /** The sender's incarnation. */
   readonly incarnation: number;
 }
 

@@ -186,7 +186,6 @@ export interface CommittedChange {
   readonly change?: unknown;
   /** Whether the change was staged in parts or replaced much of the configuration at once. */
   readonly isLarge: boolean;
-  /** Audit records of the entry. */
   readonly records: readonly AuditRecord[];
 }
 

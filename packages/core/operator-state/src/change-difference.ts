@@ -20,7 +20,6 @@ const MAX_ENTITIES = 20;
 /** Maximum number of secrets that are returned for one entity. A recorded command has no room for more. */
 const MAX_SECRETS = 50;
 
-/** The entities that a change concerns. */
 export type Touched = readonly { readonly kind: EntityKind; readonly id: string }[];
 
 /** Describes a change with one human-readable line per changed value, and returns the secrets that the lines hide. */

@@ -39,7 +39,6 @@ export class DrainLock {
     return this.#holder;
   }
 
-  /** The node that a drain keeps in standby. */
   get standbyNode(): string | undefined {
     return this.#holder?.standby ? this.#holder.node : undefined;
   }

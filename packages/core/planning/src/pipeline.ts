@@ -70,7 +70,6 @@ export interface InputSources extends ClusterViewOptions {
 export interface Revision {
   /** The failed migrations that the first run would repeat. */
   readonly repeated?: ReadonlyMap<string, FailedMigration>;
-  /** A cleanup to simulate. */
   readonly cleanup?: { readonly resource: string; readonly nodes: readonly string[] };
 }
 

@@ -29,7 +29,6 @@ import { failureReports } from './failure-reports.ts';
 import { brokenAgentWarnings, stopFencingWarnings } from './failure-warnings.ts';
 import { availabilityShare, withGuarantees } from './guarantees.ts';
 import { joinBundles } from './joined-bundles.ts';
-import { laggardsOf } from './laggards.ts';
 import type { LeaderView } from './leader-view.ts';
 import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
@@ -465,4 +464,12 @@ function adviceOf(context: StatusView, leadership: LeaderView | undefined): Stat
       ),
     );
   return found;
+}
+
+/** Returns the nodes that keep the cluster below the leader's feature level. */
+function laggardsOf({ state, featureLevel }: StatusView['replica']): string[] {
+  if (state.featureLevel >= featureLevel) return [];
+  return [...state.members.values()]
+    .filter(({ status, featureLevel: level }) => status !== 'new' && level < featureLevel)
+    .map(({ name }) => name);
 }

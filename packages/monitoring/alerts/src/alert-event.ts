@@ -14,7 +14,6 @@ export interface AlertEvent {
   readonly kind: AlertKind;
   /** Epoch milliseconds. */
   readonly atMs: number;
-  /** Affected node. */
   readonly node: string;
   /** Pacemaker's alert variables, named without the `CRM_alert_` prefix. */
   readonly fields: Readonly<Record<string, string>>;

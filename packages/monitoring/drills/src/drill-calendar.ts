@@ -32,7 +32,6 @@ export function nextTime(when: string, zone: string, afterMs: number): number | 
   }
 }
 
-/** The schedule of a calendar entry. */
 export interface Schedule {
   readonly when: string;
   readonly zone: string;

@@ -1,4 +1,3 @@
-/** Roles that a health check can require. */
 export type RequiredRole =
   | 'running'
   | 'primary'

@@ -1,7 +1,10 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { vi } from 'vitest';
 
-const ROOT = join(import.meta.dirname, '..');
+const BUILT = join(import.meta.dirname, '../../../cli');
+/** A command that runs another one finds it in the build. The others also run without a build. */
+const ROOT = existsSync(BUILT) ? BUILT : join(import.meta.dirname, '..');
 
 /** A CLI command class. */
 export interface Runnable {

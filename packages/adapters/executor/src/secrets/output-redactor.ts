@@ -2,7 +2,6 @@ import { redactOutput, secretParameterValues, secretTest, withoutSecrets } from 
 import type { Agent, MetadataCache } from '../agents/metadata-cache.ts';
 import type { ClusterSecrets } from './cluster-secrets.ts';
 
-/** An agent and what it is given. */
 export interface GivenParameters {
   readonly agent: Agent;
   /** The resource or fence device. */

@@ -7,7 +7,6 @@ import { replaceFile } from '../files/index.ts';
 /** A segment that decompresses to more than this was not written by the journal. */
 const MAX_UNPACKED_BYTES = 128 * 1024 * 1024;
 
-/** One file of a journal. */
 export interface Segment {
   readonly number: number;
   readonly path: string;

@@ -1,7 +1,6 @@
 import { takeFlags } from '@holdfast/admin';
 import { parseBoolean, parseDurationMs } from '@holdfast/model';
 
-/** A Holdfast command with its arguments. */
 export interface TranslatedCommand {
   readonly id: string;
   readonly argv: readonly string[];

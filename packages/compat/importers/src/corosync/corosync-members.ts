@@ -4,7 +4,6 @@ import { type CorosyncSection, entriesOf, entryOf, sectionsOf } from './parse-co
 
 /** A node as listed in Pacemaker's configuration. */
 export interface NamedNode {
-  /** The node's Corosync node id. */
   readonly id: string;
   readonly name: string;
 }

@@ -118,7 +118,6 @@ function limitWeight(
   return void report(line, ['dropped', `keepalived ignores a check with a weight ${where}`]);
 }
 
-/** Formats the parameter `track`. */
 export function trackParameter(tracks: readonly Track[]): string | undefined {
   const entries = tracks.map(
     ({ kind, name, weight, isReverse }) =>

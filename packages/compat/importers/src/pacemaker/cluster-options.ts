@@ -148,7 +148,6 @@ export function differingDefaults(cluster: ImportedCluster): [name: string, reas
   });
 }
 
-/** Returns the import outcome of a cluster option. */
 export function optionOutcome({ element, isConditional }: SourceObject, cluster: ImportedCluster): Outcome {
   const { name: written = '', value } = element.attributes;
   const name = currentOptionName(cluster.isOld ? dashedOptionName(written) : written);

@@ -61,7 +61,6 @@ export interface CibContext {
   readonly members: readonly string[];
   /** The time after which a watchdog resets its node, such as `5s`. Undefined if no file sets it. */
   readonly watchdogTimeout: string | undefined;
-  /** The disks in sbd's settings. */
   readonly sbdDisks: readonly string[];
   readonly scsiKeys: ScsiKeySource;
 }

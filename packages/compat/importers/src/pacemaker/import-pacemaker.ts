@@ -1,7 +1,7 @@
 import { isMemberName } from '@holdfast/model';
 import { importCorosync } from '../corosync/import-corosync.ts';
+import type { Outcome } from '../import-result.ts';
 import { type ForeignFile, ImportReport, type ImportResult, type MachineSettings } from '../import-result.ts';
-import { importBooth } from './import-booth.ts';
 import { importCib, readCib } from './import-cib.ts';
 import { reportEnvironment } from './import-environment.ts';
 import { readSbd, reportSbd } from './import-sbd.ts';
@@ -66,4 +66,21 @@ export function importPacemaker(files: PacemakerFiles): ImportResult {
     machines: watchdog === undefined ? machines : machines.map((each) => ({ ...each, watchdog })),
     notes: list.notes(),
   };
+}
+
+const KEPT: Outcome = ['kept', 'booth goes on reading this file: leave it in place'];
+const MANUAL: Outcome = [
+  'dropped',
+  'booth grants a manual ticket with an expiry time in the past, which Holdfast refuses: remove the ticket ' +
+    'from this file, and use holdfast ticket grant NAME --force (docs/sites.md)',
+];
+
+/** Reports each `key = value` line of a `booth.conf`. booth itself keeps running, so nothing is converted. */
+function importBooth({ name: file, text }: ForeignFile, list: ImportReport): void {
+  for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
+    const [, key, value = ''] = /^\s*([\w-]+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
+    if (key === undefined) continue;
+    const [outcome, reason] = key === 'mode' && /^["']?manual\b/i.test(value) ? MANUAL : KEPT;
+    list.add(outcome, file, at + 1, `${key} = ${value}`, reason);
+  }
 }

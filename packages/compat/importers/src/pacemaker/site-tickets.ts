@@ -47,7 +47,6 @@ export function reportTickets(
   }
 }
 
-/** Returns the outcome of a `ticket_state` element. */
 export function ticketStateOutcome({ id, granted, standby }: TicketState): Outcome {
   const state = `it is ${isTrue(granted) ? 'granted' : 'not granted'} in this CIB`;
   const advice = isTrue(standby)

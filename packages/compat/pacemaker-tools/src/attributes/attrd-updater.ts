@@ -14,7 +14,6 @@ import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read
 import { resultXml } from '../result-xml.ts';
 import { type AttributeUpdate, awaitReplication, newestValue } from './attribute-wait.ts';
 
-/** The options of `attrd_updater`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['name', 'n'], value: 'text' },
   { names: ['pattern', 'P'], value: 'text' },

@@ -11,7 +11,6 @@ import { type OptionRule, readOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { makePatch, patchText } from './make-patch.ts';
 
-/** The options of `crm_diff`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['original', 'o'], value: 'text' },
   { names: ['original-string', 'O'], value: 'text' },

@@ -15,7 +15,6 @@ import { editCib } from './cib-edit.ts';
 import { emptyCib } from './cibadmin.ts';
 import { withShownNodeIds } from './shown-cib.ts';
 
-/** The options of `crm_shadow`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['which', 'w'], value: 'none' },
   { names: ['display', 'p'], value: 'none' },

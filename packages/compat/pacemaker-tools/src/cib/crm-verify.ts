@@ -12,7 +12,6 @@ import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument } from './cib-document.ts';
 
-/** The options of `crm_verify`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['live-check', 'L'], value: 'none' },
   { names: ['xml-file', 'x'], value: 'text' },

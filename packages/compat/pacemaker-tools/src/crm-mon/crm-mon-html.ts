@@ -15,7 +15,6 @@ export function spanLine(...spans: readonly Span[]): PageLine {
   return { text: spans.map(([text]) => text).join(''), spans, children: [] };
 }
 
-/** Options of `crm_mon`'s HTML output. */
 export interface HtmlOptions {
   /** Interval at which browsers reload the page. Undefined disables reloading. */
   readonly refreshSeconds?: number | undefined;

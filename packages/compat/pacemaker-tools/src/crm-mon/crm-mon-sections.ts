@@ -7,7 +7,6 @@ const SETS = {
   others: ['nodes', 'resources', 'attributes', 'failcounts', 'operations', 'failures', 'tickets', 'bans'],
 } as const;
 
-/** One section of `crm_mon`'s output. */
 export type Section = (typeof SETS)[keyof typeof SETS][number];
 
 const ALL: readonly Section[] = Object.values(SETS).flat();

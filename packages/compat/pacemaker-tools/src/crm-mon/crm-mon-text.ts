@@ -34,7 +34,6 @@ import {
 } from './crm-mon-html.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
-/** Options of `crm_mon`'s text output. */
 export interface TextView {
   readonly sections: ChosenSections;
   /** Whether stopped resources are shown too. */

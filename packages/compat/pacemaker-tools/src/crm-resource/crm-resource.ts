@@ -23,7 +23,6 @@ import { reasonLines, reasonsXml } from './resource-reasons.ts';
 import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
 import { queryXml, XML_QUERIES } from './resource-xml.ts';
 
-/** The options of `crm_resource`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['resource', 'r'], value: 'text' },
   { names: ['node', 'N', 'H', 'host-uname'], value: 'text' },

@@ -10,7 +10,6 @@ import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
 import { DEVICE_QUERIES, queryFenceDevices } from './fence-device-queries.ts';
 
-/** The options of `stonith_admin`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['reboot', 'B'], value: 'text' },
   { names: ['fence', 'F', 'off'], value: 'text' },

@@ -2,7 +2,6 @@ import { type Cluster, nodeNumber } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 
-/** The options of `crm_node`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['cluster-id', 'i'], value: 'none' },
   { names: ['list', 'l'], value: 'none' },

@@ -6,7 +6,6 @@ import { type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { localOffsetSeconds } from '../time-text.ts';
 
-/** The options of `crm_rule`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['check', 'c'], value: 'none' },
   { names: ['xml-text', 'X'], value: 'text' },

@@ -118,7 +118,6 @@ export function idsOf(resource: Resource): string[] {
   return [resource.id, ...(resource.child ? idsOf(resource.child) : [])];
 }
 
-/** Returns the resources that an order constraint names. */
 export function namesIn({ first, then, sets }: OrderConstraint): string[] {
   return [first, then, ...sets.flatMap(({ members }) => members)].filter((name) => name !== undefined);
 }

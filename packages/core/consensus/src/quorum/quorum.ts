@@ -8,7 +8,6 @@ export function majoritySize(voters: readonly Voter[]): number {
   return Math.floor(voters.length / 2) + 1;
 }
 
-/** Returns the number of voters that `includes` selects. */
 export function countVoters(voters: readonly Voter[], includes: (name: string) => boolean): number {
   let count = 0;
   for (const { name } of voters) if (includes(name)) count++;

@@ -40,7 +40,6 @@ export interface Job {
   readonly transitionKey: string;
 }
 
-/** A recurring operation of one resource. */
 export interface Recurring {
   readonly job: Job;
   nextAtMs: number;

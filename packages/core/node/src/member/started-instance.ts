@@ -87,7 +87,6 @@ export function isNamedBy(instance: StartedInstance, action: GraphAction): boole
   return hasSameParameters(instance, startedInstanceOf(action));
 }
 
-/** Returns true if two instances have the same parameters. */
 export function hasSameParameters(
   { parameters: one }: StartedInstance,
   { parameters: other }: StartedInstance,

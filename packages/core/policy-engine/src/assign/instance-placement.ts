@@ -22,7 +22,6 @@ export function firstAssignedPrimitive(instance: ResourceInstance): ResourceInst
   return undefined;
 }
 
-/** Returns the node that an instance is assigned to. */
 export function locationOf(instance: ResourceInstance): NodeInstance | undefined {
   return firstAssignedPrimitive(instance)?.assignedTo;
 }

@@ -8,7 +8,6 @@ import type {
 
 type Editable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The agent that a history belongs to. */
 export interface HistoryAgent {
   readonly class: string;
   readonly provider?: string | undefined;

@@ -9,7 +9,6 @@ import {
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 
-/** A committed version of the configuration. */
 export interface Version {
   readonly version: number;
   readonly atMs: number;

@@ -23,7 +23,6 @@ export interface PastIncident extends Incident {
 /** The nodes that contributed to a history, and whether it is complete. */
 export type Coverage = Omit<HistoryReport, 'events'>;
 
-/** The incidents of a period. */
 export interface FetchedIncidents extends Coverage, Period {
   /** The open ones first, and otherwise oldest first. */
   readonly incidents: readonly PastIncident[];

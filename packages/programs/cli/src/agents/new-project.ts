@@ -6,7 +6,6 @@ import { HoldfastError } from '@holdfast/model';
 /** Initial tool versions of a new project. Updating them is up to the agent's author. */
 const TOOLS = { '@types/node': '^24.0.0', esbuild: '^0.28.2', typescript: '^7.0.2' };
 
-/** A project for one agent. */
 export interface NewProject {
   /** The directory to create. It may already exist if it is empty. */
   readonly folder: string;

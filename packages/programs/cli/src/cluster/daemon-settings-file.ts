@@ -11,7 +11,6 @@ export const LOCAL_CONFIGURATION = '/etc/holdfast/holdfast.json';
 
 /** Node-local settings. A setting that is omitted keeps its value from the file. */
 export interface LocalNodeSettings {
-  /** Name of this node. */
   readonly name?: string | undefined;
   /** This node's address on each link, in link order: `IP` or `IP:PORT`. */
   readonly addresses?: readonly string[] | undefined;

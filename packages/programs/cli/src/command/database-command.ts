@@ -5,7 +5,6 @@ import { durationFlagOr } from './duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 import { exitFor, orInterrupted } from './interruption.ts';
 
-/** The argument that names the database. */
 export const DATABASE_ARGUMENT = Args.string({
   description: 'Database resource or its clone (required if there are several databases)',
 });

@@ -1,11 +1,12 @@
+import { spawnSync } from 'node:child_process';
 import { clusterTimeMs, type EditResult } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 import { setClusterMaintenance } from '@holdfast/formats';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, isTrue } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { forText, MAINTENANCE_FLAGS, maintenanceEnd } from '../command/duration-flag.ts';
 import { EditCommand } from '../command/edit-command.ts';
-import { pacemakerManages } from '../import/pacemaker-manages.ts';
+import { pacemakerProgram } from '../import/pacemaker-program.ts';
 
 export class Maintenance extends EditCommand {
   static override summary = 'Turn cluster maintenance mode on or off.';
@@ -36,4 +37,16 @@ export class Maintenance extends EditCommand {
       `cluster maintenance mode is ${args.state}${forText(flags.for)}`,
     );
   }
+}
+
+const QUERY_TIMEOUT_MS = 10_000;
+
+/** Returns true if Pacemaker is running on this host and is not in maintenance mode. */
+function pacemakerManages(): boolean {
+  const program = pacemakerProgram('crm_attribute');
+  if (program === undefined) return false;
+  const { CIB_file: _, CIB_shadow: _shadow, ...env } = process.env;
+  const args = ['--query', '--quiet', '--name', 'maintenance-mode', '--default', 'false'];
+  const result = spawnSync(program, args, { env, encoding: 'utf8', timeout: QUERY_TIMEOUT_MS });
+  return result.status === 0 && !isTrue(result.stdout);
 }

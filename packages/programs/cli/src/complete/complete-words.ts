@@ -13,7 +13,6 @@ export interface KnownNames {
   agents(): Promise<readonly string[]>;
   /** Returns an agent's metadata, or undefined if no node has the agent. */
   describe(agent: string): Promise<AgentMetadata | undefined>;
-  /** Returns the agent of a configured resource. */
   agentOf(resource: string): Promise<string | undefined>;
 }
 

@@ -24,7 +24,6 @@ export interface ShellHost {
   agents(configuration: Configuration): Promise<AgentFindings>;
   /** Returns the timeouts and intervals that an agent recommends. @throws HoldfastError NO_SUCH_OBJECT */
   advice(agent: string): Promise<readonly AdvisedAction[]>;
-  /** Names for completion. */
   readonly names: KnownNames;
   /** Runs a `holdfast` command by its id. The command prints its own output. */
   run(id: string, argv: readonly string[]): Promise<void>;

@@ -38,7 +38,7 @@ describe('--host', () => {
 
   it('has rules only for commands that exist', () => {
     const exists = (id: string) =>
-      existsSync(new URL(`../src/commands/${id.replace(':', '/')}.ts`, import.meta.url));
+      existsSync(new URL(`../../src/commands/${id.replace(':', '/')}.ts`, import.meta.url));
     expect(Object.keys(PLACES).filter((id) => !exists(id))).toEqual([]);
   });
 

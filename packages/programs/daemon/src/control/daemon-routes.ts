@@ -1,4 +1,5 @@
 import type { History } from '@holdfast/history';
+import { JsonText } from '@holdfast/history';
 import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import { currentState } from '@holdfast/pacemaker-tools';
 import {
@@ -22,7 +23,6 @@ import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
 import { API_REQUESTS, readRequest } from './api-requests.ts';
-import { chunkedString } from './chunked-string.ts';
 import type { ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
 import type { PeerIdentity } from './peer-identity.ts';
@@ -230,4 +230,19 @@ async function agentsReport(
   };
   if (membership.member) return membership.member.agents(request);
   return { node: configuration.name, missing: await adapters.missingAgents(configuration, request.agents) };
+}
+
+const PIECE_CHARS = 64 * 1024;
+
+/** Wraps a string, possibly of several megabytes, as a JSON value that is written in chunks. */
+function chunkedString(text: string): JsonText {
+  return new JsonText(piecesOf(text));
+}
+
+function* piecesOf(text: string): Generator<string> {
+  yield '"';
+  // A surrogate pair split across chunks is written as two escapes, which decode to the same character.
+  for (let at = 0; at < text.length; at += PIECE_CHARS)
+    yield JSON.stringify(text.slice(at, at + PIECE_CHARS)).slice(1, -1);
+  yield '"';
 }

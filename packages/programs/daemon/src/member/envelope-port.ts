@@ -55,7 +55,6 @@ export class EnvelopePort {
     this.#options = options;
   }
 
-  /** Returns the `peers` port for the `MemberDriver`. */
   asDriverPort(): DriverPorts['peers'] {
     return {
       send: (to, message, link) => this.#send(to, message as Envelope, link),

@@ -14,7 +14,6 @@ export interface NodeCore {
   audits?(): readonly AuditRecord[];
   pageTokens?(): readonly PageToken[];
   pageAuthority?(): PageAuthority | undefined;
-  /** Returns all nodes and whether each is online. */
   nodes?(): readonly { readonly name: string; readonly online: boolean }[];
   /** Returns whether the heartbeats of a peer have stopped arriving on a link. */
   isLinkSilent?(peer: string, link: number): boolean;

@@ -8,7 +8,6 @@ import type { SentStatus } from './status-transfer.ts';
 /** A request from the daemon to the policy thread. */
 export type PolicyRequest = PolicyJob | PrepareJob | ForecastJob | KeepJob | PackJob | SimulationJob;
 
-/** A reply from the policy thread. */
 export type PolicyReply = PolicyJobDone | ForecastDone | KeepDone | SimulationResult;
 
 /** The policy engine's input, without the parts that the thread already has. */

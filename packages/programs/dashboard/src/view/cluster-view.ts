@@ -19,7 +19,6 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
   readonly resources: readonly ResourceView[];
   readonly fencing: FencingView;
-  /** The links of `answeredBy`. */
   readonly links: readonly LinkRow[];
   /** This site's tickets; absent if it has none. */
   readonly tickets?: readonly TicketView[];

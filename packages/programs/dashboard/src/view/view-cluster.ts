@@ -5,6 +5,7 @@ import {
   replicasOf,
   reportedId,
   type StatusReport,
+  ticketStateText,
 } from '@holdfast/client';
 import {
   assess,
@@ -19,7 +20,6 @@ import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
 import { viewFencing } from './view-fencing.ts';
 import { viewIncidents, viewProblems } from './view-problems.ts';
-import { viewTickets } from './view-tickets.ts';
 
 const MEMBER_STATES: Readonly<Record<NodeReport['state'], string>> = {
   online: 'online',
@@ -169,4 +169,16 @@ function markOf(role: string): InstanceMark {
   if (role === 'Promoted') return 'P';
   if (role === 'Unpromoted') return 'U';
   return /ing$/.test(role) ? '~' : 'S';
+}
+
+/** Returns the tickets for the dashboard. Without quorum their last known state may be wrong. */
+function viewTickets({ tickets = [], quorate }: StatusReport): Pick<ClusterView, 'tickets'> {
+  if (tickets.length === 0) return {};
+  return {
+    tickets: tickets.map((ticket) => ({
+      id: ticket.id,
+      state: quorate ? ticketStateText(ticket) : 'unknown',
+      isLapsed: quorate && ticket.lapsed !== undefined,
+    })),
+  };
 }

@@ -30,7 +30,6 @@ export interface ContainerClusterOptions {
   /** Root of the installation. */
   readonly root: string;
   readonly clusterName: string;
-  /** Number of containers. */
   readonly nodes: number;
   /** Size of the shared disk in MiB, or 0 for none. */
   readonly diskMib: number;

@@ -7,7 +7,6 @@ import { addressOf, CLIENT_ADDRESS, NETWORKS, VirtualSwitch } from './virtual-sw
 
 /** The description of a development cluster's containers, passed to the process that runs them. */
 export interface MachinesPlan {
-  /** The cluster's directory. */
   readonly directory: string;
   /** Additional host directories to bind-mount in the containers. */
   readonly folders: readonly string[];

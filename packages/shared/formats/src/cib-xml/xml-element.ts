@@ -86,7 +86,6 @@ const Attributes = class {} as unknown as new () => Attributes;
 Object.setPrototypeOf(Attributes.prototype, null);
 Reflect.deleteProperty(Attributes.prototype, 'constructor');
 
-/** Returns all attributes of a tag, by name. */
 function attributesOf(tag: XmlTag): Attributes {
   const attributes = new Attributes();
   const { names } = tag.shape;

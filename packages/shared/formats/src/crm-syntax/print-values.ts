@@ -14,7 +14,6 @@ export function quoteId(text: string): string {
   return text === '' || /[\s"'\\]/.test(text) || findConfusable(text) ? quote(text) : text;
 }
 
-/** Formats `name=value`. */
 export function assignment(name: string, value: string): string {
   return `${quoteId(name)}=${quote(value)}`;
 }

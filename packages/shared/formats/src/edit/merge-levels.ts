@@ -1,7 +1,6 @@
 import type { FencingLevel } from '@holdfast/model';
 import { hasTarget } from './statement-objects.ts';
 
-/** Context for merging fencing levels. */
 export interface LevelContext {
   /** The targets that the current input has named so far. Updated by `mergeLevels`. */
   readonly written: Set<string>;

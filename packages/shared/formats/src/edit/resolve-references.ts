@@ -1,7 +1,6 @@
 import type { AttributeBlock, Rule } from '@holdfast/model';
 import type { Statement } from '../crm-syntax/statement.ts';
 
-/** Finds an object by its id. */
 export type FindObject = (id: string) => Statement | undefined;
 
 /**

@@ -42,7 +42,6 @@ export const FEATURES = [
 export type Feature = (typeof FEATURES)[number];
 
 export const TICKET = 'main';
-/** The service that needs the ticket. */
 export const TICKET_SERVICE = 'billing';
 /** A machine that the fence devices control but that is not a cluster node. */
 export const FOREIGN_MACHINE = 'far';

@@ -19,7 +19,6 @@ export function sectionOf(configuration: XmlElement, name: string): readonly Xml
   return childrenOf(configuration, name).flatMap(({ children }) => children);
 }
 
-/** Indents lines by `width` spaces. */
 export function indented(lines: readonly string[], width = 2): string[] {
   return lines.map((line) => ' '.repeat(width) + line);
 }

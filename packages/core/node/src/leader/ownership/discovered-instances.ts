@@ -21,7 +21,6 @@ import type { OwnershipTracker } from './ownership-tracker.ts';
 export class DiscoveredInstances {
   readonly #context: NodeContext;
   readonly #reports: ReportRegistry;
-  /** Grants that are in flight. */
   readonly #granting = new Set<string>();
   /** Duplicate instances that have been audited, until the log names their node as an owner. */
   readonly #audited = new Set<string>();

@@ -1,8 +1,8 @@
 import { type EditResult, isFullyRunning, reportsOf } from '@holdfast/admin';
+import type { ControlClient } from '@holdfast/client';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { endBackoff } from '../../command/end-backoff.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
 export class ResourceStart extends ResourceCommand {
@@ -47,4 +47,11 @@ export class ResourceStart extends ResourceCommand {
       }
     return edit;
   }
+}
+
+/** Ends the waits of crash loops by a cleanup. The cluster would not notice a start that changes nothing. */
+async function endBackoff(client: ControlClient, resources: readonly string[]): Promise<void> {
+  const status = await client.status();
+  for (const { id, backoff = [] } of resources.flatMap((each) => reportsOf(status, each)))
+    for (const { node } of backoff) await client.cleanup({ resource: id, node });
 }
