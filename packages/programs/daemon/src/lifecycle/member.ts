@@ -255,11 +255,11 @@ export class Member implements MeasuredMember {
   }
 
   get pageTokens(): readonly PageToken[] {
-    return this.#core.pageTokens?.() ?? [];
+    return this.#core.dashboardTokens?.() ?? [];
   }
 
   get pageAuthority(): PageAuthority | undefined {
-    return this.#core.pageAuthority?.();
+    return this.#core.dashboardAuthority?.();
   }
 
   /** The timing in force, which the cluster may have changed since the settings were read. */
