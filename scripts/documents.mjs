@@ -4,8 +4,9 @@ import { dirname, join, posix } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 const LINK = /\[([^\]]*)\]\((?!\w+:|#)([^)\s#]+)(#[^)\s]*)?\)/g;
+const IMAGES = readdirSync(join(ROOT, 'docs/images')).map((name) => `docs/images/${name}`);
 /** Files that are installed unchanged. */
-const DATA = ['docs/openapi.json'];
+const DATA = ['docs/openapi.json', 'docs/dashboard.png', ...IMAGES];
 
 /** Copies docs/ and the Markdown files it links to into a directory. Other links become plain text. */
 export function writeDocuments(directory) {
@@ -29,7 +30,9 @@ export function writeDocuments(directory) {
     });
     writeFileSync(file, linked);
   }
-  for (const path of DATA) writeFileSync(join(directory, installedPath(path)), read(path));
+  mkdirSync(join(directory, 'images'), { recursive: true });
+  for (const path of DATA)
+    writeFileSync(join(directory, installedPath(path)), readFileSync(join(ROOT, path)));
 }
 
 function read(page) {
