@@ -121,7 +121,7 @@ for (const commit of [LAST, FIRST])
     }
 
     test('are upgraded as docs/upgrading.md describes, and each service moves at most once', async () => {
-      const document = readFileSync(`${ROOT}/docs/upgrading.md`, 'utf8');
+      const document = readFileSync(`${ROOT}/docs/upgrading-older-releases.md`, 'utf8');
       const upgrades = document.slice(document.indexOf('## Upgrade from 0.1.0'));
       const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
       expect(commands).toHaveLength(2);
