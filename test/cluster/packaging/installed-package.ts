@@ -1,6 +1,5 @@
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { buildPackage } from '../../harness/built-package.ts';
 import {
@@ -8,17 +7,15 @@ import {
   type SystemdCluster,
   type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
+import { type GuideStep, missingLines, readGuide, stepsOf } from '../../harness/guide-steps.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 import { buildStandIns } from './stand-in-packages.ts';
 
 const SERVICE = addressOf('public', 100);
-const DOCUMENT = readFileSync(
-  fileURLToPath(new URL('../../../docs/first-cluster.md', import.meta.url)),
-  'utf8',
-);
+const PAGE = 'first-cluster.md';
 /** The configuration from the document, with the fence device and the virtual IP of this test. */
-const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
+const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(readGuide(PAGE))?.[1] ?? '')
   .replace(/fence_ipmilan params (\S+) .*/g, 'fence_rack params $1 socket=/mnt/shared/power.sock')
   .replace('192.0.2.10 ', `${SERVICE} nic=eth2 `);
 
@@ -32,26 +29,19 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
   const [m1, , m3] = machines as [SystemdContainer, SystemdContainer, SystemdContainer];
   let joinLine = '';
 
-  /** Runs the commands of a section of the document on their hosts. Joins run concurrently, as when pasted. */
-  async function runSection(title: string): Promise<string[]> {
-    const section = DOCUMENT.slice(DOCUMENT.indexOf(`## ${title}`)).split('\n## ')[0]!;
-    const outputs: string[] = [];
-    const joining: Promise<string>[] = [];
-    for (const [, name, command = ''] of section.matchAll(/^ {4}(m\d) +(\S.*?)(?: {2,}.*)?$/gm)) {
-      const machine = machines.find((each) => each.name === name)!;
-      const token = /cluster join (\S+)/.exec(outputs[0] ?? '')?.[1] ?? '';
-      const line = command
-        .replace('TOKEN', token)
-        .replace('shop.crm', '/mnt/shared/shop.crm')
-        .replace('apt purge', 'apt-get --yes purge');
-      if (line.includes('join')) joining.push(machine.type(line));
-      else {
-        await Promise.all(joining);
-        // `cluster check` exits with 1 if it finds a problem.
-        outputs.push(await machine.type(line.endsWith('check') ? `${line}; true` : line));
-      }
-    }
-    return outputs;
+  /** Runs a command of the tutorial on its host, and compares its output with the tutorial's. */
+  async function runStep(step: GuideStep): Promise<string> {
+    const line = step.command
+      .replace('holdfast cluster join TOKEN', joinLine)
+      .replace('shop.crm', '/mnt/shared/shop.crm')
+      .replace('apt purge', 'apt-get --yes purge');
+    const output = await cluster.machine(step.node).type(line);
+    expect(missingLines(step, output), output).toEqual([]);
+    return output;
+  }
+
+  async function runSection(title: string): Promise<void> {
+    for (const step of stepsOf(readGuide(PAGE, title))) await runStep(step);
   }
 
   beforeAll(async () => {
@@ -76,24 +66,28 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
   });
 
   test('three commands create a cluster', async () => {
-    const [made = ''] = await runSection('Three commands');
+    const [init, ...joins] = stepsOf(readGuide(PAGE, 'Create the cluster'));
+    const check = joins.pop()!;
+    const made = await runStep(init!);
     joinLine = /^holdfast cluster join \S+$/m.exec(made)?.[0] ?? '';
     expect(made).toContain(`this node is m1, at ${addressOf('link0', 1)}`);
+    // The joins run concurrently, as when they are pasted.
+    await Promise.all(joins.map(runStep));
     const checked = await until('all members', 60_000, async () => {
-      const text = await m3.type('holdfast cluster check; true');
+      // `cluster check` exits with 1 if it finds a problem.
+      const text = await m3.type(`${check.command}; true`);
       // The check must be repeated if a busy node responded too slowly for the clocks to be compared.
       const isSure = !text.includes('responded too slowly');
       if (isSure && text.includes('m1, m2 and m3: all online, with 3 votes')) return text;
       throw new Error(text);
     });
-    expect(checked).toMatch(/PROBLEM +fencing +not configured/);
+    expect(missingLines(check, checked), checked).toEqual([]);
     expect(checked).toMatch(/ok +versions/);
-    expect(checked).toMatch(/ok +clocks/);
   });
 
   test('the fencing test resets a node, and a service survives the loss of its node', async () => {
-    const outputs = await runSection('Fence devices and a virtual IP');
-    expect(outputs.at(-1)).toContain('fencing of m3 works');
+    await runSection('Add fence devices and a virtual IP');
+    await runSection('Test fencing');
     expect(power.executed.map(({ machine }) => machine)).toEqual(['m3']);
     const where = await m3.type('holdfast resource locate address');
     const holder = machines.find(({ name }) => where.includes(`: ${name}`))!;
@@ -215,7 +209,7 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
   });
 
   test('removing the node and purging the package leaves no files', async () => {
-    await runSection('Take it away again');
+    await runSection('Remove a node again');
     expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
     expect(await m1.type('holdfast status')).toMatch(/2 (?:of 2 )?nodes|m1.*m2/s);
   });

@@ -1,10 +1,11 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
+import { type GuideStep, missingLines, readGuide, stepsOf } from '../../harness/guide-steps.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
@@ -14,10 +15,8 @@ import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
 import { pause, SHIPPED_TIMING, until } from '../../harness/timing.ts';
 import { type EventContext, TWO_MACHINE_EVENTS } from './events.ts';
 
-const DOCUMENT = readFileSync(
-  fileURLToPath(new URL('../../../docs/two-machines.md', import.meta.url)),
-  'utf8',
-);
+const PAGE = 'two-machines.md';
+const DOCUMENT = readGuide(PAGE);
 /** Long enough for a node to stop a resource and for a fence device to be retried. Milliseconds. */
 const WATCHED_MS = 12_000;
 /** Time that the fence device of a typical server takes. Milliseconds. */
@@ -41,6 +40,24 @@ const [SETUPS = [], , ...EVENTS] = DOCUMENT.slice(DOCUMENT.indexOf('| event |'))
   .map((line) => line.split('|').slice(1, -1))
   .map((cells) => cells.map((cell) => cell.trim()));
 
+/** Returns the commands of a section, except `status`, whose output depends on the setup. */
+function stepsIn(heading: string): GuideStep[] {
+  return stepsOf(readGuide(PAGE, heading)).filter(({ command }) => !command.startsWith('holdfast status'));
+}
+
+/** Runs a command of the document as `typed`, and compares its output with the document's. */
+async function runStep(machine: Machine, step: GuideStep, typed: string): Promise<string> {
+  const output = await machine.holdfast(`${typed.replace('holdfast ', '')} 2>&1`);
+  expect(missingLines(step, output), output).toEqual([]);
+  return output;
+}
+
+/** Returns the arguments of the document's command that begins with these words. */
+function documentedArguments(words: string): string {
+  const step = stepsOf(DOCUMENT).find(({ command }) => command.startsWith(`holdfast ${words}`));
+  return step?.command.replace('holdfast ', '') ?? '';
+}
+
 /** Runs the document's commands for this setup in order. */
 async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
   const names = cluster.machines.map(({ name }) => name);
@@ -55,17 +72,17 @@ async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
   const key = join(cluster.directory, 'key');
   writeFileSync(key, 'ID SECRET\n');
   let token = '';
-  const section = DOCUMENT.slice(0, DOCUMENT.indexOf('## Test fencing'));
-  for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
+  for (const step of stepsIn('Set up the cluster')) {
+    const { node: name, command } = step;
     if (!names.includes('m3') && (name === 'm3' || command.includes('--witness'))) continue;
-    if (setup !== OBJECT && /^(configure property|cluster witness)/.test(command)) continue;
+    if (setup !== OBJECT && /configure property|cluster witness/.test(command)) continue;
     const typed = command
       .replace('TOKEN', token)
       .replace('shop.crm', file)
       .replace(/s3:\S+/, STORE)
       .replace('FILE', key);
-    const output = await cluster.machine(name).holdfast(typed);
-    token = output.trim().split(' ').at(-1) ?? '';
+    const output = await runStep(cluster.machine(name), step, typed);
+    token = /cluster join (\S+)/.exec(output)?.[1] ?? token;
   }
 }
 
@@ -81,11 +98,10 @@ async function startObjectStore({ network }: NamespaceCluster): Promise<ChildPro
 async function testFencing(cluster: NamespaceCluster, { runner, idle }: EventContext): Promise<void> {
   const named = (text: string) =>
     text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
-  const section = DOCUMENT.slice(DOCUMENT.indexOf('## Test fencing'), DOCUMENT.indexOf('## What happens'));
-  for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
+  for (const step of stepsIn('Test fencing')) {
     const before = cluster.power.executed.length;
-    await cluster.machine(named(name)).holdfast(named(command));
-    if (command.startsWith('node fence'))
+    await runStep(cluster.machine(named(step.node)), step, named(step.command));
+    if (step.command.startsWith('holdfast node fence'))
       await until('the fence device', 60_000, () => cluster.power.executed.length > before);
     await cluster.settled();
   }
@@ -180,7 +196,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
 
     /** Runs the document's `node confirm` command on the surviving node. */
     async function confirmOff(dead: Machine, left: Machine): Promise<void> {
-      const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
+      const command = documentedArguments('node confirm');
       await left.holdfastOnTerminal(command.replace('m2', dead.name));
       await until('the confirmed failover', 60_000, () => !viewSince(cluster.observer!, beganMs).isAway);
       expect(await left.holdfast('audit')).toContain('seen by Ann');
@@ -303,7 +319,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
           60_000,
           async () => help.exec(await idle.holdfast('status'))?.[1],
         );
-        const [, documented = ''] = /^ {4}m1 +holdfast (cluster recover .*)$/m.exec(DOCUMENT) ?? [];
+        const documented = documentedArguments('cluster recover');
         expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 was destroyed"', 'TEXT'));
         await idle.holdfast(command);
         await confirmOff(runner, idle);

@@ -1,6 +1,6 @@
 import type { Remedy, WarningCode } from './status-warning.ts';
 
-/** The conditions that open an incident and are not status warnings. docs/incidents.md describes them. */
+/** The conditions that open an incident and are not status warnings. docs/reference/incidents.md has them. */
 export const INCIDENT_CONDITIONS = [
   'NO_QUORUM',
   'FENCING_FAILED',
