@@ -22,4 +22,5 @@ export {
 } from './problem.ts';
 export * from './resource-health.ts';
 export { resourceProblems } from './resource-problems.ts';
+export { RUNBOOKS, runbookOf } from './runbooks.ts';
 export { ticketStateText } from './ticket-text.ts';

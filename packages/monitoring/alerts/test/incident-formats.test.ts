@@ -9,6 +9,7 @@ import { incidentMessage, OPEN, RESOLVED } from './incident-fixtures.ts';
 
 const SINCE = '2023-11-14T22:13:20.000Z';
 const UNTIL = '2023-11-14T22:16:40.000Z';
+const RUNBOOK = '/usr/share/doc/holdfast/runbooks/service-does-not-start.md';
 const HUGE: Incident = {
   ...OPEN,
   summary: '<😀'.repeat(3000),
@@ -43,7 +44,7 @@ async function receiver<Body>(by: AlertMessage['by'], attributes: AlertMessage['
 test('a webhook keeps the fields of events and adds the incident', async () => {
   const { post } = await receiver('webhook');
   const { id, code, severity, summary, cause, help, resources } = OPEN;
-  const common = { id, code, severity, summary, cause, help, resources, since: SINCE };
+  const common = { id, code, severity, summary, cause, help, runbook: RUNBOOK, resources, since: SINCE };
   const time = '1970-01-01T00:00:00.000Z';
   expect((await post(OPEN)).body).toEqual({
     text: '[shop] CRITICAL: app is not running',
@@ -56,6 +57,11 @@ test('a webhook keeps the fields of events and adds the incident', async () => {
     text: '[shop] RESOLVED after 3 min 20 s: app is not running',
     incident: { ...common, status: 'resolved', nodes: ['n1', 'n2'], resolved: UNTIL, durationSeconds: 200 },
   });
+});
+
+test('the runbook of a webhook is null if the code has none', async () => {
+  const { post } = await receiver('webhook');
+  expect((await post({ ...OPEN, code: 'CLOCK_SKEW' })).body).toMatchObject({ incident: { runbook: null } });
 });
 
 test('the body of a webhook for events has no trace of incidents', async () => {
@@ -109,7 +115,7 @@ test('PagerDuty receives a trigger and a resolve with the same key from differen
         severity: 'critical',
         timestamp: SINCE,
         class: 'RESOURCE_DOWN',
-        custom_details: { cause: OPEN.cause, help: OPEN.help, resources: 'app' },
+        custom_details: { cause: OPEN.cause, help: OPEN.help, resources: 'app', runbook: RUNBOOK },
       },
     },
   });
@@ -145,7 +151,8 @@ test('Alertmanager receives constant labels, and an end that never precedes the 
   const labels = { alertname: 'HoldfastResourceDown', severity: 'critical', cluster: 'shop' };
   const common = { labels: { ...labels, incident: OPEN.id }, startsAt: SINCE };
   const { body } = await post(OPEN);
-  expect(body).toMatchObject([{ ...common, annotations: { summary: OPEN.summary, nodes: 'n1' } }]);
+  const annotations = { summary: OPEN.summary, nodes: 'n1', runbook: RUNBOOK };
+  expect(body).toMatchObject([{ ...common, annotations }]);
   expect(Date.parse(body[0]!.endsAt) - Date.now()).toBeGreaterThan(29 * 24 * 3_600_000);
   expect((await post(RESOLVED, '/', { member: 'n2' })).body).toEqual([
     { ...common, endsAt: UNTIL, annotations: expect.objectContaining({ nodes: 'n1, n2', member: 'n2' }) },

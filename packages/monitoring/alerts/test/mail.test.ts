@@ -113,6 +113,7 @@ test('an incident gives one mail, and a reply to it from another node when it is
       'Next step: holdfast resource why app',
       'Since: 2023-11-14T22:13:20.000Z',
       'Details: holdfast history incident i4k7m2p',
+      'Runbook: /usr/share/doc/holdfast/runbooks/service-does-not-start.md',
     ]),
   );
   const resources = Array.from({ length: 500 }, () => 'r');

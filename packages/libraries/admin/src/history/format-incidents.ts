@@ -1,4 +1,5 @@
 import { type AgentOutput, type Downtime, durationText, type TimelineLine } from '@holdfast/client';
+import { runbookOf } from '@holdfast/health';
 import { formatTable } from '@holdfast/model';
 import type { Coverage, FetchedIncidents, PastIncident, PostMortem } from './fetch-incidents.ts';
 import { timeText } from './read-time.ts';
@@ -49,6 +50,7 @@ export function postMortemLines(postMortem: PostMortem): string[] {
     ['Nodes', incident.nodes.join(', ')],
     ['Resources', incident.resources.join(', ')],
     ['Next step', incident.state === 'open' ? incident.help : null],
+    ['Runbook', runbookOf(incident.code)],
   ];
   const known = facts.flatMap(([name, value]) => (value ? [[`${name}:`, value]] : []));
   const section = (title: string, lines: readonly string[]) =>

@@ -1,4 +1,5 @@
 import { durationText, listed } from '@holdfast/client';
+import { runbookOf } from '@holdfast/health';
 import type { Incident } from '@holdfast/protocol';
 import type { AlertMessage } from './message.ts';
 
@@ -22,7 +23,7 @@ export function titleOf(cluster: string, incident: Incident): string {
 
 /** Returns the parts of an incident as strings of bounded length. Empty ones are omitted. */
 export function fieldsOf(incident: Incident): Record<string, string> {
-  const { id, summary, cause, help, nodes, resources, acknowledged } = incident;
+  const { id, code, summary, cause, help, nodes, resources, acknowledged } = incident;
   const fields = {
     summary,
     cause: cause ?? '',
@@ -31,6 +32,7 @@ export function fieldsOf(incident: Incident): Record<string, string> {
     resources: listed(resources, MAX_NAMES),
     acknowledged: acknowledged ? `by ${acknowledged.by} at ${new Date(acknowledged.atMs).toISOString()}` : '',
     history: `holdfast history incident ${id}`,
+    runbook: runbookOf(code) ?? '',
   };
   return Object.fromEntries(
     Object.entries(fields)
@@ -41,7 +43,7 @@ export function fieldsOf(incident: Incident): Record<string, string> {
 
 /** Returns the labelled lines that follow the summary. A resolved incident has no next step. */
 export function detailsOf(incident: Incident): string[] {
-  const { cause, help, nodes, resources, acknowledged, history } = fieldsOf(incident);
+  const { cause, help, nodes, resources, acknowledged, history, runbook } = fieldsOf(incident);
   const isOpen = incident.resolvedMs === undefined;
   const details = {
     Cause: cause,
@@ -52,6 +54,7 @@ export function detailsOf(incident: Incident): string[] {
     Resources: resources,
     Acknowledged: acknowledged,
     Details: history,
+    Runbook: runbook,
   };
   return Object.entries(details).flatMap(([label, text]) => (text === undefined ? [] : `${label}: ${text}`));
 }
@@ -63,7 +66,8 @@ export function incidentJson(incident: Incident) {
   const since = new Date(sinceMs).toISOString();
   const { acknowledged: taken } = incident;
   const acknowledged = taken && { acknowledged: { by: taken.by, time: new Date(taken.atMs).toISOString() } };
-  const json = { id, status, code, severity, summary, cause, help, nodes, resources, since, ...acknowledged };
+  const texts = { summary, cause, help, runbook: runbookOf(code) };
+  const json = { id, status, code, severity, ...texts, nodes, resources, since, ...acknowledged };
   if (resolvedMs === undefined) return json;
   const durationSeconds = Math.round(durationMs(incident) / 1000);
   return { ...json, resolved: new Date(resolvedMs).toISOString(), durationSeconds };
