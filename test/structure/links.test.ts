@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { RUNBOOKS } from '@holdfast/health';
+import { WARNING_LEVELS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { manualPages, markdownFiles, ROOT, sourceFiles } from './source-files.ts';
 
@@ -36,6 +38,19 @@ test('docs/index.md links to every page of the manual', () => {
   const linked = [...prose('docs/index.md').matchAll(LINK)].map(([, file]) => file);
   expect(manualPages().filter((name) => !linked.includes(name))).toEqual(['cluster-options.md', 'index.md']);
 });
+
+test.each(Object.entries(RUNBOOKS))(
+  'the runbook of %s exists, and the reference links to it',
+  (code, target) => {
+    const [page = '', anchor] = target.split('#');
+    expect(manualPages()).toContain(page);
+    if (anchor) expect(anchorsOf(`docs/${page}`)).toContain(anchor);
+    const rows = prose('docs/reference/metrics-and-alerts.md').split('\n');
+    const row = rows.find((each) => each.startsWith(`| \`${code}\` |`));
+    if (code in WARNING_LEVELS) expect(row).toContain(`](../${target}) |`);
+    else expect(prose('docs/operations.md')).toMatch(new RegExp(`\`${code}\`.*\\]\\(${target}\\)`));
+  },
+);
 
 test('every page of the manual that the source names exists', () => {
   const missing = sourceFiles('packages', 'resource-agents', 'scripts', 'test').flatMap(({ path, text }) =>
