@@ -49,6 +49,9 @@ interface Flag {
   readonly type?: string;
   readonly helpGroup?: string;
   readonly helpValue?: string;
+  readonly options?: readonly string[];
+  readonly required?: boolean;
+  readonly allowNo?: boolean;
 }
 
 const COMMANDS = 'packages/programs/cli/src/commands';
@@ -90,7 +93,8 @@ accepts these flags:
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
 - \`--timeout DURATION\`: How long to wait for a response.
 
-Durations take units: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`.
+A synopsis shows the arguments and the required flags. \`[ ]\` encloses an optional part, and \`|\` separates alternatives. A
+\`DURATION\` takes a unit: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`.
 
 The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others.
 
@@ -105,18 +109,16 @@ The others, such as \`ticket\` and \`cluster remove\`, accept only the flags tha
 - \`--dry-run\`: Change nothing, and show what would stop, start or be fenced.
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
   terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
+- \`--yes\`: Do not ask for that confirmation.
 - \`--force\`: For configuration changes. Turn the errors of agent validation, such as an unknown parameter, into warnings.
-- \`--wait [DURATION]\`: Wait for the result, without a value for 10 minutes. Exit with 1 as soon as it cannot come, and with 124 after the
-  time. \`--no-wait\` overrides a default.
+- \`--wait [DURATION]\`: Wait for the result, by default for 10 minutes. The command exits with 1 as soon as the result has become
+  impossible, and with 124 when the time is over. \`--no-wait\` keeps a command from waiting.
 
 ${blocks.join('\n')}`;
 }
 
 function commandText(name: string, command: CommandClass): string {
-  const { args = {}, usage, summary = '', description, aliases = [], examples = [] } = command;
-  const shown = Object.entries(args).map(([arg, { required }]) =>
-    required ? arg.toUpperCase() : `[${arg.toUpperCase()}]`,
-  );
+  const { args = {}, summary = '', description, aliases = [], examples = [] } = command;
   const all = Object.entries({ ...command.baseFlags, ...command.flags });
   const flags = all.filter(([, { helpGroup }]) => helpGroup !== 'GLOBAL' && helpGroup !== 'CHANGE');
   const isChange = all.some(([, { helpGroup }]) => helpGroup === 'CHANGE');
@@ -124,7 +126,7 @@ function commandText(name: string, command: CommandClass): string {
     `## ${name}`,
     summary,
     description ?? '',
-    `\`\`\`\nholdfast ${usage ?? [name, ...shown].join(' ')}\n\`\`\``,
+    `\`\`\`\nholdfast ${synopsis(name, command)}\n\`\`\``,
     aliases.length > 0
       ? `Aliases: ${aliases.map((each) => `\`${each.replaceAll(':', ' ')}\``).join(', ')}.`
       : '',
@@ -133,20 +135,36 @@ function commandText(name: string, command: CommandClass): string {
       .join('\n'),
     flags.map(([flag, each]) => `- ${flagText(flag, each)}`).join('\n'),
     isChange ? 'Accepts the [change flags](#changes).' : '',
-    examples.length > 0 ? `\`\`\`\n${examples.map(exampleText).join('\n')}\n\`\`\`` : '',
+    examples.length > 1 ? 'Examples:' : 'Example:',
+    `\`\`\`sh\n${examples.map(exampleText).join('\n')}\n\`\`\``,
   ];
   return `${parts.filter((each) => each !== '').join('\n\n')}\n`;
 }
 
+/** Returns a command's name with its arguments and required flags. */
+export function synopsis(name: string, { usage, args = {}, flags = {} }: CommandClass): string {
+  const shown = Object.entries(args).map(([arg, { required }]) =>
+    required ? arg.toUpperCase() : `[${arg.toUpperCase()}]`,
+  );
+  const required = Object.entries(flags).flatMap(([flag, each]) =>
+    each.required ? flagUsage(flag, each) : [],
+  );
+  return usage ?? [name, ...shown, ...required].join(' ');
+}
+
+function flagUsage(name: string, { type, allowNo, helpValue, options }: Flag): string {
+  if (type === 'boolean') return allowNo ? `--[no-]${name}` : `--${name}`;
+  return `--${name} ${helpValue ?? options?.join('|')}`;
+}
+
 function flagText(name: string, flag: Flag): string {
   const short = flag.char ? `-${flag.char}, ` : '';
-  const value = flag.type === 'boolean' ? '' : ' VALUE';
   const isMs = flag.helpValue === 'DURATION' && typeof flag.default === 'number';
   const shown = isMs ? formatDuration(Number(flag.default)) : String(flag.default ?? '');
   const usual = flag.type !== 'boolean' && shown !== '' ? ` (default: ${shown})` : '';
-  return `\`${short}--${name}${value}\`: ${flag.description ?? ''}${usual}`;
+  return `\`${short}${flagUsage(name, flag)}\`${flag.required ? ' (required)' : ''}: ${flag.description ?? ''}${usual}`;
 }
 
-function exampleText(example: string): string {
+export function exampleText(example: string): string {
   return example.replace('<%= config.bin %>', 'holdfast');
 }

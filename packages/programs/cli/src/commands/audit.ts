@@ -8,7 +8,11 @@ export class Audit extends HoldfastCommand {
     'Users are identified by the kernel. Every node keeps the latest 1000 entries.';
   static override examples = ['<%= config.bin %> audit', '<%= config.bin %> audit --last 5 --json'];
   static override flags = {
-    last: Flags.integer({ description: 'Show only this many of the latest entries', min: 1 }),
+    last: Flags.integer({
+      helpValue: 'COUNT',
+      description: 'Show only this many of the latest entries',
+      min: 1,
+    }),
   };
 
   override async run(): Promise<readonly AuditRecord[]> {

@@ -5,6 +5,7 @@ import { runCrmSimulate } from '../simulate/crm-simulate-program.ts';
 export class CrmSimulate extends Command {
   static override summary = 'Run the simulator with the options and output of crm_simulate.';
   static override description = 'See `crm_simulate --help-all` for its options.';
+  static override examples = ['<%= config.bin %> crm-simulate -x cib.xml -S'];
   static override strict = false;
   static override usage =
     'crm-simulate -L|-p|-x FILE [-R|-S|-X] [-sUAcQ] [-t TIME] [-D|-G|-I|-O FILE] [EVENTS]';

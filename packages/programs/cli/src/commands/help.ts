@@ -2,6 +2,7 @@ import { Command, Help } from '@oclif/core';
 
 export class HelpCommand extends Command {
   static override summary = 'List the commands, or show the help for one command.';
+  static override examples = ['<%= config.bin %> help resource move'];
   static override strict = false;
   static override usage = 'help [COMMAND]...';
 

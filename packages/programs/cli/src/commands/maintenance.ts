@@ -12,6 +12,10 @@ export class Maintenance extends EditCommand {
   static override summary = 'Turn cluster maintenance mode on or off.';
   static override description =
     'In maintenance mode, the cluster does not start, stop or monitor any resource.';
+  static override examples = [
+    '<%= config.bin %> maintenance on --for 2h',
+    '<%= config.bin %> maintenance off',
+  ];
   static override flags = MAINTENANCE_FLAGS;
   static override args = {
     state: Args.string({

@@ -25,10 +25,15 @@ export class Report extends HoldfastCommand {
   };
   static override flags = {
     since: Flags.string({
+      helpValue: 'TIME',
       char: 'f',
       description: 'Start of the time range, such as 2h (ago), yesterday or "2026-03-01 22:30"',
     }),
-    until: Flags.string({ char: 't', description: 'End of the time range, in the same format as --since' }),
+    until: Flags.string({
+      helpValue: 'TIME',
+      char: 't',
+      description: 'End of the time range, in the same format as --since',
+    }),
   };
 
   override async run(): Promise<{ readonly archive: string; readonly files: readonly string[] }> {

@@ -7,7 +7,8 @@ import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { runBatch } from '../simulate/run-batch.ts';
 import { runSimulation } from '../simulate/run-simulation.ts';
 
-const many = (description: string) => Flags.string({ description, multiple: true, default: [] });
+const many = (helpValue: string, description: string) =>
+  Flags.string({ helpValue, description, multiple: true, default: [] });
 
 export class Simulate extends HoldfastCommand {
   static override summary = 'Simulate what the cluster would do, based on its current state or on a file.';
@@ -36,10 +37,15 @@ export class Simulate extends HoldfastCommand {
     attributes: Flags.boolean({ description: 'Show node attributes', default: false }),
     failures: Flags.boolean({ description: 'Show fail counts and failed operations', default: false }),
     explain: many(
+      'RESOURCE',
       'Explain the placement of this resource: its scores, their sources, rejected nodes and blockers',
     ),
     quiet: Flags.boolean({ char: 'q', description: 'Show only the scores', default: false }),
-    time: Flags.string({ char: 't', description: 'Date and time to simulate, in ISO 8601 format' }),
+    time: Flags.string({
+      helpValue: 'TIME',
+      char: 't',
+      description: 'Date and time to simulate, in ISO 8601 format',
+    }),
     quorum: Flags.string({
       description: 'Simulate that the cluster has quorum (true) or does not (false)',
       options: ['true', 'false'],
@@ -48,37 +54,52 @@ export class Simulate extends HoldfastCommand {
       description: 'Simulate that a watchdog is active (true) or is not (false)',
       options: ['true', 'false'],
     }),
-    'node-up': many('Simulate that the named node comes online'),
-    'node-down': many('Simulate that the named node shuts down cleanly'),
-    'node-fail': many('Simulate that the named node fails'),
+    'node-up': many('NODE', 'Simulate that the named node comes online'),
+    'node-down': many('NODE', 'Simulate that the named node shuts down cleanly'),
+    'node-fail': many('NODE', 'Simulate that the named node fails'),
     op: many(
+      'RESULT',
       'Inject an operation result before the simulation, as RESOURCE_OPERATION_INTERVAL@NODE=RC ' +
         '(interval in milliseconds, RC an OCF exit code), such as web_monitor_10000@n1=7',
     ),
-    'op-fail': many('Make an operation fail during the simulation, in the same format as --op'),
-    'ticket-grant': many('Simulate granting this ticket'),
-    'ticket-revoke': many('Simulate revoking this ticket'),
-    'ticket-standby': many('Simulate putting this ticket in standby'),
-    'ticket-activate': many('Simulate taking this ticket out of standby'),
+    'op-fail': many('RESULT', 'Make an operation fail during the simulation, in the same format as --op'),
+    'ticket-grant': many('TICKET', 'Simulate granting this ticket'),
+    'ticket-revoke': many('TICKET', 'Simulate revoking this ticket'),
+    'ticket-standby': many('TICKET', 'Simulate putting this ticket in standby'),
+    'ticket-activate': many('TICKET', 'Simulate taking this ticket out of standby'),
     'all-actions': Flags.boolean({
       description: 'Also draw actions that are not part of the transition',
       default: false,
     }),
     xml: Flags.boolean({ description: 'Output as XML, in the format of crm_simulate', default: false }),
-    dot: Flags.string({ description: 'Write the transition graph to this file in Graphviz DOT format' }),
-    svg: Flags.string({ description: 'Write the transition graph to this file as SVG' }),
-    graph: Flags.string({ description: 'Write the transition graph to this file as XML' }),
-    'save-input': Flags.string({ description: 'Write the CIB to this file after applying the events' }),
-    'save-output': Flags.string({ description: 'Write the CIB to this file after the simulation' }),
+    dot: Flags.string({
+      helpValue: 'FILE',
+      description: 'Write the transition graph to this file in Graphviz DOT format',
+    }),
+    svg: Flags.string({ helpValue: 'FILE', description: 'Write the transition graph to this file as SVG' }),
+    graph: Flags.string({ helpValue: 'FILE', description: 'Write the transition graph to this file as XML' }),
+    'save-input': Flags.string({
+      helpValue: 'FILE',
+      description: 'Write the CIB to this file after applying the events',
+    }),
+    'save-output': Flags.string({
+      helpValue: 'FILE',
+      description: 'Write the CIB to this file after the simulation',
+    }),
     transition: Flags.string({
+      helpValue: 'ID',
       description: 'Recompute this transition from its recorded input; "history" shows the IDs',
     }),
     live: Flags.boolean({
       description: 'Always merge FILE into the current state of the cluster, even if it is CIB XML',
       default: false,
     }),
-    batch: Flags.string({ description: 'Run crm_simulate on every NAME.xml file in this directory' }),
+    batch: Flags.string({
+      helpValue: 'DIR',
+      description: 'Run crm_simulate on every NAME.xml file in this directory',
+    }),
     out: Flags.string({
+      helpValue: 'DIR',
       description: 'Directory in which --batch writes NAME.summary, .exp, .scores and .dot',
     }),
   };

@@ -44,6 +44,7 @@ export class Status extends HoldfastCommand {
       default: false,
     }),
     wait: Flags.string({
+      helpValue: 'CONDITION',
       description:
         'Wait for a condition: quorum (the cluster has quorum), idle (quorum, and no transition is in progress), ' +
         'well (quorum, no critical problem, and every resource that should run is running), ' +

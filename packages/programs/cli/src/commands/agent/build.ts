@@ -19,7 +19,11 @@ export class AgentBuild extends HoldfastCommand {
     }),
   };
   static override flags = {
-    out: Flags.string({ char: 'o', description: 'Output file (default: dist/NAME next to the source file)' }),
+    out: Flags.string({
+      helpValue: 'FILE',
+      char: 'o',
+      description: 'Output file (default: dist/NAME next to the source file)',
+    }),
   };
 
   override async run(): Promise<{ file: string }> {

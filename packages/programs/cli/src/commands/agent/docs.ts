@@ -22,6 +22,7 @@ export class AgentDocs extends HoldfastCommand {
   };
   static override flags = {
     provider: Flags.string({
+      helpValue: 'NAME',
       description: 'OCF provider under which the agent file will be installed',
       default: 'PROVIDER',
     }),

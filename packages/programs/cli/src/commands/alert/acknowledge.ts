@@ -5,6 +5,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class AlertAcknowledge extends HoldfastCommand {
   static override summary = 'Acknowledge an open incident.';
   static override description = 'Works without quorum. Closes an incident that only records a past event.';
+  static override examples = ['<%= config.bin %> alert acknowledge i4k2x9a'];
   static override args = {
     id: Args.string({ description: 'Incident ID', required: true, ignoreStdin: true }),
   };

@@ -24,6 +24,10 @@ export class ClusterCheck extends PreviewableCommand {
   static override summary = 'Check nodes, links, clocks, versions, agents, fencing, watchdogs and alerts.';
   static override description =
     'Prints how to fix each problem. Exits with 1 if there is a problem, and with 0 if there is only advice.';
+  static override examples = [
+    '<%= config.bin %> cluster check',
+    '<%= config.bin %> cluster check --fence n3',
+  ];
   static override flags = {
     fence: Flags.string({
       description: 'First test fencing by resetting NODE; its resources move to other nodes',

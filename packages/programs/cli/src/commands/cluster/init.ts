@@ -16,10 +16,15 @@ export class ClusterInit extends HoldfastCommand {
     'On a newly installed host, the command also writes the node settings and starts the daemon. It prints the join ' +
     'command for the other hosts, which contains a join token. On a node that is already in this cluster, it only ' +
     'completes an init that was interrupted.';
+  static override examples = [
+    '<%= config.bin %> cluster init --name shop',
+    '<%= config.bin %> cluster init --name shop --address 192.0.2.1 --address 198.51.100.1',
+  ];
   static override flags = {
-    name: Flags.string({ char: 'n', description: 'Cluster name', default: 'holdfast' }),
-    node: Flags.string({ description: 'Name of this node (default: the host name)' }),
+    name: Flags.string({ helpValue: 'NAME', char: 'n', description: 'Cluster name', default: 'holdfast' }),
+    node: Flags.string({ helpValue: 'NAME', description: 'Name of this node (default: the host name)' }),
     address: Flags.string({
+      helpValue: 'IP',
       description:
         'IP address of this node for cluster traffic; repeat for each network (default: the address on the default ' +
         'route)',
@@ -33,6 +38,7 @@ export class ClusterInit extends HoldfastCommand {
       helpValue: 'DURATION',
     }),
     machines: Flags.integer({
+      helpValue: 'COUNT',
       description: 'Number of nodes that can join with the printed token',
       default: 8,
       min: 0,

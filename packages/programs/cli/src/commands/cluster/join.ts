@@ -29,9 +29,14 @@ export class ClusterJoin extends HoldfastCommand {
     }),
   };
   static override flags = {
-    'token-file': Flags.string({ description: 'Read the join token from this file', exclusive: ['token'] }),
-    node: Flags.string({ description: 'Name of this node (default: the host name)' }),
+    'token-file': Flags.string({
+      helpValue: 'FILE',
+      description: 'Read the join token from this file',
+      exclusive: ['token'],
+    }),
+    node: Flags.string({ helpValue: 'NAME', description: 'Name of this node (default: the host name)' }),
     address: Flags.string({
+      helpValue: 'IP',
       description:
         'IP address of this node for cluster traffic; repeat for each network (default: the addresses on the routes ' +
         'to the cluster)',

@@ -16,12 +16,18 @@ export class ClusterRecover extends HoldfastCommand {
     'corrupt their data.\n\n' +
     'The recovery is recorded with your user name. The resources of lost nodes are recovered after those nodes are ' +
     'fenced, or confirmed off with "node confirm".';
+  static override usage = 'cluster recover --survivor NODE --reason TEXT --yes';
+  static override examples = [
+    '<%= config.bin %> cluster recover --survivor n1 --reason "n2 and n3 were destroyed by fire" --yes',
+  ];
   static override flags = {
     survivor: Flags.string({
+      helpValue: 'NODE',
       description: 'Name of this node, which becomes the only voter',
       required: true,
     }),
     reason: Flags.string({
+      helpValue: 'TEXT',
       description: 'Why you force the recovery, and how you know that the other nodes are down',
       required: true,
     }),

@@ -10,6 +10,7 @@ export class ClusterRemove extends HoldfastCommand {
   static override summary = 'Move resources off a node and remove it from the cluster permanently.';
   static override description =
     'A lost node must first be fenced, or confirmed off with "holdfast node confirm".';
+  static override examples = ['<%= config.bin %> cluster remove n3'];
   static override args = { node: Args.string({ description: 'Node to remove', required: true }) };
   static override flags = {
     within: durationFlagOr('10min', 'How long to wait for resources to move off the node'),

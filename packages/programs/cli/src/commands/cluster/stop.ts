@@ -20,6 +20,7 @@ const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 export class ClusterStop extends PreviewableCommand {
   static override summary =
     'Move resources off this node and stop its daemon, or stop the whole cluster with --all.';
+  static override examples = ['<%= config.bin %> cluster stop', '<%= config.bin %> cluster stop --all'];
   static override flags = {
     all: Flags.boolean({ description: 'Stop all resources and the daemons of all nodes', default: false }),
     within: durationFlagOr('1min', 'Time allowed for resources to move off this node'),

@@ -14,6 +14,10 @@ export class ClusterTiming extends HoldfastCommand {
   static override description =
     'A change applies to all nodes while their resources keep running, and overrides the node settings. The command ' +
     'returns once every running node uses it.';
+  static override examples = [
+    '<%= config.bin %> cluster timing',
+    '<%= config.bin %> cluster timing --tolerance 10s',
+  ];
   static override flags = {
     tolerance: Flags.string({
       description: 'Longest pause or network interruption for which a node is not fenced, from 0 to 10min',

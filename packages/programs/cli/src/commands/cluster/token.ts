@@ -5,9 +5,14 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ClusterToken extends HoldfastCommand {
   static override summary = 'Create a join token and print the join command for new nodes.';
+  static override examples = [
+    '<%= config.bin %> cluster token --for n4',
+    '<%= config.bin %> cluster token --witness',
+  ];
   static override flags = {
-    for: Flags.string({ description: 'Accept the token only from a node with this name' }),
+    for: Flags.string({ helpValue: 'NODE', description: 'Accept the token only from a node with this name' }),
     machines: Flags.integer({
+      helpValue: 'COUNT',
       description: 'Number of nodes that can join with the token',
       default: 1,
       min: 1,

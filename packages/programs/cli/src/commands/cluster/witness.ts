@@ -45,6 +45,7 @@ export class ClusterWitness extends EditCommand {
   };
   static override flags = {
     'key-file': Flags.string({
+      helpValue: 'FILE',
       description:
         'File with the access key ID and its secret, or "-" for standard input (default: keep the current key)',
     }),

@@ -13,6 +13,10 @@ export class ConfigureEdit extends EditCommand {
   static override description =
     'Objects that you remove from the text are deleted, and objects that you add are created. If the text cannot be ' +
     'parsed or the result is invalid, nothing is changed and your edits are saved in a file.';
+  static override examples = [
+    '<%= config.bin %> configure edit web',
+    '<%= config.bin %> configure edit type:location',
+  ];
   static override strict = false;
   static override usage = 'configure edit [ID|type:TYPE]...';
 

@@ -5,6 +5,10 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 export class ConfigureModgroup extends EditCommand {
   static override summary = 'Add a primitive to a group, or remove one from it.';
+  static override examples = [
+    '<%= config.bin %> configure modgroup web add web-cache before web-server',
+    '<%= config.bin %> configure modgroup web remove web-cache',
+  ];
   static override usage = 'configure modgroup GROUP add|remove MEMBER [before|after MEMBER]';
   static override args = {
     group: Args.string({ description: 'Group ID', required: true }),

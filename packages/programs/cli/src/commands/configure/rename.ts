@@ -6,6 +6,7 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 export class ConfigureRename extends EditCommand {
   static override summary = 'Rename a configuration object and update all references to it.';
   static override description = 'A running primitive can be renamed only with --force, which restarts it.';
+  static override examples = ['<%= config.bin %> configure rename web-prefers-n2 web-location'];
   static override args = {
     id: Args.string({ description: 'Current ID of the object', required: true }),
     to: Args.string({ description: 'New ID', required: true }),

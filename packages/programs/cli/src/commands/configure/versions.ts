@@ -10,10 +10,16 @@ export class ConfigureVersions extends HoldfastCommand {
   ];
   static override flags = {
     since: Flags.string({
+      helpValue: 'TIME',
       description:
         'Show versions since this time, such as 2h (ago), yesterday or "2026-03-01 22:30" (default: all retained)',
     }),
-    last: Flags.integer({ description: 'Show only this many of the latest versions', min: 1, default: 50 }),
+    last: Flags.integer({
+      helpValue: 'COUNT',
+      description: 'Show only this many of the latest versions',
+      min: 1,
+      default: 50,
+    }),
   };
 
   override async run(): Promise<readonly Version[]> {

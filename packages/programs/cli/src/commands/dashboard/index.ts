@@ -15,6 +15,7 @@ export class Dashboard extends HoldfastCommand {
   static override enableJsonFlag = false;
   static override flags = {
     port: Flags.integer({
+      helpValue: 'PORT',
       description: 'Port to listen on; 0 selects any free port',
       min: 0,
       max: 65_535,

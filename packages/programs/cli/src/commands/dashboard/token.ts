@@ -26,6 +26,7 @@ export class DashboardToken extends HoldfastCommand {
   };
   static override flags = {
     role: Flags.string({
+      helpValue: 'ROLE',
       description:
         'Role of the user: operator (full access), viewer (read-only) or a role defined with "configure role"; can ' +
         'be repeated (default: the permissions of acl_target NAME)',

@@ -18,6 +18,7 @@ export class DbCheck extends HoldfastCommand {
   static override summary = "Compare the nodes' data, and show whose data a promotion would use.";
   static override description =
     'The resource need not be running. Exits with 1 if no promotion is possible, or if anything endangers the data.';
+  static override examples = ['<%= config.bin %> db check pg'];
   static override args = { id: Args.string({ description: 'Check only this resource' }) };
 
   override async run(): Promise<readonly DatabaseCheck[]> {

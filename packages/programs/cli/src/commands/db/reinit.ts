@@ -7,6 +7,7 @@ export class DbReinit extends DatabaseCommand {
   static override description =
     'The old data directory is renamed to DIRECTORY.aside-TIME and never deleted, so the disk needs space for both. ' +
     'If the command is interrupted or times out after copying has begun, copying continues.';
+  static override examples = ['<%= config.bin %> db reinit n3 pg'];
   static override args = {
     node: Args.string({ description: 'Node of the replica', required: true }),
     id: DATABASE_ARGUMENT,

@@ -6,6 +6,7 @@ export class DbRestart extends DatabaseCommand {
   static override description =
     'The replicas restart first, unless a changed setting requires the primary to restart first. The command stops ' +
     'at the first server that does not come back. It exits with 0 only if no restart is pending afterwards.';
+  static override examples = ['<%= config.bin %> db restart pg --dry-run', '<%= config.bin %> db restart pg'];
   static override args = { id: DATABASE_ARGUMENT };
   static override flags = databaseFlags('5min');
 

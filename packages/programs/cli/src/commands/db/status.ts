@@ -15,6 +15,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class DbStatus extends HoldfastCommand {
   static override summary =
     'Show the roles, positions and lag of replicated databases, and which node failures are safe.';
+  static override examples = ['<%= config.bin %> db status'];
   static override args = { id: Args.string({ description: 'Show only this resource' }) };
 
   override async run(): Promise<readonly unknown[]> {

@@ -7,9 +7,13 @@ export class DbSwitchover extends DatabaseCommand {
   static override description =
     'The old primary becomes a replica, and the other resources on its node do not move. Exits with 0 once the new ' +
     'primary and the resources that follow it are running.';
+  static override examples = ['<%= config.bin %> db switchover pg --to n2'];
   static override args = { id: DATABASE_ARGUMENT };
   static override flags = {
-    to: Flags.string({ description: 'Node of the new primary (default: the best replica)' }),
+    to: Flags.string({
+      helpValue: 'NODE',
+      description: 'Node of the new primary (default: the best replica)',
+    }),
     ...databaseFlags('2min'),
   };
 

@@ -40,24 +40,32 @@ export class Drill extends PreviewableCommand {
       default: 'move',
     }),
     address: Flags.string({
+      helpValue: 'HOST:PORT',
       description: 'Check that this HOST:PORT accepts connections',
       exclusive: ['url', 'command'],
     }),
     url: Flags.string({
+      helpValue: 'URL',
       description: 'Check that this HTTP or HTTPS URL responds with a status below 500',
       exclusive: ['address', 'command'],
     }),
     command: Flags.string({
+      helpValue: 'COMMAND',
       description:
         'Check that this shell command exits with 0 within a second; it runs as root on another node',
       exclusive: ['address', 'url'],
     }),
     when: Flags.string({
+      helpValue: 'SCHEDULE',
       description:
         'Schedule the drill: "first Sun 03:00" (monthly), "Sun 03:00" (weekly), "daily 03:00", "2026-12-24 03:00" ' +
         '(once) or five cron fields',
     }),
-    zone: Flags.string({ description: 'Time zone for --when, such as Europe/Berlin', dependsOn: ['when'] }),
+    zone: Flags.string({
+      helpValue: 'ZONE',
+      description: 'Time zone for --when, such as Europe/Berlin',
+      dependsOn: ['when'],
+    }),
   };
 
   override async run(): Promise<DrillReport | DrillAnswer | undefined> {

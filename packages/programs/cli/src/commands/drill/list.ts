@@ -4,6 +4,7 @@ import { clockText, downtimeText, fetchReports } from '../../drill/drill-reports
 
 export class DrillList extends HoldfastCommand {
   static override summary = 'List running, scheduled and finished drills.';
+  static override examples = ['<%= config.bin %> drill list'];
 
   override async run(): Promise<DrillsReport & { readonly ended: readonly DrillReport[] }> {
     const { flags } = await this.parse(DrillList);

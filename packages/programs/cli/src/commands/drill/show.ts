@@ -7,6 +7,7 @@ import { fetchReports, reportLines } from '../../drill/drill-reports.ts';
 export class DrillShow extends HoldfastCommand {
   static override summary =
     'Show the report of a drill: the forecast, each outage and the differences from the forecast.';
+  static override examples = ['<%= config.bin %> drill show web'];
   static override args = {
     id: Args.string({
       description: 'Drill ID from "drill list", or a resource ID for its latest drill',

@@ -4,6 +4,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class DrillStop extends HoldfastCommand {
   static override summary =
     'Stop a running drill and restore the previous state, or delete a scheduled drill.';
+  static override examples = ['<%= config.bin %> drill stop NAME'];
   static override aliases = ['drill:delete'];
   static override args = {
     name: Args.string({

@@ -25,8 +25,8 @@ export class HistoryIncident extends HoldfastCommand {
     }),
   };
   static override flags = {
-    since: Flags.string({ description: 'Start of the time range of the list' }),
-    until: Flags.string({ description: 'End of the time range of the list' }),
+    since: Flags.string({ helpValue: 'TIME', description: 'Start of the time range of the list' }),
+    until: Flags.string({ helpValue: 'TIME', description: 'End of the time range of the list' }),
   };
 
   override async run(): Promise<FetchedIncidents | PostMortem> {

@@ -14,10 +14,18 @@ export class History extends HoldfastCommand {
     '<%= config.bin %> history --resource web --since 7d',
   ];
   static override flags = {
-    resource: Flags.string({ description: 'Show only entries that involve this resource', multiple: true }),
-    node: Flags.string({ description: 'Show only entries that involve the named node', multiple: true }),
-    since: Flags.string({ description: 'Start of the time range' }),
-    until: Flags.string({ description: 'End of the time range' }),
+    resource: Flags.string({
+      helpValue: 'RESOURCE',
+      description: 'Show only entries that involve this resource',
+      multiple: true,
+    }),
+    node: Flags.string({
+      helpValue: 'NODE',
+      description: 'Show only entries that involve the named node',
+      multiple: true,
+    }),
+    since: Flags.string({ helpValue: 'TIME', description: 'Start of the time range' }),
+    until: Flags.string({ helpValue: 'TIME', description: 'End of the time range' }),
     all: Flags.boolean({
       description: 'Show every entry and each of its repetitions, even if they do not fit on one screen',
       default: false,

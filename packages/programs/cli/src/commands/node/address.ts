@@ -6,8 +6,13 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class NodeAddress extends HoldfastCommand {
   static override summary = 'Change the addresses at which the cluster contacts a node.';
   static override description =
-    'Before or after this command, change "links" in the settings of that node and restart its daemon. The other ' +
-    'nodes need no restart.';
+    'Stop the daemon of that node first, or the others fence it when its old address falls silent. Change the ' +
+    'address of the host and "links" in its settings, run this command on another node, and start the daemon again. ' +
+    'The command needs quorum. The other nodes need no restart.';
+  static override examples = [
+    '<%= config.bin %> node address n2 192.0.2.22',
+    '<%= config.bin %> node address n2 192.0.2.22 198.51.100.22',
+  ];
   static override strict = false;
   static override args = {
     node: Args.string({ description: 'Node name', required: true }),

@@ -6,6 +6,10 @@ import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
 export class NodeAttribute extends NodeEditCommand {
   static override summary = 'Set, show or delete a permanent attribute of a node.';
+  static override examples = [
+    '<%= config.bin %> node attribute n1 set rack a',
+    '<%= config.bin %> node attribute n1 show rack',
+  ];
   static override usage = 'node attribute NODE set|show|delete NAME [VALUE]';
   static override args = NODE_VALUE_ARGS;
 

@@ -11,10 +11,18 @@ export class NodeConfirm extends PreviewableCommand {
   static override description =
     'If the node is in fact still running, this causes split brain: its resources run twice and data is lost. The ' +
     'confirmation is recorded with your user name.';
+  static override usage = 'node confirm NODE --powered-off --reason TEXT';
+  static override examples = [
+    '<%= config.bin %> node confirm n2 --powered-off --reason "I have pulled its power cords"',
+  ];
   static override args = { node: Args.string({ description: 'Node name', required: true }) };
   static override flags = {
     wait: waitFlag(),
-    reason: Flags.string({ description: 'How you know that the node is off', required: true }),
+    reason: Flags.string({
+      helpValue: 'TEXT',
+      description: 'How you know that the node is off',
+      required: true,
+    }),
     'powered-off': Flags.boolean({
       description: 'Confirm that you have seen that the host is powered off',
       default: false,

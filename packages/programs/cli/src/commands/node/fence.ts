@@ -9,6 +9,7 @@ export class NodeFence extends PreviewableCommand {
   static override description =
     'Waits until a fence device confirms the fencing, however long that takes. --timeout limits the wait, but does ' +
     'not cancel the fencing.';
+  static override examples = ['<%= config.bin %> node fence n2', '<%= config.bin %> node fence n2 --off'];
   static override args = { node: Args.string({ description: 'Node to fence', required: true }) };
   static override flags = {
     wait: waitFlag(),

@@ -7,6 +7,7 @@ export class NodeMaintenance extends NodeEditCommand {
   static override summary = 'Put a node in maintenance mode.';
   static override description =
     'The cluster does not start, stop or monitor resources on the node until you run "node ready".';
+  static override examples = ['<%= config.bin %> node maintenance n2 --for 30m'];
   static override args = NODE_ARGS;
   static override flags = MAINTENANCE_FLAGS;
 

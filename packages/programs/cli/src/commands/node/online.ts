@@ -7,6 +7,7 @@ import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit
 
 export class NodeOnline extends NodeEditCommand {
   static override summary = 'Take a node out of standby, so that it can run resources again.';
+  static override examples = ['<%= config.bin %> node online n2'];
   static override args = NODE_ARGS;
   static override strict = false;
   static override usage = 'node online [NODE]...';

@@ -4,6 +4,7 @@ import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
 export class NodeReady extends NodeEditCommand {
   static override summary = 'Take a node out of maintenance mode.';
+  static override examples = ['<%= config.bin %> node ready n2'];
   static override args = NODE_ARGS;
 
   override async run(): Promise<EditResult> {

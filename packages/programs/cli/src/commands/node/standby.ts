@@ -13,6 +13,7 @@ export class NodeStandby extends NodeEditCommand {
   static override description =
     'Without --wait, the command waits only for live migrations, for 30 minutes, and shows their progress. It ' +
     'exits with 1 if one of them stays on the node because its migration failed. The node remains in standby.';
+  static override examples = ['<%= config.bin %> node standby n2 --wait'];
   static override args = NODE_ARGS;
   static override strict = false;
   static override usage = 'node standby [NODE]...';

@@ -7,6 +7,7 @@ import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 export class NodeStatusAttribute extends HoldfastCommand {
   static override summary =
     'Set, show or delete a transient node attribute, which lasts until the node restarts.';
+  static override examples = ['<%= config.bin %> node status-attr n1 set uplink down'];
   static override usage = 'node status-attr NODE set|show|delete NAME [VALUE]';
   static override args = NODE_VALUE_ARGS;
 

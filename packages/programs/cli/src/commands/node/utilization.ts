@@ -6,6 +6,7 @@ import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
 export class NodeUtilization extends EditCommand {
   static override summary = 'Set, show or delete a utilization attribute (capacity) of a node.';
+  static override examples = ['<%= config.bin %> node utilization n1 set memory 32768'];
   static override usage = 'node utilization NODE set|show|delete NAME [VALUE]';
   static override args = NODE_VALUE_ARGS;
 

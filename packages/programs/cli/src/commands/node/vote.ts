@@ -11,6 +11,7 @@ export class NodeVote extends HoldfastCommand {
   static override description =
     'The node keeps running its resources. The command returns once the new voter list is committed, and refuses ' +
     'a change that would leave the voters without quorum.';
+  static override examples = ['<%= config.bin %> node vote n4 on'];
   static override args = {
     node: Args.string({ description: 'Node name', required: true }),
     state: Args.string({ description: 'Whether the node votes', options: ['on', 'off'], required: true }),

@@ -6,6 +6,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class PoolStatus extends HoldfastCommand {
   static override summary =
     'Show which servers of a pool receive traffic, since when, and why the others do not.';
+  static override examples = ['<%= config.bin %> pool status'];
   static override args = { id: Args.string({ description: 'Show only this pool' }) };
 
   override async run(): Promise<readonly PoolView[]> {

@@ -16,6 +16,7 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 export class ResourceBan extends ResourceCommand {
   static override summary = 'Ban a resource from a node until you run "resource clear".';
+  static override examples = ['<%= config.bin %> resource ban web n1 --for 2h'];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     node: Args.string({ description: 'Node to ban the resource from (default: its current node)' }),

@@ -5,6 +5,10 @@ import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 export class ResourceCleanup extends PreviewableCommand {
   static override summary = 'Clear the failures of resources and retry failed operations.';
+  static override examples = [
+    '<%= config.bin %> resource cleanup web',
+    '<%= config.bin %> resource cleanup web n1',
+  ];
   static override args = {
     id: Args.string({ description: 'Resource ID (default: all resources)' }),
     node: Args.string({ description: 'Node name (default: all nodes)' }),

@@ -5,6 +5,7 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 export class ResourceDemote extends EditCommand {
   static override summary = 'Demote a promotable clone and keep all its instances unpromoted.';
+  static override examples = ['<%= config.bin %> resource demote pgs'];
   static override args = {
     id: Args.string({ description: 'ID of the clone or of the cloned resource', required: true }),
   };

@@ -6,6 +6,10 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ResourceFailcount extends HoldfastCommand {
   static override summary = 'Show, clear or set the fail count of a resource on a node.';
+  static override examples = [
+    '<%= config.bin %> resource failcount web show',
+    '<%= config.bin %> resource failcount web delete n1',
+  ];
   static override usage = 'resource failcount ID show|delete|set [NODE] [COUNT]';
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),

@@ -6,6 +6,10 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ResourceList extends HoldfastCommand {
   static override summary = 'List resources and show where each is running, or why it is not.';
+  static override examples = [
+    '<%= config.bin %> resource list',
+    '<%= config.bin %> resource list --only fencing',
+  ];
   static override aliases = ['resource:status', 'resource:show'];
   static override flags = {
     only: Flags.string({

@@ -5,6 +5,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ResourceLocate extends HoldfastCommand {
   static override summary = 'Show where a resource is running, or why it is not.';
+  static override examples = ['<%= config.bin %> resource locate web'];
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<{ id: string; nodes: readonly string[] }> {

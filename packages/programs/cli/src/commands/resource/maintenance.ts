@@ -8,6 +8,10 @@ export class ResourceMaintenance extends EditCommand {
   static override summary = 'Turn maintenance mode on or off for a resource.';
   static override description =
     'In maintenance mode, the cluster does not start, stop or monitor the resource.';
+  static override examples = [
+    '<%= config.bin %> resource maintenance web on --for 30m',
+    '<%= config.bin %> resource maintenance web off',
+  ];
   static override flags = MAINTENANCE_FLAGS;
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),

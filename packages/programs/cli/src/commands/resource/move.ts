@@ -37,6 +37,10 @@ export class ResourceMove extends ResourceCommand {
     'constraint and removes it once the resource has moved, unless the policy engine would then move the resource ' +
     'again. Use "resource clear" to remove a remaining constraint. If the resource does not move, the constraint is ' +
     'rolled back. Exits with 1 if a live migration fails and the resource stays on its node or is restarted.';
+  static override examples = [
+    '<%= config.bin %> resource move web n2',
+    '<%= config.bin %> resource move web n2 --for 2h',
+  ];
   static override aliases = ['resource:migrate'];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),

@@ -11,6 +11,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ResourceOperations extends HoldfastCommand {
   static override summary = 'Show the latest operations of a resource on each node, with their results.';
+  static override examples = ['<%= config.bin %> resource operations web n1'];
   static override args = {
     id: Args.string({ description: 'Resource ID (default: all resources)' }),
     node: Args.string({ description: 'Node name (default: all nodes)' }),

@@ -5,6 +5,7 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 export class ResourcePromote extends EditCommand {
   static override summary = 'Allow the cluster to promote instances of a promotable clone.';
+  static override examples = ['<%= config.bin %> resource promote pgs'];
   static override args = {
     id: Args.string({ description: 'ID of the clone or of the cloned resource', required: true }),
   };

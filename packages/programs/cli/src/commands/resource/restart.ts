@@ -23,6 +23,7 @@ export class ResourceRestart extends ResourceCommand {
     'If the command is interrupted, the cluster starts the resource again, at most 30 seconds after the --wait ' +
     'timeout. For a resource that had a promoted instance, the restart is complete once an instance is promoted ' +
     'again.';
+  static override examples = ['<%= config.bin %> resource restart web'];
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<{ restarted: string }> {

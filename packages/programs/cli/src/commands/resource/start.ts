@@ -7,6 +7,7 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 export class ResourceStart extends ResourceCommand {
   static override summary = 'Start resources and wait until they are running.';
+  static override examples = ['<%= config.bin %> resource start web'];
   static override flags = {
     'keep-members': Flags.boolean({
       description: 'Keep any target-role set on individual members of a group or clone',

@@ -6,6 +6,10 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 export class ResourceStop extends ResourceCommand {
   static override summary = 'Stop resources and wait until they are stopped.';
+  static override examples = [
+    '<%= config.bin %> resource stop web --dry-run',
+    '<%= config.bin %> resource stop web reports',
+  ];
   static override flags = {
     'keep-members': Flags.boolean({
       description: 'Keep any target-role set on individual members of a group or clone',

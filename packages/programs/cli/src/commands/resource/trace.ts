@@ -7,6 +7,10 @@ export class ResourceTrace extends EditCommand {
   static override summary = 'Turn on tracing for the operations of a resource.';
   static override description =
     'Tracing requires a shell agent that uses the OCF library. Traces are written to /var/lib/heartbeat/trace_ra.';
+  static override examples = [
+    '<%= config.bin %> resource trace web start',
+    '<%= config.bin %> resource trace web monitor 10s',
+  ];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     operation: Args.string({
@@ -16,7 +20,7 @@ export class ResourceTrace extends EditCommand {
   };
 
   static override flags = {
-    folder: Flags.string({ description: 'Write traces to this directory instead' }),
+    folder: Flags.string({ helpValue: 'DIR', description: 'Write traces to this directory instead' }),
   };
 
   override async run(): Promise<EditResult> {

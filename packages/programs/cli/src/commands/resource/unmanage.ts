@@ -6,6 +6,7 @@ import { EditCommand } from '../../command/edit-command.ts';
 export class ResourceUnmanage extends EditCommand {
   static override summary =
     'Make a resource unmanaged: the cluster still monitors it, but does not start or stop it.';
+  static override examples = ['<%= config.bin %> resource unmanage web'];
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<EditResult> {

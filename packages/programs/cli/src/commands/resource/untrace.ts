@@ -5,6 +5,7 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 export class ResourceUntrace extends EditCommand {
   static override summary = 'Turn off tracing for the operations of a resource.';
+  static override examples = ['<%= config.bin %> resource untrace web'];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     operation: Args.string({

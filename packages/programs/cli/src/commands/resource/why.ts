@@ -17,6 +17,7 @@ interface Explained {
 export class ResourceWhy extends HoldfastCommand {
   static override summary =
     'Explain the placement of a resource, or why it is not running and how to start it.';
+  static override examples = ['<%= config.bin %> resource why web'];
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
   static override flags = {
     scores: Flags.boolean({ description: 'Show all scores of the last transition', default: false }),
