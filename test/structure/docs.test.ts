@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { cliText, errorsText, loadCommands } from './generated-docs.ts';
+import { withAttributes } from './attribute-reference.ts';
+import { cliText, errorsText, exampleText, loadCommands, synopsis } from './generated-docs.ts';
 import { openApiText } from './openapi-document.ts';
 import { ROOT } from './source-files.ts';
 
@@ -24,12 +25,54 @@ describe('generated documents', () => {
     compare('docs/reference/cli.md', cliText(commands));
   });
 
+  it.each(['meta-attributes', 'operation-attributes', 'constraints'])(
+    'docs/reference/%s.md matches the descriptions of the attributes',
+    (name) => {
+      const path = `docs/reference/${name}.md`;
+      compare(path, withAttributes(readFileSync(join(ROOT, path), 'utf8')));
+    },
+  );
+
   it('docs/openapi.json matches the routes and their types', () => {
     compare('docs/openapi.json', openApiText());
   }, 60_000);
+});
 
-  it('every command has a summary', async () => {
-    const silent = [...(await loadCommands())].filter(([, { summary }]) => !summary);
-    expect(silent.map(([name]) => name)).toEqual([]);
+describe('every command', async () => {
+  const commands = [...(await loadCommands())];
+
+  it('has a summary and an example', () => {
+    const lacking = commands.filter(([, { summary, examples }]) => !summary || !examples?.length);
+    expect(lacking.map(([name]) => name)).toEqual([]);
+  });
+
+  it('names the type of each value that a flag takes', () => {
+    const untyped = commands.flatMap(([name, { baseFlags, flags }]) =>
+      Object.entries({ ...baseFlags, ...flags })
+        .filter(([, each]) => each.type === 'option' && each.helpGroup !== 'GLOBAL')
+        .filter(([, { helpValue, options }]) => !helpValue && !options)
+        .map(([flag]) => `${name} --${flag}`),
+    );
+    expect(untyped).toEqual([]);
+  });
+
+  it('shows its required flags in its synopsis and examples, and no flag that it lacks', () => {
+    // These commands parse their arguments themselves.
+    const OWN_SYNTAX = ['crm', 'pcs', 'dev', 'tool'];
+    const wrong = commands.flatMap(([name, command]) => {
+      if (OWN_SYNTAX.includes(name)) return [];
+      const flags = { json: {}, ...command.baseFlags, ...command.flags };
+      const required = Object.entries(command.flags ?? {}).flatMap(([flag, each]) =>
+        each.required ? flag : [],
+      );
+      const lines = [`holdfast ${synopsis(name, command)}`, ...(command.examples ?? []).map(exampleText)];
+      return lines.filter((line) => {
+        const [, words] = line.split(`holdfast ${name}`);
+        if (words === undefined) return false;
+        const used = [...words.replace(/ -- .*/, '').matchAll(/--([\w-]+)/g)].map(([, flag = '']) => flag);
+        return used.some((flag) => !(flag in flags)) || required.some((flag) => !used.includes(flag));
+      });
+    });
+    expect(wrong).toEqual([]);
   });
 });

@@ -1,35 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Agent, metadataXml } from '@holdfast/agent-sdk';
-import {
-  ConfigurationDraft,
-  checkAgents,
-  type DescribedAgent,
-  knownAgents,
-  readStatements,
-} from '@holdfast/formats';
-import { type Configuration, type NodeState, primitivesOf, validateConfiguration } from '@holdfast/model';
+import { checkAgents, type DescribedAgent, knownAgents } from '@holdfast/formats';
+import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { type Configuration, primitivesOf, validateConfiguration } from '@holdfast/model';
 import { computeTransition, type Decision } from '@holdfast/policy-engine';
 import { settle } from '@holdfast/what-if';
 import { describe, expect, it } from 'vitest';
+import { showStatus } from '../../packages/libraries/admin/src/status/show-status.ts';
+import { load, NODES, newCluster, onlineNode, snippetsOf } from './manual-examples.ts';
 import { manualPages, ROOT } from './source-files.ts';
-
-const NODES = ['n1', 'n2', 'n3'];
-const CRM_BLOCK = /^( *)```crm(?: \S+)?\n([\s\S]*?)^\1```$/gm;
-
-/** Returns the contents of a page's fenced `crm` blocks. */
-function snippetsOf(page: string): string[] {
-  const text = readFileSync(join(ROOT, 'docs', page), 'utf8');
-  return [...text.matchAll(CRM_BLOCK)].map((match) => match[2] ?? '');
-}
-
-/** Loads the snippets one after another into a three-node cluster, as `holdfast configure load` does. */
-function load(snippets: readonly string[]): Configuration {
-  const draft = new ConfigurationDraft();
-  for (const text of [...NODES.map((name) => `node ${name}`), ...snippets])
-    draft.update(readStatements(text));
-  return draft.configuration();
-}
 
 /** Describes the agent `ocf:holdfast:NAME` from its definition. Rejects if there is no such agent. */
 async function describeAgent(name: string): Promise<DescribedAgent> {
@@ -65,29 +45,9 @@ describe('crm snippets in the manual', () => {
   });
 });
 
-/** Returns the state of an online node without resources. The agent of `pg` has set a promotion score on it. */
-function onlineNode(name: string, index: number): NodeState {
-  const promotionScore = { name: 'master-pg', value: String(100 * (index + 1)) };
-  return {
-    id: name,
-    name,
-    inCcm: 'true',
-    crmd: 'online',
-    join: 'member',
-    expected: 'member',
-    transientAttributes: [{ id: `status-${name}`, rules: [], pairs: [promotionScore] }],
-    resources: [],
-  };
-}
-
 /** Returns the runnable decisions of the first transition for the guide's configuration and further statements. */
 function decide(...statements: string[]): Decision[] {
-  const fenceDevice = 'primitive power stonith:fence_test params pcmk_host_list="n1 n2 n3"';
-  const { decisions } = computeTransition({
-    header: { 'have-quorum': 'true' },
-    configuration: load([fenceDevice, ...snippetsOf('configuration.md'), ...statements]),
-    status: { nodes: NODES.map(onlineNode), tickets: [] },
-  });
+  const { decisions } = computeTransition(newCluster([...snippetsOf('configuration.md'), ...statements]));
   return decisions.filter(({ blocked }) => !blocked);
 }
 
@@ -100,6 +60,19 @@ function nodesOf(decisions: readonly Decision[], id: string): string[] {
 }
 
 describe('placement that docs/configuration.md describes', () => {
+  it('the status after the first steps is the one that the guide shows', () => {
+    const snippets = snippetsOf('configuration.md');
+    const steps = snippets.slice(0, snippets.findIndex((each) => each.startsWith('group')) + 1);
+    const world = new InMemoryWorld();
+    bootCluster(world, NODES);
+    world.configure('n1', { ...newCluster(steps).configuration, nodes: [] });
+    world.run(20_000);
+    const status = world.host('n1').node?.status();
+    const [, shown] =
+      /^```text\n(.*?)\n```/ms.exec(readFileSync(join(ROOT, 'docs/configuration.md'), 'utf8')) ?? [];
+    expect(status && showStatus(status, {}).join('\n')).toBe(shown);
+  });
+
   it('the group runs on its preferred node', () => {
     const decisions = decide();
     expect(nodesOf(decisions, 'web-ip')).toEqual(['n2']);

@@ -13,7 +13,8 @@ import { ROLE_VALUES } from './known-names.ts';
 import type { ValueType } from './value-syntax.ts';
 
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
-const SET_ATTRIBUTES: ReadonlyMap<string, ValueType> = new Map<string, ValueType>([
+/** The attributes of a resource set and their value types. */
+export const SET_ATTRIBUTES: ReadonlyMap<string, ValueType> = new Map<string, ValueType>([
   ['sequential', 'boolean'],
   ['require-all', 'boolean'],
   ['ordering', ['group', 'listed']],
