@@ -85,6 +85,7 @@ describe('the guide for agent authors', () => {
     for (const { language, file, text } of snippets) {
       if (file !== undefined) writeFileSync(join(project, file), text);
       else if (language === 'sh') printed.push(run(text));
+      else if (language === 'text') expect(printed.at(-1)).toBe(text);
       if (text.includes('cd ticker')) project = join(directory, 'ticker');
     }
     const output = printed.join('');
