@@ -14,6 +14,7 @@ import {
   runOrExit,
   say,
 } from './setup.mjs';
+import { buildSite } from './site/build-site.mjs';
 import { runPhases, VITEST } from './test-phases.mjs';
 import { summarize } from './test-results.mjs';
 import { listTestFiles, phasesOf } from './test-tiers.mjs';
@@ -30,6 +31,7 @@ const COMMANDS = {
   'test:kernel': (rest) => test('kernel', rest),
   vt,
   build,
+  docs: buildSite,
   package: pack,
   prepare: prepareInstalled,
   libraries,

@@ -19,7 +19,10 @@ import { PACKAGES } from './packages.mjs';
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The Node.js binary, pinned in package.json, on which everything but these scripts runs. */
 export const PINNED_NODE = join(ROOT, 'node_modules/node/bin/node');
+/** The generator of the manual's site, which has dependencies of its own. */
+export const SITE = join(ROOT, 'scripts/site');
 
+const SITE_STAMP = join(SITE, 'node_modules/.holdfast-install');
 const INSTALL_STAMP = join(ROOT, 'node_modules/.holdfast-install');
 const BUILD_STAMP = join(ROOT, 'packages/daemon/dist/bundle/.stamp');
 const LIBRARIES_STAMP = join(ROOT, 'packages/agent-sdk/dist/.libraries-stamp');
@@ -40,17 +43,32 @@ const IN_SETUP = 'HOLDFAST_SETUP';
 export async function ensureInstalled() {
   if (existsSync(PINNED_NODE) && stampOf(INSTALL_STAMP) === installationWanted()) return;
   say('installing dependencies (npm ci)');
-  const npm = process.env.npm_execpath;
-  const [command, first] = npm?.endsWith('.js') ? [process.execPath, [npm]] : ['npm', []];
-  await runInterruptible(command, [...first, 'ci', '--no-audit', '--no-fund', '--loglevel=error'], {
-    // The daemons' Node.js flags must not reach npm, and NODE_ENV=production would omit the build tools.
-    env: { ...process.env, NODE_ENV: 'development', NODE_OPTIONS: '', [IN_SETUP]: '1' },
-  });
+  await npmCi(ROOT);
   if (!existsSync(PINNED_NODE)) {
     say(`the pinned Node.js is missing at ${PINNED_NODE}: the package "node" could not install its binary`);
     process.exit(1);
   }
   markInstalled();
+}
+
+/** Installs the generator of the site, unless it already matches its lock file. */
+export async function ensureSiteInstalled() {
+  const wanted = hashOf([join(SITE, 'package-lock.json')]);
+  if (stampOf(SITE_STAMP) === wanted) return;
+  say('installing the generator of the site (npm ci in scripts/site)');
+  await npmCi(SITE);
+  writeFileSync(SITE_STAMP, wanted);
+}
+
+/** @param {string} cwd */
+async function npmCi(cwd) {
+  const npm = process.env.npm_execpath;
+  const [command, first] = npm?.endsWith('.js') ? [process.execPath, [npm]] : ['npm', []];
+  await runInterruptible(command, [...first, 'ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+    cwd,
+    // The daemons' Node.js flags must not reach npm, and NODE_ENV=production would omit the build tools.
+    env: { ...process.env, NODE_ENV: 'development', NODE_OPTIONS: '', [IN_SETUP]: '1' },
+  });
 }
 
 /** Builds after `npm install` in a checkout or from a git URL, unless the development dependencies were omitted. */
@@ -125,12 +143,11 @@ export function runOrExit(command, args, options = {}) {
  * ignore it, and then exits this process.
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ env: NodeJS.ProcessEnv }} options
+ * @param {{ cwd: string, env: NodeJS.ProcessEnv }} options
  */
 async function runInterruptible(command, args, options) {
   // A separate process group allows all of the command's descendants to be killed.
   const child = spawn(command, args, {
-    cwd: ROOT,
     stdio: ['ignore', 'inherit', 'inherit'],
     detached: true,
     ...options,

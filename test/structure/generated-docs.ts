@@ -130,10 +130,10 @@ function commandText(name: string, command: CommandClass): string {
     aliases.length > 0
       ? `Aliases: ${aliases.map((each) => `\`${each.replaceAll(':', ' ')}\``).join(', ')}.`
       : '',
-    Object.entries(args)
-      .map(([arg, each]) => `- \`${arg.toUpperCase()}\`: ${each.description ?? ''}`)
-      .join('\n'),
-    flags.map(([flag, each]) => `- ${flagText(flag, each)}`).join('\n'),
+    [
+      ...Object.entries(args).map(([arg, each]) => `- \`${arg.toUpperCase()}\`: ${each.description ?? ''}`),
+      ...flags.map(([flag, each]) => `- ${flagText(flag, each)}`),
+    ].join('\n'),
     isChange ? 'Accepts the [change flags](#changes).' : '',
     examples.length > 1 ? 'Examples:' : 'Example:',
     `\`\`\`sh\n${examples.map(exampleText).join('\n')}\n\`\`\``,
