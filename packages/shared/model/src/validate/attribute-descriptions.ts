@@ -64,8 +64,8 @@ exceeds that total. The stickiness of a group is the sum over its running member
     values: 'duration',
     byDefault: 'none',
     meaning: `How long a node must have been up before a running resource moves back to it. Until then, a location constraint's
-preference for that node does not count. Set the attribute on the resource that the constraint names. It delays neither a failover
-nor \`holdfast resource move\`. Pacemaker has no such attribute.`,
+preference for that node does not count. Set the attribute on the resource that the constraint names. It delays
+neither a failover nor \`holdfast resource move\`. Pacemaker has no such attribute.`,
     example: `${WEB} meta move-back-after=10min\nlocation web-prefers-n1 web 100: n1`,
   },
   priority: {
@@ -206,8 +206,8 @@ a service that works only with a majority of its instances.`,
   interleave: {
     byDefault: '`false`',
     meaning: `Applies when this clone is ordered after another clone. If false, each instance waits for all instances of the other
-clone, and a restart of one of those restarts this clone everywhere. If true, each instance depends only on the instance on its own
-node, which is usually what you want.`,
+clone, and a restart of one of those restarts this clone everywhere. If true, each instance depends only on the
+instance on its own node, which is usually what you want.`,
     example:
       'primitive proxy systemd:haproxy\nclone proxies proxy meta interleave=true\norder caches-before-proxies Mandatory: caches proxies',
   },
