@@ -250,7 +250,7 @@ export class MemberDriver {
   #tickIfDue(): void {
     const deadlineMs = this.#core.nextDeadlineMs();
     const nowMs = this.#now();
-    if (deadlineMs !== null && nowMs >= deadlineMs) this.#step(this.#tick(nowMs, deadlineMs));
+    if (nowMs >= deadlineMs) this.#step(this.#tick(nowMs, deadlineMs));
   }
 
   /** Returns a tick with the current time rather than the deadline, so that the node core detects lateness. */
@@ -263,7 +263,7 @@ export class MemberDriver {
 
   #schedule(): void {
     if (this.#stopped) return;
-    const deadlineMs = this.#core.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
+    const deadlineMs = this.#core.nextDeadlineMs();
     if (deadlineMs === this.#timerDueMs && this.#timer) return;
     clearTimeout(this.#timer);
     this.#timer = undefined;

@@ -50,8 +50,8 @@ class JoinOnlyCore implements NodeCore {
     return [...peers, { kind: 'answer', requestId, response: this.#answer(request, input.wallMs) }, ...again];
   }
 
-  nextDeadlineMs(): number | null {
-    return null;
+  nextDeadlineMs(): number {
+    return Infinity;
   }
   inspect(): NodeInspection {
     return { leader: null } as NodeInspection;

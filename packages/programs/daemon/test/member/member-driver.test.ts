@@ -13,14 +13,14 @@ const log = (event: string): NodeOutput => ({
 /** A stub core that responds according to a script and records its inputs. */
 class ScriptedCore implements NodeCore {
   readonly inputs: NodeInput[] = [];
-  deadlineMs: number | null = null;
+  deadlineMs = Infinity;
   script: (input: NodeInput) => NodeOutput[] = () => [];
 
   step(input: NodeInput): readonly NodeOutput[] {
     this.inputs.push(input);
     return this.script(input);
   }
-  nextDeadlineMs(): number | null {
+  nextDeadlineMs(): number {
     return this.deadlineMs;
   }
   inspect(): NodeInspection {
@@ -217,7 +217,7 @@ describe('member driver', () => {
 
   test('does not report a deadline as late that had passed when the node set it', async () => {
     core.script = (input) => {
-      core.deadlineMs = input.kind === 'tick' ? null : 0;
+      core.deadlineMs = input.kind === 'tick' ? Infinity : 0;
       return [];
     };
     nowMs = 31_000;
@@ -244,7 +244,7 @@ describe('member driver', () => {
     const began = Date.now();
     core.deadlineMs = 20;
     core.script = (input) => {
-      if (input.kind === 'tick') core.deadlineMs = null;
+      if (input.kind === 'tick') core.deadlineMs = Infinity;
       return [];
     };
     driver.start(EMPTY);
