@@ -38,6 +38,8 @@ export interface LeaseGrant {
   readonly incarnation: number;
   readonly sentAtMs: number;
   readonly quorumOffsetMs: number;
+  /** The log index of the leader's configuration. It arrives even where entries do not. Absent before 0.12.0. */
+  readonly configIndex?: number;
 }
 
 /** Announces a node's incarnation to the leader (rule 6). Repeated until the leader admits it. */

@@ -1,5 +1,5 @@
-import { codec } from '@holdfast/model';
-import type { PeerMessage } from './peer-message.ts';
+import { codec, type GraphAction, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import type { CommandResult, FencingNote, FencingToken, PeerMessage, PledgeFacts } from './peer-message.ts';
 
 const { accepts, byField, count, flag, lenient, nullable, number, oneOf, optional, record, scalar, string } =
   codec;
@@ -12,26 +12,46 @@ export const name = string(1, 512);
 const text = string(0, 1024 * 1024);
 const integer = scalar<number>('must be a whole number', Number.isSafeInteger);
 const list = <T>(entry: codec.Codec<T>, limit = MAX_LIST) => codec.list(entry, limit);
+/** A field that is either true or absent. */
+const mark = optional(oneOf(true));
 const textRecord = record(text, MAX_LIST);
 /** Validates a map from operation names to their options. */
 const instanceOptions = record(textRecord, MAX_LIST);
 
-const action = lenient({
+/** Validates an object. The compiler infers its type from the context, and requires a validator for every field. */
+function shape<T>(fields: codec.Fields<NoInfer<T>>): codec.Codec<T> {
+  return lenient(fields as Record<string, codec.Codec<unknown>>) as codec.Codec<T>;
+}
+
+/** Validates only the given fields of an object, whose recipient checks the others. */
+function opaque<T>(fields: Record<string, codec.Codec<unknown>> = {}): codec.Codec<T> {
+  return lenient(fields) as codec.Codec<T>;
+}
+
+const action = shape<GraphAction>({
   id: integer,
   kind: oneOf('resource', 'cluster', 'pseudo'),
   operation: name,
   operationKey: text,
+  internalOperationKey: optional(text),
   onNode: optional(text),
-  resource: optional(lenient({ id: name, class: name, provider: optional(text), type: name })),
+  onNodeUuid: optional(text),
+  routerNode: optional(text),
+  mode: optional(text),
+  resource: optional(
+    shape({ id: name, longId: optional(text), class: name, provider: optional(text), type: name }),
+  ),
   attributes: textRecord,
   ownParameters: optional(list(text)),
   copyOptions: optional(instanceOptions),
+  shutdownLock: optional(text),
+  maintenance: optional(list(shape({ id: text, inMaintenance: text }))),
   downed: list(text),
 });
 
-const token = lenient({ term: count, transition: count, configIndex: count, incarnation: count });
+const token = shape<FencingToken>({ term: count, transition: count, configIndex: count, incarnation: count });
 
-const operation = lenient({
+const operation = shape<OperationRecord>({
   id: text,
   operation: name,
   operationKey: text,
@@ -42,19 +62,35 @@ const operation = lenient({
   transitionKey: optional(text),
   transitionMagic: optional(text),
   exitReason: optional(text),
+  onNode: optional(text),
+  lastRcChange: optional(number),
+  lastRun: optional(number),
+  execTimeMs: optional(number),
+  queueTimeMs: optional(number),
+  opDigest: optional(text),
+  opRestartDigest: optional(text),
+  opForceRestart: optional(text),
+  opSecureDigest: optional(text),
+  opSecureParams: optional(text),
+  migrateSource: optional(text),
+  migrateTarget: optional(text),
+  extra: optional(textRecord),
 });
 
-const history = lenient({
+const history = shape<ResourceHistory>({
   id: name,
   class: text,
   provider: optional(text),
   type: text,
+  container: optional(text),
   operations: list(operation, 1000),
-  copy: optional(lenient({ options: optional(instanceOptions), privateCounts: optional(flag) })),
+  extra: optional(textRecord),
+  copy: optional(shape({ options: optional(instanceOptions), privateCounts: mark })),
   triedWith: optional(text),
+  neverRan: mark,
 });
 
-const result = lenient({
+const result = shape<CommandResult>({
   term: count,
   transition: count,
   action: integer,
@@ -65,7 +101,7 @@ const result = lenient({
 
 const confirmationMethod = nullable(oneOf('off', 'reset', 'fabric', 'watchdog', 'operator'));
 
-const fencingNote = lenient({
+const fencingNote = shape<FencingNote>({
   target: name,
   targetIncarnation: count,
   method: confirmationMethod,
@@ -75,14 +111,22 @@ const fencingNote = lenient({
   remainingMs: count,
 });
 
-const pledge = lenient({ term: count, votedFor: nullable(name), index: count, entryTerm: count });
+const pledge = shape<PledgeFacts>({ term: count, votedFor: nullable(name), index: count, entryTerm: count });
 
-const message = byField('kind', {
-  consensus: lenient({ body: lenient({}) }),
-  membership: lenient({ body: lenient({}), wallMs: optional(number) }),
-  leaseAsk: lenient({ incarnation: count, sentAtMs: number, reportStalledMs: optional(number) }),
-  lease: lenient({ term: count, incarnation: count, sentAtMs: number, quorumOffsetMs: number }),
-  hello: lenient({
+type Validators = { [Part in PeerMessage as Part['kind']]: codec.Codec<Omit<Part, 'kind'>> };
+
+const VALIDATORS: Validators = {
+  consensus: shape({ body: opaque() }),
+  membership: shape({ body: opaque(), wallMs: optional(number) }),
+  leaseAsk: shape({ incarnation: count, sentAtMs: number, reportStalledMs: optional(number) }),
+  lease: shape({
+    term: count,
+    incarnation: count,
+    sentAtMs: number,
+    quorumOffsetMs: number,
+    configIndex: optional(count),
+  }),
+  hello: shape({
     incarnation: count,
     life: name,
     featureLevel: count,
@@ -92,9 +136,9 @@ const message = byField('kind', {
     timingIndex: optional(count),
     isResetting: optional(flag),
   }),
-  command: lenient({ token, afterIndex: count, action }),
-  barrier: lenient({ term: count, transition: count }),
-  records: lenient({
+  command: shape({ token, afterIndex: count, action }),
+  barrier: shape({ term: count, transition: count }),
+  records: shape({
     term: count,
     order: oneOf('cleanup', 'reprobe', 'attribute', 'fail'),
     resource: nullable(text),
@@ -103,8 +147,8 @@ const message = byField('kind', {
     value: nullable(text),
     dampenMs: optional(count),
   }),
-  received: lenient({ term: count, transition: count, actions: list(integer) }),
-  report: lenient({
+  received: shape({ term: count, transition: count, actions: list(integer) }),
+  report: shape({
     term: count,
     incarnation: count,
     bootSince: optional(count),
@@ -112,7 +156,7 @@ const message = byField('kind', {
     sequence: count,
     full: flag,
     unsolicited: flag,
-    obeyed: lenient({ term: count, transition: count }),
+    obeyed: shape({ term: count, transition: count }),
     histories: list(history),
     removed: list(name),
     attributes: nullable(textRecord),
@@ -123,8 +167,8 @@ const message = byField('kind', {
     stateHash: text,
     fencings: optional(list(fencingNote, 1000)),
   }),
-  reportReceived: lenient({ term: count, incarnation: count, sequence: count }),
-  fence: lenient({
+  reportReceived: shape({ term: count, incarnation: count, sequence: count }),
+  fence: shape({
     term: count,
     attempt: count,
     target: name,
@@ -144,35 +188,37 @@ const message = byField('kind', {
     checkTimeoutMs: optional(count),
     asksOnly: optional(flag),
   }),
-  fenceAnswer: lenient({ term: count, attempt: count, ok: flag, problem: text }),
-  rebootNotice: lenient({ run: fencingNote }),
-  request: lenient({ id: count, request: lenient({ kind: name }) }),
-  response: lenient({
+  fenceAnswer: shape({ term: count, attempt: count, ok: flag, problem: text }),
+  rebootNotice: shape({ run: fencingNote }),
+  request: shape({ id: count, request: opaque({ kind: name }) }),
+  response: shape({
     id: count,
-    response: lenient({ ok: flag }),
+    response: opaque({ ok: flag }),
     appliedIndex: optional(count),
   }),
-  leave: lenient({ incarnation: count, demote: flag }),
-  released: lenient({ incarnation: count, unconfirmed: optional(list(name)) }),
-  barred: lenient({ cluster: name }),
-  pledge: lenient({ pledge }),
-  remembered: lenient({ peerId: name, incarnation: count, life: name, pledge: nullable(pledge) }),
-  continues: lenient({ after: name }),
-  rosterAsk: lenient({ index: count }),
-  roster: lenient({
+  leave: shape({ incarnation: count, demote: flag }),
+  released: shape({ incarnation: count, unconfirmed: optional(list(name)) }),
+  barred: shape({ cluster: name }),
+  pledge: shape({ pledge }),
+  remembered: shape({ peerId: name, incarnation: count, life: name, pledge: nullable(pledge) }),
+  continues: shape({ after: name }),
+  rosterAsk: shape({ index: count }),
+  roster: shape({
     index: count,
-    members: list(lenient({ name, peerId: name, addresses: list(name, 16) })),
+    members: list(shape({ name, peerId: name, addresses: list(name, 16) })),
   }),
-  statusAsk: lenient({}),
-  wholeStatus: lenient({ term: count, life: name, sequence: count, body: lenient({}) }),
-  standings: lenient({
+  statusAsk: shape({}),
+  wholeStatus: shape({ term: count, life: name, sequence: count, body: opaque() }),
+  standings: shape({
     incarnation: count,
     sequence: count,
     mode: oneOf('idle', 'preparing', 'acting'),
-    services: list(lenient({ id: name, holds: flag, score: nullable(number) })),
+    services: list(shape({ id: name, holds: flag, score: nullable(number) })),
   }),
-  outdated: lenient({ peerId: name, problem: text }),
-} satisfies Record<PeerMessage['kind'], unknown>);
+  outdated: shape({ peerId: name, problem: text }),
+};
+
+const message = byField('kind', VALIDATORS);
 
 /** Returns whether a decoded value is a valid peer message. Unknown kinds are invalid. */
 export function isPeerMessage(value: unknown): value is PeerMessage {
