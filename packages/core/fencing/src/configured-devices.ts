@@ -7,7 +7,12 @@ import {
   type RuleTime,
 } from '@holdfast/model';
 import { hostAttributes } from './device-rules.ts';
-import { type FenceAgentTraits, traitsByName, traitsWithUnfencing } from './fence-agent-traits.ts';
+import {
+  blocksNetwork,
+  type FenceAgentTraits,
+  traitsByName,
+  traitsWithUnfencing,
+} from './fence-agent-traits.ts';
 import type { DeviceAction, DeviceQuery, FenceAction, FenceDevice } from './fence-device.ts';
 import { withFixedTarget, withoutForeignPorts } from './fixed-target.ts';
 import { readHostList, readHostMap } from './pcmk-parameters.ts';
@@ -93,6 +98,7 @@ function canSplitReboot({ agent, traits, parameters }: DeviceParts): boolean {
     traits.switchesOff === true &&
     traits.switchesOn &&
     !NEEDS_REBOOT.test(agent) &&
+    !blocksNetwork(parameters) &&
     method?.toLowerCase() !== 'cycle' &&
     !['reboot', 'off', 'on'].some((action) => parameters.has(`pcmk_${action}_action`))
   );

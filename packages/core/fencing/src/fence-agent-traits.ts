@@ -83,6 +83,11 @@ export function traitsByName(agent: string): FenceAgentTraits {
   return KNOWN[agent] ?? POWER;
 }
 
+/** Returns true if fence_azure_arm reports a host as off once its network is blocked, and unblocks it with `on`. */
+export function blocksNetwork(parameters: ReadonlyMap<string, string>): boolean {
+  return parameters.has('network_fencing') || parameters.has('network-fencing');
+}
+
 /**
  * Returns an agent's traits in a device with `provides=unfencing`. Such a device is a fabric device, unless it is known
  * to reboot hosts: a fabric device that carried out `reboot` would reconnect a node that is still running.
@@ -92,11 +97,10 @@ export function traitsWithUnfencing(
   traits: FenceAgentTraits,
   parameters: ReadonlyMap<string, string>,
 ): FenceAgentTraits {
-  // With this parameter, fence_azure_arm reports a host as off as soon as its network is blocked.
-  const blocksNetwork = parameters.has('network_fencing') || parameters.has('network-fencing');
   const rebootAction = parameters.get('pcmk_reboot_action') ?? 'reboot';
   const reboots = traits.parameters !== undefined && traits.reboots && rebootAction === 'reboot';
-  if (traits.effect !== 'power' || (STOPS_HOST.has(agent) && reboots && !blocksNetwork)) return traits;
+  if (traits.effect !== 'power' || (STOPS_HOST.has(agent) && reboots && !blocksNetwork(parameters)))
+    return traits;
   return { ...traits, ...SWITCH, onTarget: traits.onTarget };
 }
 

@@ -59,6 +59,7 @@ test.each([
   ['', ['off n2', 'on n2']],
   ['pcmk_reboot_action=reboot', ['reboot n2']],
   ['method=cycle', ['reboot n2']],
+  ['network_fencing=on', ['reboot n2']],
   ['pcmk_reboot_action=off', ['off n2']],
 ])('a device with "%s" gets the orders %j', (settings, expected) => {
   const cluster = new PowerCluster(`${powerDevice(settings)}\n${WEB}`, NODES);
