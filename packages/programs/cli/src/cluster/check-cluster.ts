@@ -37,6 +37,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkUnits,
     checkSecrets,
     checkFencing,
+    checkTotalPowerLoss,
     checkWatchdogs,
     checkAlerts,
   ].flatMap((check) => check(input));
@@ -305,6 +306,43 @@ function checkFencing({ status }: CheckInput): Finding[] {
     ...unknown,
     ...unreached,
     ...hosts.map((node) => fencingOf(node, status, broken.length > 0)),
+  ];
+}
+
+/** The agents for management controllers, which lose their power together with their host. */
+const BMC_AGENT = /^stonith:fence_(ipmilan|ipmilanplus|redfish|ilo|idrac|drac|imm|rsa|rsb|amt|alom|irmc)/;
+
+/** Says whether a host that loses all power fails over, if its own controller is the only device. */
+function checkTotalPowerLoss({ status, machines: { machines }, hasWatchdogTimeout }: CheckInput): Finding[] {
+  const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
+  if (
+    !status.fencing.configured ||
+    status.fencing.unneeded ||
+    !devices.every(({ agent }) => BMC_AGENT.test(agent))
+  )
+    return [];
+  const subject = 'fencing';
+  const host = 'a host that loses all power, including its BMC,';
+  const witnesses = status.nodes.filter(({ witness }) => witness).map(({ name }) => name);
+  const hasWatchdogs =
+    hasWatchdogTimeout &&
+    machines.every(({ node, watchdog }) => watchdog?.present || witnesses.includes(node));
+  // Rule 11: in a tie, a watchdog's timeout confirms nothing.
+  const isTied = status.votes.total === 2 && status.votes.object === undefined;
+  if (hasWatchdogs && !isTied)
+    return [{ level: 'good', subject, text: `of ${host} falls back to its watchdog` }];
+  const steps = [
+    ...(hasWatchdogs ? [] : ['configure watchdogs as a fallback (fencing-watchdog-timeout)']),
+    ...(isTied ? ['add a witness or an S3 tiebreaker'] : []),
+  ];
+  const text = `of ${host} fails, so its resources stay down until an operator confirms that it is off`;
+  return [
+    {
+      level: 'advice',
+      subject,
+      text,
+      action: `${steps.join(' and ')}, or add a power switch as a second level`,
+    },
   ];
 }
 

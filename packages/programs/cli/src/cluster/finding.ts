@@ -17,4 +17,6 @@ export interface CheckInput {
   readonly agents?: Pick<AgentsReport, 'unreadable' | 'unheard'>;
   /** Number of alerts in the configuration; absent if unknown. */
   readonly alerts?: number;
+  /** Whether `fencing-watchdog-timeout` is set; absent if unknown. */
+  readonly hasWatchdogTimeout?: boolean;
 }

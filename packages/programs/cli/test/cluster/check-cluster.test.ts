@@ -50,6 +50,25 @@ describe('cluster check', () => {
     expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
   });
 
+  test.each([
+    [3, false, /^advice: .*until an operator confirms/, /^configure watchdogs as a fallback [^ ]*, or/],
+    [2, true, /^advice: .*until an operator confirms/, /^add a witness or an S3 tiebreaker, or/],
+    [3, true, /^good: .*falls back to its watchdog/, /^$/],
+  ])(
+    'says whether a host that loses its BMC fails over (%i voters, watchdogs: %s)',
+    (total, hasWatchdogTimeout, text, action) => {
+      const resources = [{ id: 'power', agent: 'stonith:fence_ipmilan', role: 'Started' }];
+      const status = { ...statusOf([LINK], {}), resources, votes: { total } } as unknown as StatusReport;
+      const machines = ['a', 'b'].map((name) =>
+        machine(name, { watchdog: { device: '/dev/watchdog', present: true } }),
+      );
+      const findings = checkCluster({ status, machines: { machines, unheard: [] }, hasWatchdogTimeout });
+      const finding = findings.find((each) => each.text.includes('BMC'));
+      expect(`${finding?.level}: ${finding?.text}`).toMatch(text);
+      expect(finding?.action ?? '').toMatch(action);
+    },
+  );
+
   test('reports a lossy link between any two nodes', () => {
     const findings = found([machine('a'), machine('b', { lossyLinks: [{ peer: 'a', link: 1 }] })]);
     expect(textsOf(findings, 'links').slice(1)).toEqual([

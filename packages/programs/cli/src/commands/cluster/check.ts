@@ -1,5 +1,5 @@
 import { fetchConfiguration, withoutNode } from '@holdfast/admin';
-import { formatTable, HoldfastError, namedAgents } from '@holdfast/model';
+import { ConfigurationFacts, formatTable, HoldfastError, namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster } from '../../cluster/check-cluster.ts';
 import type { Finding } from '../../cluster/finding.ts';
@@ -58,12 +58,15 @@ export class ClusterCheck extends PreviewableCommand {
       if (error instanceof HoldfastError && error.code === 'ACCESS_DENIED') return client.machines(agents);
       throw error;
     });
-    const alerts = configuration && { alerts: configuration.alerts.length };
+    const settings = configuration && {
+      alerts: configuration.alerts.length,
+      hasWatchdogTimeout: new ConfigurationFacts(configuration).value('fencing-watchdog-timeout') > 0,
+    };
     // The agents run only now, because their load would disturb the comparison of the clocks.
     const checked = agents.length > 0 && {
       agents: await client.checkAgents(agents, { timeoutMs: AGENTS_TIMEOUT_MS }),
     };
-    const findings = checkCluster({ status, machines, ...checked, ...alerts });
+    const findings = checkCluster({ status, machines, ...checked, ...settings });
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
     return trial ? { findings, trial } : { findings };
