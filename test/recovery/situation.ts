@@ -38,7 +38,8 @@ export class Situation {
   }
 
   conditionBegins(): void {
-    this.#isTieOpen = this.isPartitioned;
+    const isOnlyPathStalled = this.#cell.condition === 'small-mtu' && this.layout.nodes.length === 2;
+    this.#isTieOpen = this.isPartitioned || isOnlyPathStalled;
     if (DISABLING.has(this.#cell.condition) || this.#isTieOpen) this.#disabled = this.layout.affected;
   }
 

@@ -27,7 +27,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'as a primitive once does not run twice, even after a restart from a snapshot',
   },
   'migration-from-stalled-disk': {
-    patches: [expression(DISPATCHER, 'isDiskStalled(this.#context, node)', 'false')],
+    patches: [expression(DISPATCHER, 'storesNothing(this.#context, node)', 'false')],
     file: 'core/node/test/authority/hung-disk.test.ts',
     test: 'no live migration begins from a node whose disk hangs',
   },

@@ -14,6 +14,7 @@ export interface ReadOnlyLeader {
       replacesDevices(facts: ConfigurationFacts, members: ReplicatedState['members']): boolean;
     };
     enabledBy(configuration: Configuration, facts: ConfigurationFacts): boolean;
+    hasFailed(target: string): boolean;
     levelsAgainst(target: string): readonly DeviceLevel[];
     pendingReports(): FenceReport[];
   };

@@ -52,7 +52,7 @@ export interface ReadOnlyNode extends NodeClock {
   };
   readonly membership: Pick<
     Membership,
-    'peer' | 'stateOf' | 'unreached' | 'reachDeficit' | 'steadySinceMs' | 'contactMs'
+    'peer' | 'stateOf' | 'progressOf' | 'unreached' | 'reachDeficit' | 'steadySinceMs' | 'contactMs'
   >;
   readonly lifecycle: { readonly state: string; readonly isShuttingDown: boolean };
   readonly clock: { readings(nowMs: number): ClockReading[] };

@@ -17,6 +17,8 @@ export interface TieProblem {
   /** Epoch milliseconds. */
   readonly atMs: number;
   readonly failures: number;
+  /** Set if only a query of the peer's power has failed, and fencing has not been attempted. */
+  readonly isQuery?: true;
 }
 
 /** State of a node that has lost quorum. Maintained by `TieBreak` and shown in the status. */

@@ -1,5 +1,5 @@
 import type { Core } from './core.ts';
-import { isDiskHung } from './hung-disk.ts';
+import { isDiskHung, writeStalledSinceMs } from './hung-disk.ts';
 import { previousVoters } from './joint-quorum.ts';
 import { hasCommittedOwnTerm, quorumContactMs } from './leadership.ts';
 import { isReachable } from './membership-change.ts';
@@ -163,11 +163,7 @@ export class ConsensusView {
    * leader knows this for other members. Undefined if `member` is up to date.
    */
   writeStalledSinceMs(member: string): number | undefined {
-    const { options, writingSinceMs, peers, log, leaderSinceMs } = this.core;
-    if (member === options.self) return writingSinceMs;
-    const progress = peers.get(member);
-    if (!progress || progress.matchIndex >= log.lastIndex) return undefined;
-    return Math.max(progress.storedMs, leaderSinceMs);
+    return writeStalledSinceMs(this.core, member);
   }
 
   /** Leader only: returns whether `member` says that its disk keeps up. If it stalls anyway, the path is at fault. */

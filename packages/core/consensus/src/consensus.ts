@@ -197,6 +197,15 @@ export class Consensus extends ConsensusView {
     return { ok: true };
   }
 
+  /** Steps down without naming a successor, and leaves the next election to the others for `forMs`. */
+  resign(forMs: number, nowMs: number): void {
+    const { core } = this;
+    this.#advance(nowMs);
+    if (core.role !== 'leader') return;
+    becomeFollower(core, core.term, undefined);
+    core.electionDeadlineMs = core.nowMs + forMs;
+  }
+
   /** Makes this member the sole voter once the other of two voters is fenced (rule 9). See `SoleVoterFacts`. */
   commitSoleVoter(facts: SoleVoterFacts, nowMs: number): SoleVoterStarted | Refused {
     this.#advance(nowMs);

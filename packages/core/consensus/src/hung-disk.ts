@@ -6,7 +6,7 @@ import { findVoter } from './quorum/voters.ts';
  * Number of election timeouts without a completed write after which the disk is considered hung. A lower value lets a
  * merely slow disk cause an election; a higher one stalls the cluster for longer if the leader's disk hangs.
  */
-const HUNG_AFTER_TIMEOUTS = 5;
+export const STALLED_AFTER_TIMEOUTS = 5;
 
 /** Records that a disk write is in flight. */
 export function noteWriting(core: Core): void {
@@ -19,12 +19,22 @@ export function noteWritten(core: Core): void {
   core.handoverIndex = undefined;
 }
 
+/** Returns since when a member has stored none of the entries that it lacks. Only the leader knows that of others. */
+export function writeStalledSinceMs(core: Core, member: string): number | undefined {
+  if (member === core.options.self) return core.writingSinceMs;
+  const progress = core.peers.get(member);
+  if (!progress || progress.matchIndex >= core.log.lastIndex) return undefined;
+  return Math.max(progress.storedMs, core.leaderSinceMs);
+}
+
+export function hasStalled(core: Core, member: string): boolean {
+  const sinceMs = writeStalledSinceMs(core, member) ?? core.nowMs;
+  return core.nowMs - sinceMs >= STALLED_AFTER_TIMEOUTS * core.options.electionTimeoutMinMs;
+}
+
 /** Returns whether the disk has completed no write for so long that this member cannot vote or apply. */
-export function isDiskHung({ writingSinceMs, nowMs, options }: Core): boolean {
-  return (
-    writingSinceMs !== undefined &&
-    nowMs - writingSinceMs >= HUNG_AFTER_TIMEOUTS * options.electionTimeoutMinMs
-  );
+export function isDiskHung(core: Core): boolean {
+  return hasStalled(core, core.options.self);
 }
 
 /**

@@ -9,6 +9,7 @@ export type {
   Entry,
   Snapshot,
 } from './entry.ts';
+export { STALLED_AFTER_TIMEOUTS } from './hung-disk.ts';
 export type { MembershipChange } from './membership-change.ts';
 export type * from './message.ts';
 export { isConsensusMessage } from './message-check.ts';

@@ -1,5 +1,6 @@
 import { appendEntry, type Core } from './core.ts';
 import { type MembersChangeNote, smallEntryBytes } from './entry.ts';
+import { hasStalled } from './hung-disk.ts';
 import { hasCommittedOwnTerm, isTransferringLeadership, syncPeers } from './leadership.ts';
 import { isMajority } from './quorum/quorum.ts';
 import { findVoter, type Members, makeMembers, voter, type WitnessObject } from './quorum/voters.ts';
@@ -90,25 +91,34 @@ function applyChange(core: Core, change: MembershipChange): Members | Refused {
       if (change.member === core.options.self) return { ok: false, reason: 'is-leader' };
       const others = voters.filter(({ name }) => name !== change.member);
       const next = makeMembers(others, [...learners, change.member]);
-      return hasMajority(core, next) && hasMajority(core, members)
-        ? next
-        : { ok: false, reason: 'no-majority-after' };
+      return checkMajority(core, next) ?? checkMajority(core, members) ?? next;
     }
   }
 }
 
-function hasMajority(core: Core, { voters }: Members): boolean {
-  return isMajority(voters, (name) => isReachable(core, name));
+/**
+ * Refuses a list under which nothing could be committed. A member that replies to heartbeats may store nothing, so it
+ * counts only once it has every committed entry. Until it is known to have stalled, it may still catch up.
+ */
+function checkMajority(core: Core, { voters }: Members): Refused | undefined {
+  if (isMajority(voters, (name) => isReachable(core, name) && hasCommittedEntries(core, name)))
+    return undefined;
+  const mayCatchUp = isMajority(voters, (name) => isReachable(core, name) && !hasStalled(core, name));
+  return { ok: false, reason: mayCatchUp ? 'not-caught-up' : 'no-majority-after' };
+}
+
+function hasCommittedEntries(core: Core, member: string): boolean {
+  return member === core.options.self || (core.peers.get(member)?.matchIndex ?? 0) >= core.commitIndex;
 }
 
 function checkPromotion(core: Core, member: string, next: Members): Refused | undefined {
   const progress = core.peers.get(member);
   const lag = core.log.lastIndex - (progress?.matchIndex ?? 0);
   // A new voter that lags far behind could stall commits until it has caught up (Raft thesis §4.2.1).
-  if (!isReachable(core, member) || lag > core.options.promotionLagEntries) {
+  if (!isReachable(core, member) || hasStalled(core, member) || lag > core.options.promotionLagEntries) {
     return { ok: false, reason: 'not-caught-up' };
   }
-  return hasMajority(core, next) ? undefined : { ok: false, reason: 'no-majority-after' };
+  return checkMajority(core, next);
 }
 
 /** Returns whether a member has replied within the election timeout. */

@@ -5,8 +5,8 @@
  * - `transferring`: a leadership transfer is in progress (always, on a witness); retry at the next leader.
  * - `overloaded`: too many uncommitted entries or pending reads; retry later.
  * - `own-term-not-committed`, `change-in-progress`: rule 4; retry after the next commit.
- * - `not-caught-up`: the member lags too far behind or has not replied recently.
- * - `no-majority-after`: the reachable members are not a majority of both the new and the old list.
+ * - `not-caught-up`: a member that is needed lags behind or has not replied recently.
+ * - `no-majority-after`: the members that are reachable and have not stalled are not a majority of both the new and the old list.
  * - `is-leader`: transfer leadership first.
  * - `not-half`, `list-not-committed`: the log does not meet the conditions of rule 9.
  * - `not-claimed`: a witness object breaks the tie, and this member has not created it (rule 19).

@@ -1,5 +1,5 @@
 import { noteLoss } from './flap-damping.ts';
-import type { Message } from './message.ts';
+import type { Message, OwnProgress } from './message.ts';
 import type { ResolvedMembershipOptions } from './options.ts';
 import type { MembershipEvent, OutboundMessage, PeerState } from './outputs.ts';
 import type { OwnHealthMonitor } from './own-health.ts';
@@ -9,6 +9,7 @@ import { directContactMs, type Link, type Peer } from './peer.ts';
 export interface Core {
   options: ResolvedMembershipOptions;
   readonly random: () => number;
+  readonly ownProgress: () => OwnProgress | undefined;
   /** Sorted by name, so that the order of outputs is deterministic. */
   readonly peers: Map<string, Peer>;
   readonly ownHealth: OwnHealthMonitor;

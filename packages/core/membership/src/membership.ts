@@ -1,9 +1,9 @@
 import { assert } from '@holdfast/ports';
 import { type Core, send } from './core.ts';
 import { evaluatePeer } from './failure-detection.ts';
-import type { Message, OwnHealth } from './message.ts';
+import type { Message, OwnHealth, OwnProgress } from './message.ts';
 import { type MembershipOptions, resolveOptions } from './options.ts';
-import type { LinkView, Outputs, PeerState, PeerView } from './outputs.ts';
+import type { LinkView, Outputs, PeerProgress, PeerState, PeerView } from './outputs.ts';
 import { OwnHealthMonitor } from './own-health.ts';
 import {
   directContactMs,
@@ -45,17 +45,22 @@ export class Membership {
   /** The number of unreached peers in this node's heartbeats, and since when. */
   #announced = { count: 0, sinceMs: Number.NEGATIVE_INFINITY };
 
-  /** @param random seeded generator of numbers in [0, 1), used to choose peers for indirect probes */
+  /**
+   * @param random seeded generator of numbers in [0, 1), used to choose peers for indirect probes
+   * @param ownProgress returns what each heartbeat says about this node's progress
+   */
   constructor(
     options: MembershipOptions,
     peers: readonly PeerDefinition[],
     random: () => number,
     nowMs: number,
+    ownProgress: () => OwnProgress | undefined = () => undefined,
   ) {
     this.#given = options;
     this.#core = {
       options: resolveOptions(options),
       random,
+      ownProgress,
       peers: new Map(),
       ownHealth: new OwnHealthMonitor(),
       startedMs: nowMs,
@@ -238,6 +243,12 @@ export class Membership {
     return peer === undefined ? undefined : viewOf(peer);
   }
 
+  /** Returns what a peer that is in contact says about its progress; undefined if nothing waits. */
+  progressOf(name: string): PeerProgress | undefined {
+    const peer = this.#core.peers.get(name);
+    return peer?.state === 'alive' ? peer.progress : undefined;
+  }
+
   /** Returns only a peer's state. Cheaper than `peer`, for callers that check on every heartbeat. */
   stateOf(name: string): PeerState | undefined {
     return this.#core.peers.get(name)?.state;
@@ -288,6 +299,7 @@ export class Membership {
     const { incarnation } = core.options;
     const { health } = core.ownHealth;
     const { unreached } = this;
+    const progress = core.ownProgress();
     if (unreached !== this.#announced.count) this.#announced = { count: unreached, sinceMs: core.nowMs };
     for (const peer of core.peers.values()) {
       if (peer.state === 'left') continue;
@@ -298,9 +310,11 @@ export class Membership {
           incarnation,
           sequence,
           sentAtMs,
-          echoMs: link.echoMs,
+          // Without an echo, even a peer that does not know the field `yields` loses contact.
+          echoMs: progress?.yields ? -1 : link.echoMs,
           health,
           ...(unreached > 0 && { unreached }),
+          ...(progress && { progress }),
         } as const;
         send(core, peer, link, beat);
       }

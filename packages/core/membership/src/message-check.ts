@@ -1,7 +1,7 @@
 import { codec } from '@holdfast/model';
 import type { Message } from './message.ts';
 
-const { accepts, byField, count, lenient, nullable, number, oneOf, optional, string } = codec;
+const { accepts, byField, count, flag, lenient, nullable, number, oneOf, optional, string } = codec;
 
 const incarnation = count;
 const target = string(1, 255);
@@ -15,6 +15,15 @@ const message = byField('type', {
     echoMs: number,
     health,
     unreached: optional(count),
+    isReply: optional(flag),
+    progress: optional(
+      lenient({
+        unwrittenMs: optional(number),
+        uncommittedMs: optional(number),
+        blockedBy: optional(target),
+        yields: optional(flag),
+      }),
+    ),
   }),
   probe: lenient({ incarnation, sentAtMs: number }),
   'probe-reply': lenient({ incarnation, echoMs: number }),

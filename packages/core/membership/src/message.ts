@@ -5,6 +5,18 @@
  */
 export type OwnHealth = 'good' | 'late' | 'lossy' | 'isolated';
 
+/** What a node says about its own progress. All fields are absent while nothing waits, and before 0.12.0. */
+export interface OwnProgress {
+  /** For how long the sender's disk has completed no write. Absent below the failure timeout. */
+  readonly unwrittenMs?: number;
+  /** For how long the sender, as the leader, has committed none of its entries. Absent below the failure timeout. */
+  readonly uncommittedMs?: number;
+  /** A stalled node that keeps the sender from recovering a resource. */
+  readonly blockedBy?: string;
+  /** Set while the sender asks to be treated as lost. */
+  readonly yields?: boolean;
+}
+
 interface FromIncarnation {
   readonly incarnation: number;
 }
@@ -21,6 +33,7 @@ export interface Heartbeat extends FromIncarnation {
   readonly health: OwnHealth;
   /** The number of peers that the sender does not reach directly. Absent if there is none, and before 0.11.0. */
   readonly unreached?: number;
+  readonly progress?: OwnProgress;
   /** Set if the sender does not monitor the recipient, and only answers its heartbeat. A reply gets no reply. */
   readonly isReply?: true;
 }

@@ -35,6 +35,8 @@ export type MembershipEvent =
       readonly previousIncarnation: number;
     }
   | { readonly type: 'peer-health-changed'; readonly peer: string; readonly health: OwnHealth }
+  /** The peer has begun or ceased to say that something waits. */
+  | { readonly type: 'peer-progress-changed'; readonly peer: string }
   | { readonly type: 'link-up'; readonly peer: string; readonly link: string }
   | { readonly type: 'link-down'; readonly peer: string; readonly link: string }
   /** This node's own health changed. Its timeouts are longer while its health is not good. */
@@ -52,6 +54,14 @@ export interface Outputs {
   /** Messages to send. They may be lost, duplicated or reordered. */
   readonly messages: readonly OutboundMessage[];
   readonly events: readonly MembershipEvent[];
+}
+
+/** A peer's `OwnProgress`, with the times on this node's clock. */
+export interface PeerProgress {
+  readonly unwrittenSinceMs: number | undefined;
+  readonly uncommittedSinceMs: number | undefined;
+  readonly blockedBy: string | undefined;
+  readonly yields: boolean;
 }
 
 /** A link to a peer, for display. */

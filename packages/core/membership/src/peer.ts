@@ -1,6 +1,6 @@
 import { type FlapDamping, newFlapDamping } from './flap-damping.ts';
 import type { OwnHealth } from './message.ts';
-import type { PeerState } from './outputs.ts';
+import type { PeerProgress, PeerState } from './outputs.ts';
 
 const never = Number.NEGATIVE_INFINITY;
 
@@ -59,6 +59,7 @@ export interface Peer {
   /** The number of nodes that the peer does not reach directly. */
   unreached: number;
   unreachedSinceMs: number;
+  progress: PeerProgress | undefined;
 }
 
 export function newPeer(name: string, links: readonly string[], nowMs: number): Peer {
@@ -88,6 +89,7 @@ export function newPeer(name: string, links: readonly string[], nowMs: number): 
     restartedMs: never,
     unreached: 0,
     unreachedSinceMs: never,
+    progress: undefined,
   };
 }
 
@@ -149,6 +151,7 @@ export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: numb
   peer.isReportedDown = false;
   peer.incarnation = incarnation;
   peer.sequence = -1;
+  peer.progress = undefined;
   peer.lossRate = 0;
   peer.indirectMs = never;
   peer.watchedSinceMs = nowMs;

@@ -19,6 +19,13 @@ export function receive(core: Core, from: string, linkName: string, message: Mes
   const link = linkOf(peer, linkName);
   if (link === undefined) return;
   if (!acceptIncarnation(core, peer, message)) return;
+  if (message.type === 'heartbeat' && message.sequence > peer.sequence) noteProgress(core, peer, message);
+  if (peer.progress?.yields) {
+    // The peer still gets its echo, so that it does not take this node for lost in turn.
+    if (message.type === 'heartbeat') link.echoMs = Math.max(link.echoMs, message.sentAtMs);
+    peer.isReportedDown = true;
+    return;
+  }
   switch (message.type) {
     case 'heartbeat':
       onHeartbeat(core, peer, link, message);
@@ -59,6 +66,19 @@ function acceptIncarnation(core: Core, peer: Peer, message: Message): boolean {
     setState(core, peer, 'waiting');
   }
   return true;
+}
+
+function noteProgress(core: Core, peer: Peer, { progress, sequence }: Heartbeat): void {
+  if ((progress === undefined) !== (peer.progress === undefined))
+    core.events.push({ type: 'peer-progress-changed', peer: peer.name });
+  const sinceMs = (ageMs?: number) => (ageMs === undefined ? undefined : core.nowMs - ageMs);
+  peer.progress = progress && {
+    unwrittenSinceMs: sinceMs(progress.unwrittenMs),
+    uncommittedSinceMs: sinceMs(progress.uncommittedMs),
+    blockedBy: progress.blockedBy,
+    yields: progress.yields === true,
+  };
+  if (progress?.yields) peer.sequence = sequence;
 }
 
 function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): void {
@@ -117,7 +137,7 @@ function noteReceived(core: Core, peer: Peer, link: Link, echoMs: number): void 
 function onProbe(core: Core, peer: Peer, link: Link, message: Probe): void {
   link.receivedMs = core.nowMs;
   // The transport copies probes and replies on a late link. Answering each copy would multiply them.
-  if (message.sentAtMs <= link.answeredMs) return;
+  if (message.sentAtMs <= link.answeredMs || core.ownProgress()?.yields) return;
   link.answeredMs = message.sentAtMs;
   const { incarnation } = core.options;
   send(core, peer, link, { type: 'probe-reply', incarnation, echoMs: message.sentAtMs });

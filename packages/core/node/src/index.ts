@@ -29,4 +29,4 @@ export { decodePeerEnvelope } from './peer-envelope.ts';
 export { type Authorship, authorshipOf, recordRequest } from './replicated/authorship.ts';
 export { forcedRecovery } from './replicated/forced-recovery.ts';
 export type { ClientRequests, LocalRequestParts, RequestHandlers } from './request-handlers.ts';
-export { RECORDED_TIMING_LEVEL } from './timing.ts';
+export { RECORDED_TIMING_LEVEL, toleranceOf } from './timing.ts';

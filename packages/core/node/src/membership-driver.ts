@@ -56,7 +56,7 @@ export class MembershipDriver {
       const grant = leadership?.admissions.losses.mayExtendLease(to)
         ? this.#parts.leases.grant(to, term, contactMs)
         : undefined;
-      if (grant) outbox.send(to, grant, number);
+      if (grant) outbox.send(to, { ...grant, configIndex: replica.state.configIndex }, number);
     }
     for (const event of events) this.#handleEvent(event);
   }
@@ -93,7 +93,7 @@ export class MembershipDriver {
       });
       return;
     }
-    if (type === 'peer-health-changed') return;
+    if (type === 'peer-health-changed' || type === 'peer-progress-changed') return;
     if (type === 'peer-suspected' || CONTACT_LOST.has(type))
       oneWayPeers.check(event.peer, nowMs, timing.detectionMs);
     const level = type !== 'link-down' && CONTACT_LOST.has(type) ? 'warn' : 'debug';

@@ -39,6 +39,8 @@ export interface Recipients {
   readonly members: MemberList;
   readonly leaderRole: LeaderRole;
   readonly shutdown: ShutdownController;
+  /** Returns true while this node is cutting itself off from a stalled peer, or its peers off from itself. */
+  readonly ignoresRaft: () => boolean;
 }
 
 /** Routes the messages from peers, and from this node to itself, to the responsible component. */
@@ -83,7 +85,7 @@ export class MessageRouter {
         this.#receiveMembership(from, String(link), part.body as MembershipMessage, part.wallMs);
         return;
       case 'consensus':
-        this.#receiveConsensus(from, part.body as Message);
+        if (!this.#to.ignoresRaft()) this.#receiveConsensus(from, part.body as Message);
         return;
       case 'pledge':
         this.#to.rollback.notePledge(from, part.pledge);
@@ -99,6 +101,7 @@ export class MessageRouter {
         this.#to.member.rebootNotice(part.run);
         return;
       case 'lease':
+        this.#to.failover.noteLeaderConfiguration(part.configIndex ?? 0);
         if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();
         return;
       default:

@@ -5,7 +5,7 @@ import {
   type TimedPart,
   utcOffsetOf,
 } from '@holdfast/cluster-state';
-import { Membership } from '@holdfast/membership';
+import { Membership, type OwnProgress } from '@holdfast/membership';
 import type { RevisionedConfiguration } from '@holdfast/model';
 import { PolicyEngineWarmup } from '@holdfast/planning';
 import { NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
@@ -23,7 +23,7 @@ import { Autonomy } from './authority/autonomy.ts';
 import { LeaderSuspicion } from './authority/leader-suspicion.ts';
 import { LeaseGranter } from './authority/lease-granter.ts';
 import { ObjectStoreMonitor } from './authority/object-store-monitor.ts';
-import { StalledVoter } from './authority/stalled-voter.ts';
+import { StallResponse } from './authority/stall-response.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
@@ -121,6 +121,7 @@ export class RunningNode {
       [],
       random,
       nowMs,
+      (): OwnProgress | undefined => stalls.ownProgress(),
     );
     const replica = new Replica({
       self,
@@ -200,6 +201,7 @@ export class RunningNode {
       newest,
       createDrains: handlers.forDrains,
     });
+    const stalls = new StallResponse(context, member.operations.slots, leaderRole);
     const statusPublisher = new StatusPublisher(readOnly(context), {
       leaderRole: {
         get leadership() {
@@ -242,6 +244,7 @@ export class RunningNode {
       members,
       leaderRole,
       shutdown,
+      ignoresRaft: () => stalls.yields || tieBreak.isTakingOver,
     };
     this.#messages = new MessageRouter(context, recipients);
     this.#membershipDriver = new MembershipDriver(context, { leases, suspicion, leaderRole, rollback });
@@ -274,7 +277,7 @@ export class RunningNode {
       lifecycleDriver,
       new QuorumRecorder(readOnly(context), outbox.log),
       shutdown,
-      new StalledVoter(context, newest, shutdown),
+      stalls,
       boundaries.around(
         'the warm-up of the policy engine',
         new PolicyEngineWarmup(readOnly(context), member.operations, (input) =>
@@ -362,7 +365,8 @@ export class RunningNode {
       replica.setRuleTime({ nowSeconds, utcOffsetSeconds: utcOffsetOf(context) })
     )
       dirtyFlags.dirty = true;
-    for (let round = 0; round < MAX_ROUNDS; round++) {
+    let round = 0;
+    for (; round < MAX_ROUNDS; round++) {
       this.#membershipDriver.flush();
       if (replica.flush(nowMs)) dirtyFlags.dirty = true;
       this.#handleConsensusEvents();
@@ -378,6 +382,8 @@ export class RunningNode {
       }
       if (!dirtyFlags.dirty && !replica.busy && !context.membership.hasOutputs()) break;
     }
+    if (round === MAX_ROUNDS)
+      outbox.log('error', 'unsettled', `internal error: the node has not settled after ${round} rounds`, {});
     if (!dirtyFlags.deadlinesChanged) return;
     dirtyFlags.deadlinesChanged = false;
     this.#dueMs = soonestMs(this.#roles);

@@ -38,6 +38,7 @@ import { banWhileProbed, withoutProbeWaits } from './engine-input/unprobed-membe
 import { withConstraints } from './engine-input/with-constraints.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
+import { withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
 import { withoutLocalActions } from './graph/local-actions.ts';
 import { withMigrationsCompleted } from './graph/migration-graph.ts';
@@ -57,7 +58,7 @@ export interface InputSources extends ClusterViewOptions {
   readonly arrivals?: ReadOnlyLeader['arrivals'];
   /** The nodes that have rejoined and can take no resources yet. */
   readonly beingProbed?: readonly string[];
-  readonly stalled?: Pick<StalledMembers, 'bans'>;
+  readonly stalled?: Pick<StalledMembers, 'bans' | 'show'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
   readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
   readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
@@ -81,6 +82,8 @@ export interface GraphSources {
   readonly unannounced: Pick<UnannouncedLosses, 'withoutFencing'>;
   /** Returns true for a probe that no action on another node needs to wait for. */
   readonly isNonBlocking: (action: GraphAction) => boolean;
+  /** Returns true if the last attempt to fence a node has failed. */
+  readonly hasFailedToFence: (node: string) => boolean;
   /** The input from which the graph was computed. */
   readonly input: ClusterInformation;
   /** The actions in flight, if the graph is to run beside other transitions. */
@@ -136,6 +139,7 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
   (input, sources) => (sources.isExecuted ? withLostInstances(input, sources) : input),
   (input, { fencing, unannounced }) => (fencing && unannounced ? unannounced.show(input) : input),
+  (input, { stalled }) => stalled?.show(input) ?? input,
   withShutdownLocks,
   (input, { stopFencings }) => stopFencings?.show(input) ?? input,
   (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
@@ -154,6 +158,7 @@ const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
   // First, because it drops whatever waits for a stop, and needs all edges to find that.
   (graph, { migrations }) => migrations.protect(graph),
   (graph, { unannounced }) => unannounced.withoutFencing(graph),
+  withoutWaitsForFailedFencing,
   (graph, { isLocal, facts }) => (isLocal ? withoutLocalActions(graph, facts) : graph),
   // Before the independent part is chosen, which would otherwise exclude all that waits for these probes.
   (graph, { isNonBlocking }) => withoutProbeWaits(graph, isNonBlocking),

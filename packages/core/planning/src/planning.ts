@@ -93,6 +93,7 @@ export class Planning {
       migrations,
       unannounced,
       isNonBlocking,
+      hasFailedToFence: (node) => this.#leader.fencing.hasFailed(node),
       input,
       underWay,
       isLocal: this.#context.availability.isLocal,

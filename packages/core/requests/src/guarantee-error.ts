@@ -1,3 +1,4 @@
+import { stallOf } from '@holdfast/cluster-state';
 import {
   AVAILABILITY_LEVEL,
   type ChangeOperation,
@@ -65,10 +66,11 @@ function unsupported(id: string | undefined, problem: string): HoldfastError | u
 }
 
 /** Returns the nodes that may have a copy of the present configuration, and would not learn of a change. */
-function absentHosts({ replica, membership, options }: NodeContext): string[] {
+function absentHosts(context: NodeContext): string[] {
+  const { replica, membership, options } = context;
   const isReached = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
   return [...replica.state.members.values()]
     .filter(({ witness, status }) => !witness && status !== 'new')
-    .filter(({ name, status }) => status !== 'admitted' || !isReached(name))
+    .filter(({ name, status }) => status !== 'admitted' || !isReached(name) || stallOf(context, name))
     .map(({ name }) => name);
 }

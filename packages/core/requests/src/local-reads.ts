@@ -1,4 +1,4 @@
-import { isDiskStalled, refusal } from '@holdfast/cluster-state';
+import { refusal, storesNothing } from '@holdfast/cluster-state';
 import { StreamableConfiguration } from '@holdfast/model';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiResponse } from '@holdfast/protocol';
@@ -31,7 +31,7 @@ export class LocalReads {
   advance(): void {
     if (this.#waiting.length === 0) return;
     const { nowMs, replica, timing, options } = this.#context;
-    const isStalled = isDiskStalled(this.#context, options.name);
+    const isStalled = storesNothing(this.#context, options.name);
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const read of waiting) {

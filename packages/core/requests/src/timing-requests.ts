@@ -1,7 +1,7 @@
-import { isDiskStalled, isVotePresent, nodesWithOtherTiming, refusal } from '@holdfast/cluster-state';
+import { isVotePresent, nodesWithOtherTiming, refusal, storesNothing } from '@holdfast/cluster-state';
 import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
 import type { NodeContext, Respond } from '@holdfast/node';
-import { authorshipOf, RECORDED_TIMING_LEVEL } from '@holdfast/node';
+import { authorshipOf, RECORDED_TIMING_LEVEL, toleranceOf } from '@holdfast/node';
 import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
 import { commitResponse } from './commit-response.ts';
 
@@ -12,6 +12,8 @@ export class TimingRequests {
   readonly #context: NodeContext;
   /** Whether a change is in flight. The next one must be checked against its result. */
   #isProposing = false;
+  /** The nodes that had an armed watchdog at the last change. The log shows none while a node arms it again. */
+  #armed: readonly string[] = [];
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -38,7 +40,7 @@ export class TimingRequests {
     const { state } = replica;
     const { toleranceMs = state.timing.toleranceMs, detectionMs, origin } = request;
     const isDetectionNew = detectionMs !== undefined && detectionMs !== state.timing.detection?.timeoutMs;
-    const answer = (): TimingAnswer => ({ pending: nodesWithOtherTiming(state) });
+    const answer = () => this.#progress();
     if (!isDetectionNew && toleranceMs === state.timing.toleranceMs && !this.#isProposing) {
       respond({ ok: true, value: answer() });
       return;
@@ -53,6 +55,9 @@ export class TimingRequests {
     const { by, atMs } = authorshipOf(this.#context, request);
     const author = { who: by?.user ?? origin, reason: by?.command ?? '', atMs, ...(by && { by }) };
     this.#isProposing = true;
+    this.#armed = [...state.members.values()].flatMap(({ name, watchdogMs }) =>
+      watchdogMs === null ? [] : name,
+    );
     replica.propose(
       [
         { kind: 'clusterTiming', ...change },
@@ -63,6 +68,17 @@ export class TimingRequests {
         respond(commitResponse(outcomes, answer));
       },
     );
+  }
+
+  #progress(): TimingAnswer {
+    const { replica, maintenanceScope } = this.#context;
+    const { state, facts } = replica;
+    const rearming = this.#armed.filter((name) => {
+      const { status, watchdogMs } = state.members.get(name) ?? {};
+      const isWanted = facts.value('fencing-watchdog-timeout') > 0 && !maintenanceScope.coversNode(name);
+      return status === 'admitted' && isWanted && (watchdogMs ?? 0) <= toleranceOf(replica);
+    });
+    return { pending: nodesWithOtherTiming(state), ...(rearming.length > 0 && { rearming }) };
   }
 
   #problem(isDetectionNew: boolean): string | undefined {
@@ -78,7 +94,7 @@ export class TimingRequests {
       ({ name, status }) =>
         status === 'admitted' &&
         name !== consensus.self &&
-        (!isVotePresent(this.#context, name) || isDiskStalled(this.#context, name)),
+        (!isVotePresent(this.#context, name) || storesNothing(this.#context, name)),
     );
     return absent && `${absent.name} does not respond`;
   }

@@ -86,3 +86,14 @@ test.each([{ toleranceMs: -1 }, { toleranceMs: 600_001 }, { detectionMs: 299 }, 
     expect(change(new CrmCluster(''), timing)).toMatchObject(refusedWith('must be a whole number from'));
   },
 );
+
+test('a longer tolerance is reported as in force only once the watchdogs outlast it', () => {
+  const cluster = new CrmCluster(`${WATCHDOG}\n${WEB}`);
+  expect(change(cluster, { toleranceMs: 20_000 })).toEqual({
+    ok: true,
+    value: { pending: [], rearming: NODES },
+  });
+  cluster.run(3000);
+  expect(change(cluster, {})).toEqual({ ok: true, value: { pending: [] } });
+  expect(NODES.filter((name) => cluster.host(name).watchdogMs <= 20_000)).toEqual([]);
+});

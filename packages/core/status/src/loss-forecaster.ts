@@ -1,7 +1,7 @@
 import {
-  isDiskStalled,
   type ReadOnlyLeader,
   reachesObjectStore,
+  storesNothing,
   WITNESS_OBJECT_LEVEL,
 } from '@holdfast/cluster-state';
 import { type DeviceLevel, type FenceStep, levelSteps } from '@holdfast/fencing';
@@ -246,7 +246,7 @@ export class LossForecaster {
 
   /** Returns the nodes that could help to commit a recovery. */
   #writing(): string[] {
-    return this.#inContact().filter((name) => !isDiskStalled(this.#context, name));
+    return this.#inContact().filter((name) => !storesNothing(this.#context, name));
   }
 
   /** Returns a fingerprint of everything that the forecast depends on. */

@@ -1,11 +1,4 @@
-import {
-  isDiskStalled,
-  isMerelyExpired,
-  isVotePresent,
-  linkStalledSinceMs,
-  stalledAtMs,
-  unwrittenSinceMs,
-} from '@holdfast/cluster-state';
+import { isCutOff, isMerelyExpired, isVotePresent, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import { countVoters, isMajority, majoritySize } from '@holdfast/consensus';
 import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
 import { RUNNING_TWICE } from '@holdfast/operator-state';
@@ -144,7 +137,9 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   // The forecast assumes a policy engine that works, and survivors that reach each other.
   const forecast =
     leadership?.planner.problem === undefined && paths.length === 0 ? leadership?.losses.latest() : undefined;
-  const unreached = leadership?.hosts.health.unreached() ?? [];
+  // A check whose result could not arrive says nothing about the device.
+  const unreached =
+    leadership?.hosts.health.unreached().filter(({ member }) => !isCutOff(context, member)) ?? [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
   const tickets = leadership ? ticketReports(replica, leadership.reading.latest().instances, awaited) : [];
   const failures = leadership ? failureReports(context, leadership) : [];
@@ -162,8 +157,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
     leadership &&
     boundaries.attempt('the status of DRBD', () => drbdHealth(context, leadership.reports, resources));
   const isUnheard = ({ name, state }: NodeReport) =>
-    state === 'unknown' ||
-    (state === 'online' && context.stalledReports.sinceMs(context, name) !== undefined);
+    state === 'unknown' || (state === 'online' && isCutOff(context, name));
   const unreachable = base.nodes.filter(isUnheard).map(({ name }) => name);
   const pending = base.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);
   const shown = resources.map((each) =>
@@ -354,11 +348,14 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
   }
   const timeOf = (sinceMs = nowMs) => new Date(wallMs - (nowMs - sinceMs)).toISOString();
-  const { commitStalledSinceMs } = replica.consensus;
-  if (nowMs >= stalledAtMs(context, commitStalledSinceMs))
+  const { leader = '', commitStalledSinceMs } = replica.consensus;
+  const uncommittedSinceMs =
+    commitStalledSinceMs ?? context.membership.progressOf(leader)?.uncommittedSinceMs;
+  if (nowMs >= stalledAtMs(context, uncommittedSinceMs))
     warn(
       'COMMITS_STALLED',
-      `Nothing has been committed to the replicated log since ${timeOf(commitStalledSinceMs)}: ` +
+      `${replica.isLeader ? 'Nothing has been committed' : `The leader ${leader} has committed nothing`} ` +
+        `to the replicated log since ${timeOf(uncommittedSinceMs)}: ` +
         'too few voters can write to disk to form a majority, or entries do not reach them. No failover is possible, ' +
         'and the status of nodes and resources may be stale.',
     );
@@ -369,12 +366,12 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         `${name} was reset repeatedly: it may rejoin once it has been reachable for 45 s without interruption.`,
         { nodes: [name], advice: 'Check the host and its network.' },
       );
-    const blockedMs = linkStalledSinceMs(context, name);
-    if (blockedMs !== undefined) found.push(stalledLinkWarning(context, name, timeOf(blockedMs)));
-    if (!isDiskStalled(context, name) || replica.consensus.isDiskReady(name)) continue;
+    const stall = stallOf(context, name);
+    if (stall && stall.cause !== 'disk') found.push(stalledLinkWarning(context, name, timeOf(stall.sinceMs)));
+    if (stall?.cause !== 'disk') continue;
     warn(
       'DISK_STALLED',
-      `The disk of ${name} has not completed a write since ${timeOf(unwrittenSinceMs(context, name))}: ` +
+      `The disk of ${name} has not completed a write since ${timeOf(stall.sinceMs)}: ` +
         'resources on that node keep running, but no others are started there, and it cannot vote.',
       { nodes: [name], advice: 'Check the disk.' },
     );

@@ -1,4 +1,4 @@
-import { isVotePresent } from '@holdfast/cluster-state';
+import { isVotePresent, stallOf } from '@holdfast/cluster-state';
 import { countVoters, majoritySize } from '@holdfast/consensus';
 import { FAILOVER_ALTERNATIVES, namedExclusive } from '@holdfast/model';
 import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
@@ -67,6 +67,10 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
     ];
   const advice = `Start ${names}, or repair the link to it.`;
   const flags = ['--survivor', options.name, '--reason', 'TEXT', '--yes'];
+  if (stallOf(context, options.name)) {
+    const fact = `${votes}, no quorum${since}: ${options.name} cannot continue without ${names} while its own disk is stalled.`;
+    return [noQuorum(fact, { advice })];
+  }
   const claimed = claimText(context, names);
   if (claimed !== undefined) {
     const remedy = { precondition: 'Only if it is destroyed', arguments: ['cluster', 'recover', ...flags] };
@@ -145,7 +149,7 @@ export function stalledLinkWarning({ options }: StatusView, name: string, since:
   return statusWarning(
     'LINK_STALLED',
     `${name} answers heartbeats, but larger messages between it and ${options.name} have not got through since ` +
-      `${since}: resources on that node are left alone, even if they fail, and no others are started there.`,
+      `${since}: resources on that node are left alone, and no others are started there. If one of them fails, only fencing the node recovers it.`,
     { nodes: [name], advice: CHECK_MTU },
   );
 }
@@ -260,7 +264,7 @@ function exclusiveText(context: StatusView): string {
 /** Returns this node's failed attempts to fence its peer in a tie, in the form that a leader would report. */
 export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): FenceReport[] {
   const target = replica.consensus.members.members.voters.find(({ name }) => name !== options.name);
-  if (!tie.problem || !target) return [];
+  if (!tie.problem || tie.problem.isQuery || !target) return [];
   const { reason, atMs, failures } = tie.problem;
   return [
     {
@@ -313,7 +317,8 @@ function unconfirmedWarning({ tie: { problem }, autonomy }: StatusView, nodes: s
   const facts = [
     autonomy.isFencingSuspended &&
       `${name} is not fenced in maintenance mode, unless you run holdfast node fence.`,
-    problem && `Fencing of ${name} failed: ${problem.reason}.`,
+    problem &&
+      `${problem.isQuery ? `The power state of ${name} is unknown` : `Fencing of ${name} failed`}: ${problem.reason}.`,
   ].filter(Boolean);
   return statusWarning('FENCING_UNCONFIRMED', facts.join(' ') || `${name} has not been fenced.`, {
     nodes,

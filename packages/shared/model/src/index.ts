@@ -41,11 +41,13 @@ export {
 export * from './configuration/constraint.ts';
 export {
   AVAILABILITY_LEVEL,
+  fencesOnFailure,
   GUARANTEE,
   GUARANTEES,
   type Guarantee,
   type GuaranteeSplit,
   namedExclusive,
+  operationsThatFence,
 } from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
 export { FAILOVER_ALTERNATIVES, REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';

@@ -244,4 +244,6 @@ export interface ApiError {
 export interface TimingAnswer {
   /** The nodes that do not use the cluster's detection timeout yet. */
   readonly pending: readonly string[];
+  /** The nodes whose watchdogs would still reset them within the tolerance. Absent if there is none. */
+  readonly rearming?: readonly string[];
 }

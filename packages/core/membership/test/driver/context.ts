@@ -59,6 +59,8 @@ function describeEvent(event: MembershipEvent): string {
       return `${event.peer} was restarted: ${event.previousIncarnation}, now ${event.incarnation}`;
     case 'peer-health-changed':
       return `${event.peer} says of itself: ${event.health}`;
+    case 'peer-progress-changed':
+      return `${event.peer} reports a change in its progress`;
     case 'link-up':
     case 'link-down':
       return `${event.link} to ${event.peer} is ${event.type === 'link-up' ? 'up' : 'down'}`;

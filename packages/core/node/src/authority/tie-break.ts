@@ -1,4 +1,4 @@
-import { refusal } from '@holdfast/cluster-state';
+import { refusal, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
@@ -11,7 +11,7 @@ import type { NodeContext } from '../node-context.ts';
 import { PeerWatcher } from './peer-watcher.ts';
 import { SettledCommits } from './settled-commits.ts';
 import { SilentPeers, toleranceEndingMs } from './silent-peers.ts';
-import { TieClaim } from './tie-claim.ts';
+import { CLAIM_MS, TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { type TiePeer, tieDelayMs } from './tie-precedence.ts';
 import { type FenceRequest, TieRequests } from './tie-requests.ts';
@@ -46,6 +46,8 @@ export class TieBreak {
   /** Whether fencing of the peer may be in progress. */
   #isFencing = false;
   #yields = false;
+  /** The witness objects with which this node takes over from a stalled peer. */
+  #takenOver: SoleVoterNeeds | undefined;
 
   constructor(context: NodeContext, { member, runIds }: { member: LocalMember; runIds: RunIds }) {
     this.#context = context;
@@ -56,6 +58,11 @@ export class TieBreak {
     this.#requests = new TieRequests(context);
     this.#watcher = new PeerWatcher(context, (target) => this.#fencing.levelsOf(target));
     this.#startedAtMs = context.nowMs;
+  }
+
+  /** Whether this node has won the witness objects against a stalled peer, and waits for the leader's lease to end. */
+  get isTakingOver(): boolean {
+    return this.#takenOver !== undefined;
   }
 
   /** Checks whether there is a tie and takes the next step to break it. */
@@ -69,10 +76,11 @@ export class TieBreak {
     }
     if (this.#jointAuthority) this.#settled.update(this.#context, this.#jointAuthority.peer);
     this.#gatherEvidence();
+    const isClaiming = this.#takeOverFromStalledPeer();
     if (this.#member.startsRefused(nowMs) === null) {
       this.#windDownFencing();
       if (!this.#isFencing) this.#requests.tieEnded();
-      this.#claim.abandon();
+      if (!isClaiming) this.#claim.abandon();
       this.#recordJointAuthority();
       this.#watcher.update(this.#jointAuthority);
       const none = {
@@ -84,7 +92,7 @@ export class TieBreak {
       Object.assign(tie, { ...none, mayGoOn: false, holdsBack: false });
       return;
     }
-    this.#seekConfirmation();
+    if (!isClaiming) this.#seekConfirmation();
     tie.sinceMs ??= wallMs;
     tie.mayGoOn =
       this.#jointAuthority !== undefined &&
@@ -134,6 +142,41 @@ export class TieBreak {
     this.#fencing.evidence.probed(token, finding);
   }
 
+  /**
+   * Claims the witness objects beside a peer that answers heartbeats, but without which nothing can be committed. The
+   * peer then loses only its vote. Returns true while that is in progress.
+   */
+  #takeOverFromStalledPeer(): boolean {
+    const { replica, autonomy } = this.#context;
+    const needs = replica.consensus.soleVoterNeeds;
+    const isOwn = needs !== undefined && needs.objects.length > 0 && !needs.mustFence && autonomy.mayBreakTie;
+    if (!isOwn || !this.#ownsObjects()) this.#takenOver = undefined;
+    if (!isOwn) return false;
+    if (!this.#takenOver) {
+      if (!this.#isStalled(needs.other) || !this.#hasMarkers(needs)) return false;
+      const attributes = this.#member.operations.attributes.toRecord();
+      if (!this.#claim.advance(needs, this.#tiePeer(needs.other), attributes)) return true;
+      this.#takenOver = needs;
+    }
+    this.#winByWitnessObject(needs);
+    return true;
+  }
+
+  /** Returns true if the peer prevents all commits, and this node's own disk is not the cause. */
+  #isStalled(peer: string): boolean {
+    const context = this.#context;
+    const { replica, membership, nowMs, timing } = context;
+    const { consensus } = replica;
+    if (nowMs - (consensus.writeStalledSinceMs(consensus.self) ?? nowMs) >= timing.detectionMs) return false;
+    const uncommittedSinceMs = membership.progressOf(peer)?.uncommittedSinceMs;
+    return stallOf(context, peer) !== undefined || nowMs >= stalledAtMs(context, uncommittedSinceMs);
+  }
+
+  /** Without markers, a node that has restarted cannot tell an unclaimed object from one that was won and deleted. */
+  #hasMarkers({ objects }: SoleVoterNeeds): boolean {
+    return this.#jointAuthority !== undefined || objects.every(({ voters }) => voters !== undefined);
+  }
+
   /** Advances the claim of the witness objects (rule 19). Returns true if fencing must not be attempted now. */
   #advanceClaim(): boolean {
     const needs = this.#context.replica.consensus.soleVoterNeeds;
@@ -150,14 +193,23 @@ export class TieBreak {
   }
 
   /** Returns true if the peer is lost or was never seen by this incarnation: a node that boots alone may claim too. */
-  #mayClaim({ other, objects }: SoleVoterNeeds): boolean {
+  #mayClaim(needs: SoleVoterNeeds): boolean {
     const { replica, timing, nowMs, autonomy } = this.#context;
+    const { other } = needs;
     if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
-    if (!this.#isAttentive()) return false;
-    // Without markers, a node that has restarted cannot tell an unclaimed object from one that was won and deleted.
-    if (!this.#jointAuthority && objects.some(({ voters }) => voters === undefined)) return false;
-    if (this.#isGone(other)) return true;
+    if (!this.#isAttentive() || !this.#hasMarkers(needs)) return false;
+    if (this.#isGone(other) || nowMs >= this.#claimAtMs(other)) return true;
     return !this.#wasSeen(other) && nowMs >= this.#startedAtMs + timing.startGraceMs;
+  }
+
+  /**
+   * Returns when the claim against a silent peer begins. It must be won before the tolerance ends, because this node
+   * then stops its own resources. That does the peer no harm: it loses only its vote, and gets it back when it returns.
+   */
+  #claimAtMs(other: string): number {
+    const { membership, timing } = this.#context;
+    const isTolerated = timing.toleratedMs > 0 && membership.stateOf(other) === 'silent';
+    return isTolerated ? membership.toleratedUntilMs(other) - CLAIM_MS : NEVER;
   }
 
   /**
@@ -191,7 +243,9 @@ export class TieBreak {
     tie.listensSinceMs = this.#wasSeen(other) ? undefined : this.#startedAtMs;
     this.#claim.abandon();
     this.#jointAuthority = undefined;
-    const text = `${other} is unreachable and this node won the S3 tiebreaker: continuing as the only voter`;
+    const problem = this.#takenOver ? 'makes no progress' : 'is unreachable';
+    this.#takenOver = undefined;
+    const text = `${other} ${problem} and this node won the S3 tiebreaker: continuing as the only voter`;
     outbox.log('warn', 'sole-voter', text, { target: other });
   }
 
@@ -275,8 +329,8 @@ export class TieBreak {
     const { node } = request;
     const { leader, soleVoterNeeds: needs } = replica.consensus;
     if (request.action === 'on') return false;
-    if (needs?.other !== node || needs.objects.length > 0 || membership.stateOf(node) === 'alive')
-      return false;
+    const isWell = membership.stateOf(node) === 'alive' && !this.#isStalled(node);
+    if (needs?.other !== node || needs.objects.length > 0 || isWell) return false;
     const joint = this.#jointAuthority;
     // The status reports the loss of quorum when the lease ends, which is before the leader is given up.
     if (leader !== undefined && (!joint || this.#member.startsRefused(nowMs) === null)) return false;
@@ -304,6 +358,7 @@ export class TieBreak {
     const joint = this.#jointAuthority;
     const { outbox } = this.#context;
     if (joint?.peer !== node || !this.#isVoterListCurrent(joint)) return this.#newerDataText(node);
+    if (this.#context.replica.consensus.isDiskHung) return 'the disk of this node accepts no writes';
     if (!this.#ownsObjects()) {
       return `${node} may have won the S3 tiebreaker and continued alone, and may have newer data`;
     }
@@ -339,9 +394,18 @@ export class TieBreak {
   }
 
   nextDeadlineMs(): number {
-    const claimMs = this.#claim.nextDeadlineMs();
-    const dueMs = Math.min(this.#fencingDueMs(), this.#fencing.evidence.nextDeadlineMs());
-    return claimMs > this.#context.nowMs ? Math.min(claimMs, dueMs) : dueMs;
+    const { replica, nowMs, timing } = this.#context;
+    const needs = this.#context.tie.sinceMs === undefined ? undefined : replica.consensus.soleVoterNeeds;
+    const claimMs = [
+      this.#claim.nextDeadlineMs(),
+      needs?.objects.length ? this.#claimAtMs(needs.other) : NEVER,
+    ];
+    return Math.min(
+      ...claimMs.filter((atMs) => atMs > nowMs),
+      this.#takenOver ? nowMs + timing.heartbeatMs : NEVER,
+      this.#fencingDueMs(),
+      this.#fencing.evidence.nextDeadlineMs(),
+    );
   }
 
   #fencingDueMs(): number {
@@ -400,7 +464,9 @@ export class TieBreak {
   /** Returns true if this node has exactly half the votes and the peer is silent on all links and can be fenced. */
   #isTied(joint: JointAuthority): boolean {
     const { leader } = this.#context.replica.consensus;
-    return leader === undefined && this.#isAttentive() && this.#isGone(joint.peer) && this.#mayFence(joint);
+    const isGone =
+      this.#isGone(joint.peer) || (this.#requests.first !== undefined && this.#isStalled(joint.peer));
+    return leader === undefined && this.#isAttentive() && isGone && this.#mayFence(joint);
   }
 
   #mayFence(joint: JointAuthority): boolean {

@@ -7,6 +7,8 @@ import { RETRY_MS } from './witness-objects.ts';
 
 /** Time that the preferred node gets to create the witness object before its peer tries, in milliseconds. */
 const TURN_MS = 1000;
+/** The time for one turn and for the four requests of a claim, of 1 s each. */
+export const CLAIM_MS = TURN_MS + 4 * 1000;
 
 /** Creates the witness objects that decide a tie between this node and the other voter (rule 19). */
 export class TieClaim {

@@ -118,7 +118,7 @@ export class TieEvidence {
       this.#unansweredMs = undefined;
       this.problem = undefined;
     } else if (round.probeAtMs === undefined) {
-      this.problem = { reason, atMs: wallMs, failures: (this.problem?.failures ?? 0) + 1 };
+      this.problem = { reason, atMs: wallMs, failures: (this.problem?.failures ?? 0) + 1, isQuery: true };
     }
     this.#finishIfDone(round);
     return true;

@@ -1,4 +1,5 @@
 import type { TimedPart } from '@holdfast/cluster-state';
+import { isCutOff } from '@holdfast/cluster-state';
 import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
 import { availableFamilies, type FloatingService } from '@holdfast/planning';
 import { type AgentResult, NEVER } from '@holdfast/ports';
@@ -29,6 +30,7 @@ export class LocalFailover implements TimedPart {
   readonly #bootMs: number;
   #families: readonly LocalFamily[] = [];
   #configIndex = -1;
+  #leaderConfigIndex = 0;
   #mode: Standings['mode'] = 'idle';
   /** When this node last left the mode `idle`. */
   #askedMs = 0;
@@ -48,6 +50,11 @@ export class LocalFailover implements TimedPart {
 
   agentResult(result: AgentResult): void {
     this.#probes.result(result);
+  }
+
+  /** Records the log index of a configuration that is committed, although this node may never get it. */
+  noteLeaderConfiguration(index: number): void {
+    this.#leaderConfigIndex = Math.max(this.#leaderConfigIndex, index);
   }
 
   advance(): void {
@@ -128,7 +135,7 @@ export class LocalFailover implements TimedPart {
     for (const family of planned) this.#run(family, standings, preempts);
   }
 
-  /** Returns true if this node has had no authority for longer than an election takes, or leads but cannot commit. */
+  /** Returns true if this node has had no authority for longer than an election takes, or a leader cannot act. */
   #isLeaderless(hasAuthority: boolean): boolean {
     const { nowMs, timing, replica } = this.#context;
     this.#unauthorizedSinceMs = hasAuthority ? undefined : (this.#unauthorizedSinceMs ?? nowMs);
@@ -137,7 +144,10 @@ export class LocalFailover implements TimedPart {
       (replica.consensus.commitStalledSinceMs ?? NEVER) + timing.detectionMs,
     );
     if (nowMs < atMs) this.#dueMs = Math.min(this.#dueMs, atMs);
-    return nowMs >= atMs;
+    const hosts = replica.isLeader
+      ? [...replica.state.members.values()].filter(({ witness }) => !witness)
+      : [];
+    return nowMs >= atMs || hosts.some(({ name }) => isCutOff(this.#context, name));
   }
 
   #services(): FloatingService[] {
@@ -167,7 +177,15 @@ export class LocalFailover implements TimedPart {
       !holds &&
       mesh.isLeaf(options.name) &&
       [...replica.state.members.keys()].some((name) => name !== options.name && mesh.isLeaf(name));
-    return { id, holds, score: isUninformed ? null : (suitability?.score ?? null) };
+    const abstains = isUninformed || (!holds && this.#mayBeExclusive(id));
+    return { id, holds, score: abstains ? null : (suitability?.score ?? null) };
+  }
+
+  /** Returns true if this node knows that its configuration is outdated, so the service may be exclusive by now. */
+  #mayBeExclusive(id: string): boolean {
+    const { state, consensus } = this.#context.replica;
+    const leader = this.peers.current().get(consensus.leader ?? '');
+    return this.#leaderConfigIndex > state.configIndex || leader?.services.has(id) === false;
   }
 
   #run(family: LocalFamily, standings: ReadonlyMap<string, ServiceStanding>, preempts: boolean): void {

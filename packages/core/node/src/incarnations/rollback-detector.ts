@@ -1,4 +1,4 @@
-import { isDiskStalled } from '@holdfast/cluster-state';
+import { storesNothing } from '@holdfast/cluster-state';
 import type { Message, Pledge } from '@holdfast/consensus';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfast/protocol';
@@ -220,7 +220,7 @@ export class RollbackDetector {
   #compare(from: string, seen: SeenIncarnation): void {
     if (seen.persisting) {
       // Writes are ordered, so this node acknowledges nothing before the incarnation is on disk. It still needs leases.
-      if (isDiskStalled(this.#context, this.#context.options.name)) this.#admit(seen);
+      if (storesNothing(this.#context, this.#context.options.name)) this.#admit(seen);
       return;
     }
     const expected = this.#expected(from);

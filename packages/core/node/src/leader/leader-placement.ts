@@ -1,4 +1,4 @@
-import { isDiskStalled, type TimedPart } from '@holdfast/cluster-state';
+import type { TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
@@ -70,11 +70,7 @@ export class LeaderPlacement implements TimedPart {
       membership.reachDeficit(name) < 0 ||
       (cutOff > 0 && this.#missedBy(name) <= membership.unreached - cutOff);
     const fit = consensus.members.members.voters.filter(
-      ({ name }) =>
-        reachesMore(name) &&
-        isPresent(this.#context, name) &&
-        !state.members.get(name)?.leaving &&
-        !isDiskStalled(this.#context, name),
+      ({ name }) => reachesMore(name) && isPresent(this.#context, name) && !state.members.get(name)?.leaving,
     );
     return (fit.find(({ witness }) => !witness) ?? fit[0])?.name;
   }

@@ -3,36 +3,14 @@ import {
   CrmCluster,
   FENCING,
   fenceDevice,
+  hangDisk,
   InMemoryWorld,
   primitive,
   service,
 } from '@holdfast/in-memory-cluster';
 import { expect, test } from 'vitest';
-import type { NodeOutput } from '../../src/index.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
-
-/** Blocks all of a host's disk writes until the returned function is called. */
-function hangDisk(world: InMemoryWorld, name: string): () => void {
-  const host = world.host(name);
-  const node = host.node!;
-  const step = node.step.bind(node);
-  const held: Extract<NodeOutput, { kind: 'persist' }>[] = [];
-  let hangs = true;
-  node.step = (input) =>
-    step(input).filter((output) => {
-      if (!hangs || output.kind !== 'persist') return true;
-      held.push(output);
-      return false;
-    });
-  return () => {
-    hangs = false;
-    for (const { batch, token } of held) {
-      host.write(batch);
-      world.feed(host, { kind: 'persisted', token });
-    }
-  };
-}
 
 // Regression test: a leader with a hung disk stayed leader. No change was committed and nothing was recovered, while
 // the status showed every node online.

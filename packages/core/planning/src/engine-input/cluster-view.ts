@@ -88,9 +88,7 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord, read: Read
       hasHistory: entry !== undefined,
     };
   }
-  const running = status === 'left' ? unattendedHistories(state, options.facts, name) : [];
-  if (running.length > 0)
-    return { ...offlineState(name), unattended: true, resources: running, hasHistory: true };
+  if (status === 'left') return unattendedState(state, options.facts, name);
   const unclean = status === 'lost';
   return {
     ...base,
@@ -112,6 +110,13 @@ export function neverJoined(state: ViewedState): string[] {
   return state.configuration.configuration.nodes
     .filter(({ name, type }) => (type === undefined || type === 'member') && !state.members.has(name))
     .map(({ name }) => name);
+}
+
+/** Returns the state of a node that takes no commands, but on which whatever it owns keeps running. */
+export function unattendedState(state: ViewedState, facts: ConfigurationFacts, name: string): NodeState {
+  const resources = unattendedHistories(state, facts, name);
+  const offline = offlineState(name);
+  return resources.length === 0 ? offline : { ...offline, unattended: true, resources, hasHistory: true };
 }
 
 function offlineState(name: string): NodeState {

@@ -1,10 +1,4 @@
-import {
-  isDiskStalled,
-  linkStalledSinceMs,
-  type ReadOnlyNode,
-  stalledAtMs,
-  unwrittenSinceMs,
-} from '@holdfast/cluster-state';
+import { backlogOf, type ReadOnlyNode, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import {
   bundleOfPart,
   type ClusterInformation,
@@ -14,36 +8,61 @@ import {
   primitivesOf,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
+import { unattendedState } from './cluster-view.ts';
 import { ban } from './with-constraints.ts';
 
 /**
- * Tracks the nodes whose disks or links have stalled. Such a node cannot record a new grant or report a result, so it
- * would fail every start or promotion except of what it already owns. The policy engine must place those elsewhere.
+ * Tracks the nodes whose disks or links have stalled. A node with a stalled disk cannot record a grant, so the policy
+ * engine must place elsewhere whatever it does not own. A node with a stalled link cannot be commanded at all, so the
+ * engine sees it as absent, with what it owns still running.
  */
 export class StalledMembers {
   readonly #context: ReadOnlyNode;
   #names: readonly string[] = [];
+  #cutOff: readonly string[] = [];
   #dueMs = NEVER;
 
   constructor(context: ReadOnlyNode) {
     this.#context = context;
   }
 
-  /** Returns true if the set of nodes has changed. */
+  /** The nodes that no transition waits for. */
+  get cutOff(): readonly string[] {
+    return this.#cutOff;
+  }
+
+  /** Returns true if the sets of nodes have changed. */
   update(): boolean {
     const context = this.#context;
     const names: string[] = [];
+    const cutOff: string[] = [];
     this.#dueMs = NEVER;
-    for (const { name, status, witness } of context.replica.state.members.values()) {
+    for (const { name, status, witness, leaving } of context.replica.state.members.values()) {
       if (status !== 'admitted' || witness) continue;
-      if (isDiskStalled(context, name) || linkStalledSinceMs(context, name) !== undefined) names.push(name);
-      else this.#dueMs = Math.min(this.#dueMs, stalledAtMs(context, unwrittenSinceMs(context, name)));
+      const stall = stallOf(context, name);
+      // A node that leaves would take resources that are shown as unmanaged for those in maintenance.
+      if (stall) (stall.cause === 'disk' || leaving ? names : cutOff).push(name);
+      else this.#dueMs = Math.min(this.#dueMs, stalledAtMs(context, backlogOf(context, name)?.sinceMs));
     }
     // No event announces that a node has caught up.
-    if (names.length > 0) this.#dueMs = Math.min(this.#dueMs, context.nowMs + context.timing.detectionMs);
-    const hasChanged = names.join() !== this.#names.join();
+    if (names.length + cutOff.length > 0)
+      this.#dueMs = Math.min(this.#dueMs, context.nowMs + context.timing.detectionMs);
+    const hasChanged = names.join() !== this.#names.join() || cutOff.join() !== this.#cutOff.join();
     this.#names = names;
+    this.#cutOff = cutOff;
     return hasChanged;
+  }
+
+  /** Shows the nodes that are cut off as absent. */
+  show(input: ClusterInformation): ClusterInformation {
+    if (this.#cutOff.length === 0) return input;
+    const { state, facts } = this.#context.replica;
+    const nodes = input.status.nodes.map((node) =>
+      this.#cutOff.includes(node.id) && node.crmd === 'online'
+        ? unattendedState(state, facts, node.id)
+        : node,
+    );
+    return { ...input, status: { ...input.status, nodes } };
   }
 
   nextDeadlineMs(): number {

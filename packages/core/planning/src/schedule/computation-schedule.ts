@@ -133,6 +133,12 @@ export class TransitionSchedule {
     if (this.#current.walks.length > 0) this.#lookaheadAtMs = this.#context.nowMs;
   }
 
+  /** Records that an action cannot be tried again before `atMs`. The rest of its transition goes on until then. */
+  postponed(reason: string, atMs: number): void {
+    this.causes.note(reason, 'other');
+    this.#recheckAtMs = Math.min(this.#recheckAtMs, atMs);
+  }
+
   /** Requests a new transition when the recheck timer expires, because time-based conditions may have changed. */
   advance(): void {
     if (this.#context.nowMs < this.#recheckAtMs) return;

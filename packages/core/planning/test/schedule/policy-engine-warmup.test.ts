@@ -7,6 +7,8 @@ const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 function configured(): InMemoryWorld {
   const world = new InMemoryWorld();
   bootCluster(world, NAMES);
+  // A node knows its place in line once it has had a heartbeat from the others.
+  world.run(500);
   expect(world.prepared).toEqual([]);
   world.configure('n1', { resources: [primitive('web'), fenceDevice()] });
   world.run(3000);

@@ -46,6 +46,12 @@ export class FencingWaits {
     return new Set([...actions].filter((id) => !needed.has(id)));
   }
 
+  /** Returns the actions that wait for any fencing, and those that precede such an action. */
+  leadingToWaits(): ReadonlySet<number> {
+    const waiting = [...reachableFrom(this.fencings, this.#successors)];
+    return new Set([...waiting, ...reachableFrom(waiting, this.#inputs)]);
+  }
+
   /** Returns the actions that wait for a start or promotion other than the given ones. */
   afterOtherStarts(starts: ReadonlySet<number>): ReadonlySet<number> {
     const others = this.#synapses.filter(

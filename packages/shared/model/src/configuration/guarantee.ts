@@ -65,11 +65,16 @@ export function availabilityObstacle(top: Resource, context: ResolutionContext):
     const subject = written === top ? 'it' : written.id;
     const kind = primitive.class === 'stonith' ? 'a fence device' : statefulKind(primitive);
     if (kind !== undefined) return `${subject} is ${kind}`;
-    const fences = ({ attributes, meta }: OperationDefinition) =>
-      attributes['on-fail']?.trim().toLowerCase() === 'fence' || fencesOnFailure(meta, context);
-    if (context.references.operations(primitive).some(fences)) return `${subject} has on-fail=fence`;
+    if (operationsThatFence(primitive, context).length > 0) return `${subject} has on-fail=fence`;
   }
   return undefined;
+}
+
+/** Returns the operations of a primitive that set `on-fail=fence` themselves. */
+export function operationsThatFence(primitive: Primitive, context: ResolutionContext): OperationDefinition[] {
+  const fences = ({ attributes, meta }: OperationDefinition) =>
+    attributes['on-fail']?.trim().toLowerCase() === 'fence' || fencesOnFailure(meta, context);
+  return context.references.operations(primitive).filter(fences);
 }
 
 /** Returns true if one of the blocks sets `on-fail=fence`, whatever its rules say. */

@@ -212,6 +212,11 @@ export class FenceCoordinator {
     return isOwn && action !== 'on' && this.#returning.isInContact(target);
   }
 
+  /** Returns true if the last attempt to fence a node has failed. */
+  hasFailed(target: string): boolean {
+    return this.queue.backOff.failures(target) > 0;
+  }
+
   isOrdered(target: string): boolean {
     return this.#work.has(target) || this.watchdogs.has(target);
   }

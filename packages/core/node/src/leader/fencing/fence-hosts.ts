@@ -1,4 +1,5 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
+import { isCutOff } from '@holdfast/cluster-state';
 import { deviceOn, type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
 import { OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import type { FenceBans } from '@holdfast/planning';
@@ -45,7 +46,8 @@ export class FenceHosts {
     for (const name of among ?? replica.state.members.keys()) {
       const { status, incarnation = 0 } = replica.state.members.get(name) ?? {};
       const entry = this.#reports.current(name, incarnation);
-      const present = name === self || membership.stateOf(name) === 'alive';
+      const present =
+        name === self || (membership.stateOf(name) === 'alive' && !isCutOff(this.#context, name));
       if (status !== 'admitted' || !present || (entry === undefined && name !== self)) continue;
       if (!deviceOn(device, name)) continue;
       const reaches = hasReached(entry?.histories.get(device.id));

@@ -69,10 +69,14 @@ export class TransitionFencing {
       oneWayPeers.problem(target, nowMs) ?? [],
     ].flat();
     const reason = wanted === 'on' ? 'the node requires unfencing' : causes.join('; ');
+    const retryAtMs = this.#fencing.queue.retryAtMs(target);
     this.#fencing.order(target, wanted, replica.consensus.self, reason, (ok, why) => {
       if (ok && wanted === 'on') this.#noteUnfenced(target, action);
       complete(ok);
-      if (!ok) this.#schedule.invalidate(`fencing of ${target}: ${why}`);
+      if (ok) return;
+      if (this.#context.nowMs < retryAtMs)
+        this.#schedule.postponed(`fencing of ${target}: ${why}`, retryAtMs);
+      else this.#schedule.invalidate(`fencing of ${target}: ${why}`);
     });
   }
 

@@ -4,6 +4,7 @@ import {
   isLimited,
   type MemberRecord,
   type ReportRegistry,
+  stallOf,
   unconfirmedNodes,
   witnessHasVeto,
 } from '@holdfast/cluster-state';
@@ -428,7 +429,8 @@ export class Admissions {
   /** Returns true if an admitted node responds to replication, although flap damping may still count it as lost. */
   #isFollowing(name: string): boolean {
     const { state, consensus } = this.#context.replica;
-    return state.members.get(name)?.status === 'admitted' && consensus.isActiveFollower(name);
+    const isAdmitted = state.members.get(name)?.status === 'admitted';
+    return isAdmitted && consensus.isActiveFollower(name) && !stallOf(this.#context, name);
   }
 
   #commit(name: string, commands: readonly ReplicatedCommand[], done: () => void): void {

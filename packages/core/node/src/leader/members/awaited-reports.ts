@@ -14,8 +14,8 @@ export class AwaitedReports {
     this.#reports = reports;
   }
 
-  /** Returns true if every admitted node has reported, except those that own nothing and have timed out. */
-  areComplete(): boolean {
+  /** Returns true if every admitted node has reported, unless it is cut off, or owns nothing and has timed out. */
+  areComplete(cutOff: readonly string[]): boolean {
     const { replica, nowMs } = this.#context;
     const { members } = replica.state;
     // A leader that is not admitted itself, or counts as lost, must not schedule as if it were another node.
@@ -23,7 +23,8 @@ export class AwaitedReports {
     const before = new Map(this.#sinceMs);
     this.#sinceMs.clear();
     for (const { name, status, incarnation } of members.values()) {
-      if (status !== 'admitted' || this.#reports.current(name, incarnation)) continue;
+      if (status !== 'admitted' || this.#reports.current(name, incarnation) || cutOff.includes(name))
+        continue;
       const key = `${name}#${incarnation}`;
       this.#sinceMs.set(key, before.get(key) ?? nowMs);
     }

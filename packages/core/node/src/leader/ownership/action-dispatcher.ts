@@ -1,4 +1,4 @@
-import { isDiskStalled, type ReportRegistry } from '@holdfast/cluster-state';
+import { type ReportRegistry, storesNothing } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { TransitionSchedule } from '@holdfast/planning';
 import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
@@ -119,7 +119,7 @@ export class ActionDispatcher {
       return 'impossible';
     const { incarnation } = record;
     // A source that cannot write never learns of the target's grant, and refuses. Each such grant would cost a probe.
-    if (action.operation === 'migrate_to' && isDiskStalled(this.#context, node)) return 'impossible';
+    if (action.operation === 'migrate_to' && storesNothing(this.#context, node)) return 'impossible';
     if (STOPPING.has(action.operation) && !this.#mayStop()) return 'wait';
     if (!STARTING.has(action.operation)) return { action, node, incarnation, ownershipRecord: undefined };
     // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded. An aborted transition

@@ -1,4 +1,4 @@
-import { isDiskStalled } from '@holdfast/cluster-state';
+import { storesNothing } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { Command } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
@@ -34,7 +34,7 @@ export class CommandSender {
       kind: 'command',
       token: { term, transition, configIndex: replica.state.configIndex, incarnation },
       // A node with a stalled disk would wait in vain. It still starts only what its own log assigns to it.
-      afterIndex: isDiskStalled(this.#context, to) ? 0 : replica.appliedIndex,
+      afterIndex: storesNothing(this.#context, to) ? 0 : replica.appliedIndex,
       action,
     };
     this.#outstanding.set(action.id, { to, command, received: false, repeatAtMs: nowMs + timing.repeatMs });

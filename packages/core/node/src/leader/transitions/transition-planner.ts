@@ -122,7 +122,7 @@ export class TransitionPlanner implements PlannerView {
       reports.forget(node, resource);
       sendReprobe(this.#context, node, resource);
     }
-    if (this.#planning.stalled.update()) schedule.invalidateAndRetry('a disk has stalled or recovered');
+    this.#noteStalls();
     for (const id of this.crashLoops.takeDue())
       schedule.invalidateAndRetry(`the backoff of ${id} has ended`, 'timer');
     for (const walk of this.#walks) walk.advance();
@@ -135,7 +135,8 @@ export class TransitionPlanner implements PlannerView {
     this.#proposeStopFencings();
     if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
     if (this.#isQuiet) this.#guardedRetries.advance();
-    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete()) return;
+    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete(this.#planning.stalled.cutOff))
+      return;
     if (this.#walks.length === 0) {
       if (schedule.isTransitionDue && !this.#probes.isRecording) this.#compute();
     } else if (schedule.isLookaheadDue) {
@@ -211,6 +212,18 @@ export class TransitionPlanner implements PlannerView {
     const commands = this.stopFencings.takeCommands();
     if (commands.length === 0) return;
     this.#context.replica.propose(commands, () => this.stopFencings.proposed(commands));
+  }
+
+  /** Gives up the commands to a node that is cut off, as their results would not arrive. */
+  #noteStalls(): void {
+    const { stalled } = this.#planning;
+    const { current, schedule } = this.#parts;
+    if (!stalled.update()) return;
+    schedule.invalidateAndRetry('a disk or link has stalled or recovered');
+    for (const name of stalled.cutOff.filter((each) => current.isBusy(each))) {
+      current.memberGone(name);
+      current.barrier(name);
+    }
   }
 
   /** Requests a transition once nodes that were being probed can accept resources. */

@@ -57,9 +57,14 @@ export class ClusterTiming extends HoldfastCommand {
     let problem = '';
     let answer = await client.timing(change);
     for (const untilMs = performance.now() + TIMEOUT_MS; performance.now() < untilMs; await sleep(POLL_MS)) {
-      if (answer.pending.length === 0 || change.detectionMs === undefined) return;
-      if (problem === '') this.logToStderr(`waiting for ${answer.pending.join(', ')}`);
-      problem = `the change is committed, but has not reached ${answer.pending.join(', ')}`;
+      const pending = new Set([
+        ...(change.detectionMs === undefined ? [] : answer.pending),
+        ...(answer.rearming ?? []),
+      ]);
+      if (pending.size === 0) return;
+      const names = [...pending].join(', ');
+      if (problem === '') this.logToStderr(`waiting for ${names}`);
+      problem = `the change is committed, but has not reached ${names}`;
       answer = await client.timing({}).catch((error: unknown) => {
         if (error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code)) return answer;
         throw error;
