@@ -19,11 +19,6 @@ const THREE = 'three-devices,three-watchdogs';
 
 /** Delete a cause when it is fixed, and its entry in docs/known-issues.md. */
 export const CAUSES: Readonly<Record<string, Cause>> = {
-  'removed-node-keeps-address': {
-    description:
-      'A removed node that boots without contact starts the address, and its daemon then exits without stopping it.',
-    cells: ['*/removed/*/reboot,new-guarantee address-twice'],
-  },
   'old-guarantee': {
     description:
       'A node that has not learned that a resource became exclusive starts a second instance when it has no leader.',

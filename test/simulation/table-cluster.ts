@@ -232,7 +232,7 @@ export class SimulatedTableCluster implements TableCluster {
     return others.length > 0 && !this.#isolated.has(host) ? OCF_SUCCESS : OCF_NOT_RUNNING;
   }
 
-  /** Stands in for the daemon's `ReplacementWatch`, which is outside the node core: it exits once a peer answers. */
+  /** Stands in for the daemon's `ReplacementWatch`, which is outside the node core: it learns of the removal from a peer. */
   #checkIdentities(): void {
     const { world } = this;
     for (const node of this.#removed) {
@@ -240,7 +240,7 @@ export class SimulatedTableCluster implements TableCluster {
         peer !== node && this.hasDaemon(peer) && world.network.isConnected(node, peer, 0);
       if (!this.hasDaemon(node) || !world.design.hostNames.some(answers)) continue;
       world.stopped.add(node);
-      world.host(node).terminateDaemon('this node was removed', false);
+      world.host(node).input((nowMs) => ({ kind: 'excluded', nowMs }));
     }
     world.queue.after(IDENTITY_CHECK_MS, () => this.#checkIdentities());
   }

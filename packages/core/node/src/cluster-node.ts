@@ -70,6 +70,7 @@ export class ClusterNode {
     else if (input.kind === 'tick') this.#preparing?.();
     else if (input.kind === 'request') this.#refuse(input.requestId);
     else if (input.kind === 'shutdown') this.#shutdown ??= input;
+    else if (input.kind === 'excluded') this.#exit(false, 'this node no longer belongs to the cluster');
   }
 
   /** Returns when the next tick is due, on the clock of `nowMs`, or Infinity if none is needed. */

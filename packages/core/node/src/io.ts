@@ -101,6 +101,8 @@ export type NodeInput =
       readonly token: number;
       readonly finding: PeerFinding;
     }
+  /** The cluster has removed, replaced or barred this node: stop what may run without a leader, and exit. */
+  | { readonly kind: 'excluded'; readonly nowMs: number }
   /** SIGTERM: leave cleanly within the time given. */
   | { readonly kind: 'shutdown'; readonly nowMs: number; readonly timeoutMs: number };
 

@@ -338,6 +338,9 @@ export class RunningNode {
       case 'peerProbed':
         this.#tieBreak.peerProbed(input.token, input.finding);
         break;
+      case 'excluded':
+        this.#shutdown.excluded();
+        break;
       case 'shutdown':
         this.#shutdown.begin(input.timeoutMs);
         break;

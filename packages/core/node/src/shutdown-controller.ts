@@ -64,6 +64,17 @@ export class ShutdownController {
     this.exit(true, 'left the cluster', unconfirmed);
   }
 
+  /**
+   * Exits because this node no longer belongs to the cluster. Nobody else can stop what it has started under rule 30, so
+   * it first stops its instances as a fenced node does.
+   */
+  excluded(): void {
+    const { replica, lifecycle } = this.#context;
+    const active = this.#member.operations.slots.possiblyActive();
+    if (active.some((id) => replica.facts.prefersAvailability(id))) lifecycle.send('fenced');
+    else this.exit(false, 'this node no longer belongs to the cluster');
+  }
+
   /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
   #reactToFencing(): void {
     const { outbox, replica, lifecycle } = this.#context;

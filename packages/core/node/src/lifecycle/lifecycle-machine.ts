@@ -10,7 +10,7 @@ import { createMachine, initialTransition, transition } from 'xstate';
  * - `lostQuorum`: its authority has lapsed.
  * - `leaving`: it is shutting down, and gives up its vote (rule 13).
  * - `stoppingAll`: it is shutting down with the whole cluster, and keeps its vote.
- * - `fenced`: the log records it as fenced, but it is still running (rule 18).
+ * - `fenced`: it was fenced (rule 18) or excluded from the cluster, but is still running.
  * - `stopped`: it has exited.
  */
 export type LifecycleState = keyof typeof LIFECYCLE_CHART.states;

@@ -128,3 +128,17 @@ test('a hundred addresses fail over together', () => {
   cluster.run(1300);
   expect(ids.filter((id) => cluster.where(id).join() !== 'n2')).toEqual([]);
 });
+
+describe('a node that learns that it no longer belongs to the cluster', () => {
+  test('stops what it runs without a leader, and exits only then', () => {
+    const cluster = new FloatingCluster(THREE, NODES);
+    cluster.isolate('n1');
+    cluster.run(10_000);
+    cluster.slow.set('n1 stop vip', 3000);
+    cluster.feed(cluster.host('n1'), { kind: 'excluded' });
+    cluster.run(2000);
+    expect(cluster.host('n1').exit).toBeFalsy();
+    expect(cluster.run(5000, () => cluster.host('n1').exit?.clean === false)).toBe(true);
+    expect([...cluster.host('n1').active.keys()]).toEqual([]);
+  });
+});

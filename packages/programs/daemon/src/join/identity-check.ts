@@ -85,6 +85,8 @@ export interface ReplacementWatchOptions {
   readonly name: string;
   readonly stateDir: string;
   readonly knowsLeader: () => boolean;
+  /** Whether this node may run resources without a leader. The checks then do not back off. @default false */
+  readonly mayActAlone?: () => boolean;
   readonly ask: QueryIdentity;
   readonly onReplaced: (error: HoldfastError) => void;
 }
@@ -111,12 +113,12 @@ export class ReplacementWatch {
   }
 
   async #check(): Promise<void> {
-    const { knowsLeader, ask, onReplaced } = this.#options;
+    const { knowsLeader, mayActAlone, ask, onReplaced } = this.#options;
     if (knowsLeader()) {
       this.#wasLeaderless = false;
       this.#pauseMs = MIN_CHECK_INTERVAL_MS;
     } else if (this.#wasLeaderless) {
-      this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_CHECK_INTERVAL_MS);
+      if (!mayActAlone?.()) this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_CHECK_INTERVAL_MS);
       try {
         refuseReplaced(await ask(), this.#options);
       } catch (error) {

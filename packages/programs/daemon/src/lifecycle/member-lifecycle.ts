@@ -281,7 +281,9 @@ export class MemberLifecycle {
     const { onFatal } = this.#options;
     try {
       await this.#store!.write([{ op: 'put', key: BARRED_KEY, value: cluster }]);
-      onFatal(new HoldfastError('MEMBER_BARRED', { cluster, stateDir: this.#options.paths.root }));
+      const reason = new HoldfastError('MEMBER_BARRED', { cluster, stateDir: this.#options.paths.root });
+      if (this.#member) this.#member.exclude(reason);
+      else onFatal(reason);
     } catch (error) {
       onFatal(error);
     }

@@ -1,6 +1,11 @@
 import { OutOfBandRunner } from '@holdfast/drills';
 import { EarlyWarningMonitor } from '@holdfast/early-warning';
-import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
+import {
+  EMPTY_CONFIGURATION,
+  HoldfastError,
+  mentionsGuarantee,
+  type RevisionedConfiguration,
+} from '@holdfast/model';
 import { hasBootedSince } from '@holdfast/node';
 import { type Cluster, FenceQueryRunner } from '@holdfast/pacemaker-tools';
 import type { LinkState, Transport, TransportPeer } from '@holdfast/ports';
@@ -73,6 +78,8 @@ export class Member implements MeasuredMember {
   readonly #agentCommands: AgentCommandServer;
   readonly #replacementWatch: ReplacementWatch;
   #isUpgraded = false;
+  /** Why this node no longer belongs to the cluster, once it has learned that. */
+  #exclusion: HoldfastError | undefined;
 
   private constructor(options: MemberOptions, transport: Transport) {
     const { adapters, configuration, logger, first, paths, metrics, faults } = options;
@@ -153,7 +160,7 @@ export class Member implements MeasuredMember {
         },
         clock: SYSTEM_CLOCK,
       },
-      onExit: options.onExit,
+      onExit: (exit) => (this.#exclusion ? options.onFatal(this.#exclusion) : options.onExit(exit)),
       onFatal: options.onFatal,
       guard: (part, work) => faults.guard(part, work),
       onStatus: (report) => this.observers.onStatus(report),
@@ -174,7 +181,8 @@ export class Member implements MeasuredMember {
         const others = identityWitnesses(this.#otherMembers()).filter(({ name }) => !linked.includes(name));
         return others.length > 0 ? adapters.queryIdentity(options.identity, others) : [];
       },
-      onReplaced: options.onFatal,
+      mayActAlone: () => mentionsGuarantee(applied() ?? EMPTY_CONFIGURATION),
+      onReplaced: (error) => this.exclude(error),
     });
     const request = (apiRequest: ApiRequest) => this.request(apiRequest);
     const linked = () => linkedPeers(this.links());
@@ -342,6 +350,12 @@ export class Member implements MeasuredMember {
   /** Leaves the cluster cleanly, then calls `onExit`. */
   shutdown(timeoutMs: number): void {
     this.#driver.shutdown(timeoutMs);
+  }
+
+  /** Stops what this node may have started without a leader, and then calls `onFatal` with the reason. */
+  exclude(reason: HoldfastError): void {
+    this.#exclusion ??= reason;
+    this.#driver.feed({ kind: 'excluded', nowMs: now() });
   }
 
   /** Stops the node core at once, so that the node sends no more heartbeats and feeds no watchdog. */
