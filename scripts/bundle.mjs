@@ -72,6 +72,9 @@ for (const name of ['client.sh', 'dlm_tool.sh'])
     join(ROOT, 'packages/programs/daemon/src/agent-commands', name),
     join(ROOT, 'packages/daemon/dist/bundle', name),
   );
+cpSync(join(ROOT, 'packages/programs/daemon/systemd'), join(ROOT, 'packages/daemon/systemd'), {
+  recursive: true,
+});
 await bundleCli();
 await bundleDashboard();
 for (const { file, command, cacheFlags } of built) {
