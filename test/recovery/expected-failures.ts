@@ -26,7 +26,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       '*/off/*/new-guarantee twice stopped',
       '*/removed/*/new-guarantee twice',
       'two-devices/one-way-path/leader,idle/new-guarantee twice',
-      'two-s3/one-way-path/active,idle/new-guarantee twice',
+      'two-s3/one-way-path/active/new-guarantee twice',
     ],
   },
   'address-taken-beside-leader': {

@@ -65,7 +65,7 @@ export class ShutdownController {
   }
 
   /**
-   * Exits because this node no longer belongs to the cluster. Nobody else can stop what it has started under rule 30, so
+   * Exits because this node no longer belongs to the cluster. Nobody else can stop what it started under rule 30, so
    * it first stops its instances as a fenced node does.
    */
   excluded(): void {

@@ -38,7 +38,7 @@ import { banWhileProbed, withoutProbeWaits } from './engine-input/unprobed-membe
 import { withConstraints } from './engine-input/with-constraints.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
-import { withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
+import { withoutRebalancing, withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
 import { withoutLocalActions } from './graph/local-actions.ts';
 import { withMigrationsCompleted } from './graph/migration-graph.ts';
@@ -63,6 +63,8 @@ export interface InputSources extends ClusterViewOptions {
   readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
   readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   readonly stopFencings?: Pick<StopFencings, 'show'>;
+  /** Whether the fencing of a lost node has failed. */
+  readonly isFencingStuck?: boolean;
   /** Whether the input is for a transition, as opposed to a status or forecast. */
   readonly isExecuted?: boolean;
 }
@@ -125,6 +127,7 @@ const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] 
   withoutLostInstances,
   withoutLiveMigration,
   withBlockedUnmanaged,
+  (configuration, { isFencingStuck }) => (isFencingStuck ? withoutRebalancing(configuration) : configuration),
 ];
 
 const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [

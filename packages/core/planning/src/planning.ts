@@ -66,7 +66,11 @@ export class Planning {
     const { migrations, unannounced } = this;
     migrations.begin();
     unannounced.begin(isLookahead);
-    return engineInput({ ...this.#placementSources(), migrations, unannounced, isExecuted: true });
+    const isFencingStuck = [...this.#context.replica.state.members.values()].some(
+      ({ name, status }) => status === 'lost' && this.#leader.fencing.hasFailed(name),
+    );
+    const sources = { ...this.#placementSources(), migrations, unannounced, isFencingStuck };
+    return engineInput({ ...sources, isExecuted: true });
   }
 
   /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */

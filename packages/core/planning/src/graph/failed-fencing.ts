@@ -2,6 +2,7 @@ import { ALL_OWNERS_LEVEL, isLimited, type ReplicatedState } from '@holdfast/clu
 import {
   type ActionGraph,
   type ClusterInformation,
+  type Configuration,
   type ConfigurationFacts,
   type Constraint,
   fencesOnFailure,
@@ -54,6 +55,13 @@ export function withoutWaitsForFailedFencing(graph: ActionGraph, sources: Source
     return { ...synapse, inputs: synapse.inputs.filter(waitsFor) };
   });
   return { ...graph, synapses: withDeferredStopsReleased(synapses, new Set(blockedBy.keys())) };
+}
+
+/** Makes the default stickiness 1, so that no resource moves merely to make room for one that cannot start yet (L3). */
+export function withoutRebalancing(configuration: Configuration): Configuration {
+  const pairs = [{ name: 'resource-stickiness', value: '1' }];
+  const last = { id: '#failed-fencing', score: '-INFINITY', rules: [], pairs };
+  return { ...configuration, resourceDefaults: [...configuration.resourceDefaults, last] };
 }
 
 /** The policy engine defers the stop of a healthy instance while its start waits. Undoes that where none does now. */
