@@ -15,6 +15,7 @@ import type {
   GraphAction,
   ResourceHistory,
 } from '@holdfast/model';
+import type { PolicyAnswer } from './answer/policy-answer.ts';
 import { withBlockedUnmanaged, withoutLostInstances } from './engine-input/absent-nodes.ts';
 import { withAgentMissingFailures, withGrantedRole } from './engine-input/agent-missing-probes.ts';
 import { type ClusterViewOptions, clusterView } from './engine-input/cluster-view.ts';
@@ -38,7 +39,7 @@ import { banWhileProbed, withoutProbeWaits } from './engine-input/unprobed-membe
 import { withConstraints } from './engine-input/with-constraints.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
-import { withoutRebalancing, withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
+import { withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
 import { withoutLocalActions } from './graph/local-actions.ts';
 import { withMigrationsCompleted } from './graph/migration-graph.ts';
@@ -63,8 +64,6 @@ export interface InputSources extends ClusterViewOptions {
   readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
   readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   readonly stopFencings?: Pick<StopFencings, 'show'>;
-  /** Whether the fencing of a lost node has failed. */
-  readonly isFencingStuck?: boolean;
   /** Whether the input is for a transition, as opposed to a status or forecast. */
   readonly isExecuted?: boolean;
 }
@@ -86,6 +85,7 @@ export interface GraphSources {
   readonly isNonBlocking: (action: GraphAction) => boolean;
   /** Returns true if the last attempt to fence a node has failed. */
   readonly hasFailedToFence: (node: string) => boolean;
+  readonly postponed: PolicyAnswer['postponed'];
   /** The input from which the graph was computed. */
   readonly input: ClusterInformation;
   /** The actions in flight, if the graph is to run beside other transitions. */
@@ -127,7 +127,6 @@ const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] 
   withoutLostInstances,
   withoutLiveMigration,
   withBlockedUnmanaged,
-  (configuration, { isFencingStuck }) => (isFencingStuck ? withoutRebalancing(configuration) : configuration),
 ];
 
 const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [

@@ -12,6 +12,7 @@ import {
   type GraphAction,
   type RevisionedConfiguration,
 } from '@holdfast/model';
+import type { PolicyAnswer } from './answer/policy-answer.ts';
 import { FailedProbes } from './engine-input/failed-probes.ts';
 import { UnannouncedLosses } from './engine-input/lost-instances.ts';
 import { StalledMembers } from './engine-input/stalled-members.ts';
@@ -66,11 +67,7 @@ export class Planning {
     const { migrations, unannounced } = this;
     migrations.begin();
     unannounced.begin(isLookahead);
-    const isFencingStuck = [...this.#context.replica.state.members.values()].some(
-      ({ name, status }) => status === 'lost' && this.#leader.fencing.hasFailed(name),
-    );
-    const sources = { ...this.#placementSources(), migrations, unannounced, isFencingStuck };
-    return engineInput({ ...sources, isExecuted: true });
+    return engineInput({ ...this.#placementSources(), migrations, unannounced, isExecuted: true });
   }
 
   /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
@@ -83,7 +80,11 @@ export class Planning {
    * Returns the graph to execute.
    * @param underWay the actions in flight, to obtain only the part that is independent of them
    */
-  executable(input: ClusterInformation, graph: ActionGraph, underWay?: readonly GraphAction[]): ActionGraph {
+  executable(
+    input: ClusterInformation,
+    { graph, postponed }: PolicyAnswer,
+    underWay?: readonly GraphAction[],
+  ): ActionGraph {
     const { state, facts } = this.#context.replica;
     const { reports } = this.#leader;
     const { migrations, unannounced } = this;
@@ -97,6 +98,7 @@ export class Planning {
       migrations,
       unannounced,
       isNonBlocking,
+      postponed,
       hasFailedToFence: (node) => this.#leader.fencing.hasFailed(node),
       input,
       underWay,

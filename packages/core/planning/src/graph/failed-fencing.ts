@@ -2,7 +2,6 @@ import { ALL_OWNERS_LEVEL, isLimited, type ReplicatedState } from '@holdfast/clu
 import {
   type ActionGraph,
   type ClusterInformation,
-  type Configuration,
   type ConfigurationFacts,
   type Constraint,
   fencesOnFailure,
@@ -12,6 +11,7 @@ import {
   type Synapse,
 } from '@holdfast/model';
 import { FencingWaits } from '@holdfast/policy-engine';
+import type { PolicyAnswer } from '../answer/policy-answer.ts';
 import { blockedByFormerNames } from '../engine-input/unattended-instances.ts';
 import { ResourceFamilies } from './independent-part.ts';
 
@@ -19,6 +19,7 @@ interface Sources {
   readonly state: ReplicatedState;
   readonly facts: ConfigurationFacts;
   readonly input: ClusterInformation;
+  readonly postponed: PolicyAnswer['postponed'];
   readonly hasFailedToFence: (node: string) => boolean;
 }
 
@@ -54,20 +55,23 @@ export function withoutWaitsForFailedFencing(graph: ActionGraph, sources: Source
     const waitsFor = (id: number) => family === undefined || (blockedBy.get(id)?.has(family) ?? true);
     return { ...synapse, inputs: synapse.inputs.filter(waitsFor) };
   });
-  return { ...graph, synapses: withDeferredStopsReleased(synapses, new Set(blockedBy.keys())) };
+  return { ...graph, synapses: withDeferredStopsReleased(synapses, new Set(blockedBy.keys()), sources) };
 }
 
-/** Makes the default stickiness 1, so that no resource moves merely to make room for one that cannot start yet (L3). */
-export function withoutRebalancing(configuration: Configuration): Configuration {
-  const pairs = [{ name: 'resource-stickiness', value: '1' }];
-  const last = { id: '#failed-fencing', score: '-INFINITY', rules: [], pairs };
-  return { ...configuration, resourceDefaults: [...configuration.resourceDefaults, last] };
-}
-
-/** The policy engine defers the stop of a healthy instance while its start waits. Undoes that where none does now. */
-function withDeferredStopsReleased(synapses: readonly Synapse[], fencings: ReadonlySet<number>): Synapse[] {
-  const isDeferred = ({ action, inputs }: Synapse) =>
-    action.kind === 'resource' && ENDING.has(action.operation) && inputs.some((id) => fencings.has(id));
+/**
+ * The policy engine defers the stop of a healthy instance while its start waits. Undoes that where none does now,
+ * unless the move only balances the load: that would interrupt a service because of another node's fault (L3).
+ */
+function withDeferredStopsReleased(
+  synapses: readonly Synapse[],
+  fencings: ReadonlySet<number>,
+  { postponed }: Sources,
+): Synapse[] {
+  const isDeferred = ({ action: { kind, operation, resource }, inputs }: Synapse) =>
+    kind === 'resource' &&
+    ENDING.has(operation) &&
+    !postponed?.[resource?.id ?? '']?.isBalancing &&
+    inputs.some((id) => fencings.has(id));
   for (let released = new Set(synapses.filter(isDeferred)); ; ) {
     const changed = synapses.map((each) =>
       released.has(each) ? { ...each, inputs: each.inputs.filter((id) => !fencings.has(id)) } : each,

@@ -192,7 +192,7 @@ export class TransitionPlanner implements PlannerView {
     }
     this.problem = undefined;
     if (schedule.discards()) return;
-    this.#start(computing, answer, this.#planning.executable(computing.input, answer.graph));
+    this.#start(computing, answer, this.#planning.executable(computing.input, answer));
     schedule.started(answer);
   }
 
@@ -273,7 +273,7 @@ export class TransitionPlanner implements PlannerView {
       !schedule.hasPendingChanges &&
       this.#walks.length < MAX_WALKS &&
       state.featureLevel >= CONCURRENT_TRANSITIONS_LEVEL;
-    const part = mayBegin && this.#planning.executable(computing.input, answer.graph, current.underWay());
+    const part = mayBegin && this.#planning.executable(computing.input, answer, current.underWay());
     if (part && part.synapses.length > 0) this.#start(computing, answer, part);
     else if (fences) this.#keep(++current.newest, computing, answer);
   }
