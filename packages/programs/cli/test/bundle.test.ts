@@ -48,11 +48,9 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
 
   test('starts the most frequent commands without loading oclif', async () => {
     for (const name of ['quick-status.mjs', 'quick-crm-simulate.mjs', 'quick-complete.mjs'])
-      expect(readFileSync(join(ROOT, 'dist/bundle', name), 'utf8').includes('@oclif/core/lib'), name).toBe(
-        false,
-      );
+      expect(readFileSync(join(BUNDLE, '..', name), 'utf8').includes('@oclif/core/lib'), name).toBe(false);
     // This bundle does not include the targets of dynamic imports.
-    expect(readFileSync(join(ROOT, 'dist/bundle/quick-status.mjs'), 'utf8')).not.toContain('import(');
+    expect(readFileSync(join(BUNDLE, '../quick-status.mjs'), 'utf8')).not.toContain('import(');
     const version = await run(program('crm_simulate'), ['--version']);
     expect(version).toMatchObject({ code: 0, out: expect.stringMatching(/^Holdfast \d/) });
     expect(await run(program('crm_simulate'), ['-x', '/nonexistent'])).toMatchObject({

@@ -4,7 +4,7 @@ import { CLUSTER_OPTIONS, currentOptionName, OCF, OP_STATUS, RESOURCE_META } fro
 
 const ENGINE = join(import.meta.dirname, '../../../../packages/core/policy-engine/src');
 /** The part of the model with which the policy engine reads clones and templates. */
-const RESOLUTION = '../../model/src/configuration/resolution.ts';
+const RESOLUTION = '../../../shared/model/src/configuration/resolution.ts';
 
 /** Names, each with the values to count separately. An empty list counts only the name. */
 type Names = Readonly<Record<string, readonly string[]>>;
