@@ -6,7 +6,7 @@ import type { StatusReport } from '@holdfast/client';
 import { describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
-import { until } from '../../harness/timing.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { ShopCluster } from './runbooks/shop-cluster.ts';
 import { Transcript } from './runbooks/transcript.ts';
 
@@ -102,7 +102,9 @@ describe.concurrent('the runbooks work as printed', () => {
     await powerOff(cluster, 'm1', 'm2', 'm3');
 
     await withCluster(2, page, async (pair) => {
-      await loseWithDevice(pair.cluster, ({ warnings }) => warnings.join().includes('Fencing of m2 failed'));
+      await loseWithDevice(pair.cluster, ({ warnings }) =>
+        warnings.join().includes('power state of m2 is unknown'),
+      );
       await pair.run('In a two-node cluster');
     });
   });
@@ -186,6 +188,8 @@ describe.concurrent('the runbooks work as printed', () => {
   });
 
   runbook('site-power-failure', async ({ cluster, page, run }) => {
+    // A node records what runs only two seconds after a change.
+    await pause(6000);
     await powerOff(cluster, 'm1', 'm2', 'm3');
     cluster.power.keepsOff.add('m3');
     await cluster.boot(cluster.machine('m1'));
