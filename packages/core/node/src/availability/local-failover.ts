@@ -1,5 +1,4 @@
-import type { TimedPart } from '@holdfast/cluster-state';
-import { isCutOff } from '@holdfast/cluster-state';
+import { isCutOff, type TimedPart } from '@holdfast/cluster-state';
 import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
 import { availableFamilies, type FloatingService } from '@holdfast/planning';
 import { type AgentResult, NEVER } from '@holdfast/ports';
