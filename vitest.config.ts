@@ -40,6 +40,9 @@ const MOCKING = listTestFiles(ROOT).flatMap(({ path, hasMocks }) => (hasMocks ? 
  */
 const NATIVE_SOURCES = /\/packages\/[^/]+\/(?!dashboard\/)[^/]+\/src\//;
 
+/** At the lowest priority, a computation may get almost no CPU time until the cluster tests have ended. */
+const SYSTEM_TIMEOUT_MS = scaled(process.env['HOLDFAST_LOWEST_PRIORITY'] ? 3_600_000 : 600_000);
+
 // Tests import the packages' sources, so that no build is needed before a test run.
 // biome-ignore lint/style/noDefaultExport: vitest reads its configuration from the default export.
 export default defineConfig({
@@ -66,7 +69,7 @@ export default defineConfig({
     hookTimeout: scaled(300_000),
     expect: { poll: { timeout: scaled(15_000) } },
     tags: [
-      { name: 'system', description: 'Runs in `test:system`.', timeout: scaled(600_000) },
+      { name: 'system', description: 'Runs in `test:system`.', timeout: SYSTEM_TIMEOUT_MS },
       { name: 'soak', description: 'Runs only in `test:soak`.', timeout: scaled(2_400_000), priority: 1 },
       { name: 'kernel', description: 'Runs in `test:kernel`.' },
       { name: 'scalable', description: 'Runs again in `test:soak`, at a larger size or with fresh seeds.' },

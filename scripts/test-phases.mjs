@@ -49,6 +49,7 @@ export async function runPhases(phases, run) {
 async function runPhase(phase, { tier, seed, report, log }) {
   const startedMs = performance.now();
   const output = log ? openSync(log, 'w') : 'inherit';
+  const env = { ...sizesOf(tier, seed), ...process.env, ...(log && { HOLDFAST_LOWEST_PRIORITY: '1' }) };
   const child = spawn(
     PINNED_NODE,
     [
@@ -63,7 +64,7 @@ async function runPhase(phase, { tier, seed, report, log }) {
       '--reporter=json',
       `--outputFile.json=${report}`,
     ],
-    { cwd: ROOT, env: { ...sizesOf(tier, seed), ...process.env }, stdio: ['ignore', output, output] },
+    { cwd: ROOT, env, stdio: ['ignore', output, output] },
   );
   if (log && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const [status] = await once(child, 'exit');

@@ -66,7 +66,6 @@ test.each([
 
 describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the MongoDB agent'))(
   'with a real mongod',
-  { timeout: 60_000 },
   () => {
     test.each([
       [{ CRM_meta_clone_max: undefined }, '', 'must be in a clone'],

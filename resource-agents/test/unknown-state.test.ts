@@ -140,7 +140,7 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     }
   });
 
-  test('pool: a table that cannot be listed does not count as unchanged', { timeout: 60_000 }, async () => {
+  test('pool: a table that cannot be listed does not count as unchanged', async () => {
     const nft = 'exec /usr/sbin/nft "$@"';
     resource('pool', { ip: '192.0.2.9', port: '80' })('start', 0, standIn('nft', nft));
     standIn('nft', `case "$*" in *list*) exit 1;; esac; ${nft}`);

@@ -35,7 +35,7 @@ describe('generated documents', () => {
 
   it('docs/openapi.json matches the routes and their types', () => {
     compare('docs/openapi.json', openApiText());
-  }, 60_000);
+  });
 });
 
 describe('every command', async () => {

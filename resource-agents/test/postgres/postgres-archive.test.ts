@@ -14,7 +14,6 @@ const POLL_OPTIONS = { timeout: 45_000, interval: 200 };
 /** Before each test, n2 is promoted without a commit that the crashed standby n3 has only in its WAL. */
 describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
   'a standby that is ahead of a new timeline in the WAL archive',
-  { timeout: 120_000 },
   () => {
     let agents: BuiltAgents;
     let [n1, n2, n3] = [] as unknown as [PostgresNode, PostgresNode, PostgresNode];

@@ -46,7 +46,6 @@ for (const directory of CASE_DIRECTORIES) {
   describe.skipIf(cases === undefined)(`properties of the transitions of ${directory}`, () => {
     it.for([false, true])(
       'hold for every input, or Pacemaker violates them with the same actions (pacemakerCompatible: %s)',
-      { timeout: 300_000 },
       (pacemakerCompatible) => {
         const violated = (cases ?? []).flatMap((test) =>
           violations(simulateCase(test, pacemakerCompatible), test.name, () => readExpected(test).graph),
@@ -62,7 +61,6 @@ for (const directory of CASE_DIRECTORIES) {
 describe('properties of the transitions of generated clusters', () => {
   it.for([false, true])(
     'hold for every seed, or Pacemaker violates them with the same actions (pacemakerCompatible: %s)',
-    { timeout: 300_000 },
     (pacemakerCompatible) => {
       // Without Pacemaker, violations that it might share cannot be attributed and are not reported.
       const pacemaker = missingPacemaker() ? undefined : new PacemakerSimulator();

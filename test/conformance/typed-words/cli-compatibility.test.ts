@@ -45,7 +45,6 @@ describe('generated command lines', () => {
 
   test.skipIf(withoutParser !== undefined || !haveCases())(
     `nearly all statements parse the same in crmsh and in Holdfast${skipNote(withoutParser)}`,
-    { timeout: 60_000 },
     () => {
       const lines = mutatedStatements(new RandomChoices(7), 500);
       const different = differentStatements(lines);
@@ -69,7 +68,6 @@ describe('generated command lines', () => {
   ] as const)('%s', (family, seed, least, reason) => {
     test.skipIf(reason !== undefined)(
       `lines have the same result in the installed tool and in Holdfast${skipNote(reason)}`,
-      { timeout: 180_000 },
       async () => {
         const { through }: FamilyOfLines = FAMILIES[family];
         const comparison = new Comparison(through);

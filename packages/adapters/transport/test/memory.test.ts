@@ -35,7 +35,7 @@ async function growthPerRoundKiB(
 }
 
 describe('memory', () => {
-  test('does not grow with reconnections and requests', { timeout: 90_000 }, async () => {
+  test('does not grow with reconnections and requests', async () => {
     const a = await startMember('a');
     const b = await startMember('b');
     await connectMembers(a, b);

@@ -105,7 +105,7 @@ async function hang(timeoutMs: number): Promise<{ result: Promise<AgentResult>; 
   return { result, hung: runsOf('hung')[0]! };
 }
 
-describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
+describe('prestarted processes of an agent', () => {
   test('wait on a node that has only probed the resource, one for an agent without roles', async () => {
     writeFileSync(`${launcher()}lain`, `#!/bin/sh\nPLAIN=1 exec ${command()} "$@" plain\n`, { mode: 0o755 });
     const attributes = { behavior: 'stopped' };

@@ -32,7 +32,7 @@ esac
 
 const canRun = existsSync('/usr/sbin/fence_scsi') && spawnSync('unshare', ['--mount', 'true']).status === 0;
 
-describe.skipIf(!canRun)('fence_scsi', { timeout: 120_000 }, () => {
+describe.skipIf(!canRun)('fence_scsi', () => {
   let directory = '';
   let members: string[] = [];
   let server: AgentCommandServer;
