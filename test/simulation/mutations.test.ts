@@ -102,7 +102,6 @@ afterEach(() => {
 describe('the checkers catch a node that breaks a rule', () => {
   it('rule 15: resources keep running without quorum', () => {
     replace(QuorumLoss.prototype, 'advance', () => undefined);
-    replace(QuorumLoss.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
     const design = { shape: 'plain', noQuorumPolicy: 'stop', fencing: false } as const;
     expectCaught({ by: ['S8-losing-side'], seeds: 4, faults: ['partition', 'isolate'], design });
   });

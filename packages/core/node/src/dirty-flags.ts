@@ -2,14 +2,11 @@
 export class DirtyFlags {
   /** Whether something has changed since the components were last advanced. */
   dirty = true;
-  /** Whether a deadline may have changed. A heartbeat alone does not change any. */
-  deadlinesChanged = true;
   /** Whether the components already know that this node has the authority to start resources. */
   knowsAuthority = false;
 
   /** Sets `dirty` if the extended lease may give the node authority. On an idle node nothing else would set it. */
   leaseExtended(): void {
-    this.deadlinesChanged = true;
     if (!this.knowsAuthority) this.dirty = true;
   }
 }

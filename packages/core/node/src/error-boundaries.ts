@@ -1,6 +1,7 @@
 import type { TimedPart } from '@holdfast/cluster-state';
-import { type LogRecord, NEVER } from '@holdfast/ports';
+import type { LogRecord } from '@holdfast/ports';
 import { partFailedWarning, type StatusWarning } from '@holdfast/protocol';
+import type { Timers } from './timers.ts';
 
 /** How long a part stays disabled after an exception, in milliseconds. */
 const RETRY_MS = 5000;
@@ -25,11 +26,10 @@ export class ErrorBoundaries {
 
   /** Returns the result of `work`, or undefined if it throws or the part is disabled. */
   attempt<T>(part: string, work: () => T): T | undefined {
-    const known = this.#failures.get(part);
-    if (known && this.#nowMs() < known.atMs + RETRY_MS) return undefined;
+    if (this.#nowMs() < this.retryAtMs(part)) return undefined;
     try {
       const result = work();
-      if (known) this.#failures.delete(part);
+      this.#failures.delete(part);
       return result;
     } catch (error) {
       this.report(part, error);
@@ -49,17 +49,9 @@ export class ErrorBoundaries {
     this.#log({ level: 'error', event: 'part-failed', message, fields: { part, problem, stack } });
   }
 
-  /** Returns a component with a boundary around it. Its deadlines do not count while it is disabled. */
-  around(part: string, component: TimedPart): Required<TimedPart> {
-    return {
-      advance: () => this.attempt(part, () => component.advance()),
-      nextDeadlineMs: () => {
-        const failure = this.#failures.get(part);
-        if (!failure) return component.nextDeadlineMs?.() ?? NEVER;
-        // The owner may have reasons of its own not to advance the component, so an overdue retry needs no tick.
-        return failure.atMs + RETRY_MS > this.#nowMs() ? failure.atMs + RETRY_MS : NEVER;
-      },
-    };
+  /** Returns when a part that has thrown is enabled again. */
+  retryAtMs(part: string): number {
+    return (this.#failures.get(part)?.atMs ?? Number.NEGATIVE_INFINITY) + RETRY_MS;
   }
 
   warnings(): StatusWarning[] {
@@ -67,4 +59,18 @@ export class ErrorBoundaries {
       .filter(([, { atMs }]) => this.#nowMs() < atMs + FORGET_MS)
       .map(([part, { problem }]) => partFailedWarning(this.#self, part, problem));
   }
+}
+
+/** Returns a role with a boundary around it. */
+export function guarded(
+  { boundaries, timers }: { readonly boundaries: ErrorBoundaries; readonly timers: Timers },
+  name: string,
+  role: TimedPart,
+): TimedPart {
+  return {
+    advance: () => {
+      boundaries.attempt(name, () => role.advance());
+      timers.hasPassed('retry of a failed part', boundaries.retryAtMs(name));
+    },
+  };
 }

@@ -83,14 +83,14 @@ export class MemberList {
 
   /** Requests the member list from a peer when there has been no leader for a while. */
   advance(): void {
-    const { replica, nowMs, timing, outbox } = this.#context;
+    const { replica, nowMs, timing, outbox, timers } = this.#context;
     if (replica.consensus.leader !== undefined) {
       this.#requestAtMs = NEVER;
       this.#endSearch();
     } else if (this.#requestAtMs === NEVER)
       this.#requestAtMs = nowMs + REQUEST_AFTER_FACTOR * timing.detectionMs;
-    if (nowMs < this.#requestAtMs) return;
-    this.#requestAtMs = nowMs + timing.detectionMs;
+    if (!timers.hasPassed('request for the member list', this.#requestAtMs)) return;
+    this.#requestAtMs = timers.after('request for the member list', timing.detectionMs);
     const names = this.otherNames();
     const name = names[this.#requestCount++ % names.length];
     if (name !== undefined) outbox.send(name, { kind: 'rosterAsk', index: replica.appliedIndex });
@@ -122,10 +122,6 @@ export class MemberList {
     if (this.#searched.length === 0) return;
     this.#searched = [];
     this.#emitPeers();
-  }
-
-  nextDeadlineMs(): number {
-    return this.#requestAtMs;
   }
 
   /** Sends the member list to a peer whose log is behind this node's. */

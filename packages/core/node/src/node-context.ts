@@ -16,12 +16,14 @@ import type { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { StalledReports } from './stalled-reports.ts';
+import type { Timers } from './timers.ts';
 import type { Timing } from './timing.ts';
 
 /** State shared by the components of a running node. The clock values are those of the current input. */
 export interface NodeContext {
   readonly options: NodeOptions;
   readonly timing: Timing;
+  readonly timers: Timers;
   readonly outbox: Outbox;
   readonly replica: Replica;
   readonly membership: Membership;

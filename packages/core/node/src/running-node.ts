@@ -30,7 +30,7 @@ import { WonWitnessObjects } from './authority/won-witness-objects.ts';
 import { LocalFailover } from './availability/local-failover.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { DirtyFlags } from './dirty-flags.ts';
-import { ErrorBoundaries } from './error-boundaries.ts';
+import { ErrorBoundaries, guarded } from './error-boundaries.ts';
 import { FenceSetup } from './fence-setup.ts';
 import type { FirstRecord } from './first-record.ts';
 import type { IncarnationHistory } from './incarnations/incarnation-history.ts';
@@ -60,6 +60,7 @@ import type { ClientRequests, RequestHandlers } from './request-handlers.ts';
 import { ShutdownController } from './shutdown-controller.ts';
 import { StalledReports } from './stalled-reports.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
+import { followed, Timers } from './timers.ts';
 import { deriveTiming } from './timing.ts';
 import { TimingFollower } from './timing-follower.ts';
 
@@ -142,7 +143,24 @@ export class RunningNode {
     const dirtyFlags = new DirtyFlags();
     const mesh = new Mesh(replica, self);
     const clock = new ClusterClock({ self, timing, state: replica.state, nowMs, wallMs });
-    const base = { options, timing, outbox, replica, membership, mesh, random, incarnation, nowMs, wallMs };
+    const timers = new Timers({
+      get nowMs() {
+        return context.nowMs;
+      },
+    });
+    const base = {
+      options,
+      timing,
+      timers,
+      outbox,
+      replica,
+      membership,
+      mesh,
+      random,
+      incarnation,
+      nowMs,
+      wallMs,
+    };
     const tie = {
       sinceMs: undefined,
       mayGoOn: false,
@@ -259,30 +277,32 @@ export class RunningNode {
     this.#shutdown = shutdown;
     this.#rollback = rollback;
     const lifecycleDriver = new LifecycleDriver(context, { member, leaderRole });
+    const warmup = new PolicyEngineWarmup(readOnly(context), member.operations, (input) =>
+      outbox.emit({ kind: 'prepare', input }),
+    );
     this.#watches = [suspicion, rollback, failover.peers.calls];
     this.#roles = [
       new TimingFollower(context, member),
       new Founder(context),
       members,
       new ExpiryEnforcer(context, member),
-      boundaries.around('the failover without a leader', failover),
+      guarded(context, 'the failover without a leader', failover),
       member,
       tieBreak.silentPeers,
       tieBreak,
       new LeaderPlacement(context),
       new ObjectStoreMonitor(context, member.operations.attributes),
       leaderRole,
-      requests,
-      statusPublisher,
+      followed(timers, 'client requests', requests),
+      followed(timers, 'status', statusPublisher),
       lifecycleDriver,
       new QuorumRecorder(readOnly(context), outbox.log),
       shutdown,
       stalls,
-      boundaries.around(
+      guarded(
+        context,
         'the warm-up of the policy engine',
-        new PolicyEngineWarmup(readOnly(context), member.operations, (input) =>
-          outbox.emit({ kind: 'prepare', input }),
-        ),
+        followed(timers, 'warm-up of the policy engine', warmup),
       ),
     ];
     lifecycle.send('booted');
@@ -356,7 +376,7 @@ export class RunningNode {
   /** Advances all components until none can make further progress. */
   settle(nowMs: number, wallMs: number): void {
     const context = this.#context;
-    const { replica, outbox, dirtyFlags } = context;
+    const { replica, outbox, dirtyFlags, timers } = context;
     context.nowMs = nowMs;
     context.wallMs = context.clock.advance(nowMs, wallMs);
     // A node with an outdated store does nothing but announce that fact.
@@ -375,7 +395,7 @@ export class RunningNode {
       this.#handleConsensusEvents();
       if (dirtyFlags.dirty) {
         dirtyFlags.dirty = false;
-        dirtyFlags.deadlinesChanged = true;
+        timers.beginRound();
         this.#shutdown.watchOwnRecord();
         this.#rollback.watchOwnRecord();
         for (const role of this.#roles) role.advance();
@@ -387,9 +407,9 @@ export class RunningNode {
     }
     if (round === MAX_ROUNDS)
       outbox.log('error', 'unsettled', `internal error: the node has not settled after ${round} rounds`, {});
-    if (!dirtyFlags.deadlinesChanged) return;
-    dirtyFlags.deadlinesChanged = false;
-    this.#dueMs = soonestMs(this.#roles);
+    // A heartbeat extends the lease without advancing the roles, so its end is no timer of theirs.
+    const { untilMs } = this.#member.lease;
+    this.#dueMs = Math.min(timers.dueMs, untilMs > nowMs ? untilMs : NEVER);
   }
 
   nextDeadlineMs(): number {

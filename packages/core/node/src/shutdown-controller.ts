@@ -85,20 +85,23 @@ export class ShutdownController {
   }
 
   advance(): void {
-    const { replica, nowMs, lifecycle } = this.#context;
+    const { replica, nowMs, lifecycle, timers } = this.#context;
     const isStopAllPending = replica.state.stopAll && !lifecycle.isShuttingDown && this.#member.admitted;
-    if (isStopAllPending && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
+    if (isStopAllPending && lifecycle.send('stopAll')) {
+      this.#leaveWithin(STOP_ALL_MS);
+      this.#context.dirtyFlags.dirty = true;
+    }
     if (lifecycle.state === 'fenced') this.#reactToFencing();
     if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
     if (this.#hasStoppedAlone()) this.exit(true, 'the node has stopped its resources without a leader');
-    if (nowMs < this.#deadlineMs) return;
+    if (!timers.hasPassed('shutdown', this.#deadlineMs)) return;
     if (replica.state.stopAll && replica.consensus.leader !== undefined && !this.#waitsForOthers) {
       // Wait for the other nodes: their stops need this node's vote, and a node that exited first would be fenced.
       this.#waitsForOthers = true;
       this.#limitMs = Math.max(this.#limitMs, nowMs + this.#clusterStopTimeoutsMs());
     }
     if (nowMs < this.#limitMs && (this.#waitsForOthers || this.#member.totalStopTimeoutMs > 0)) {
-      this.#deadlineMs = Math.min(this.#limitMs, nowMs + 1000);
+      this.#deadlineMs = timers.set('shutdown', Math.min(this.#limitMs, nowMs + 1000));
       return;
     }
     if (lifecycle.isShuttingDown && this.#member.totalStopTimeoutMs === 0) this.#member.releaseIdleWatchdog();
@@ -112,10 +115,6 @@ export class ShutdownController {
     for (const [id, { exclusive }] of facts.primitives)
       if (!exclusive || state.holders.has(id)) sumMs += stopOrDemoteTimeoutMs(this.#context, id, 'stop');
     return sumMs;
-  }
-
-  nextDeadlineMs(): number {
-    return this.#deadlineMs;
   }
 
   /**

@@ -41,12 +41,8 @@ export class TimingFollower implements TimedPart {
     outbox.log('info', 'timing-changed', text, { heartbeatMs, detectionMs, toleranceMs });
   }
 
-  nextDeadlineMs(): number {
-    return this.#secondStepMs;
-  }
-
   #nextStep(): MemberTiming {
-    const { replica, options, nowMs } = this.#context;
+    const { replica, options, nowMs, timers } = this.#context;
     const { detection } = replica.state.timing;
     const wanted = detection ? timingFor(detection.timeoutMs) : options;
     const now = this.#inForce;
@@ -56,7 +52,8 @@ export class TimingFollower implements TimedPart {
       return wanted;
     }
     const detectionTimeoutMs = Math.max(now.detectionTimeoutMs, wanted.detectionTimeoutMs);
-    this.#secondStepMs = Math.min(this.#secondStepMs, nowMs + Math.max(1000, now.detectionTimeoutMs));
+    const dueMs = Math.min(this.#secondStepMs, nowMs + Math.max(1000, now.detectionTimeoutMs));
+    this.#secondStepMs = timers.set('second step of a timing change', dueMs);
     return {
       detectionTimeoutMs,
       heartbeatIntervalMs: Math.min(now.heartbeatIntervalMs, wanted.heartbeatIntervalMs),

@@ -1,6 +1,5 @@
 import { REACHED, STORE_ATTRIBUTE, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
-import { NEVER } from '@holdfast/ports';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
 import type { NodeContext } from '../node-context.ts';
 import { DEGRADED_POLL_MS, POLL_MS } from './witness-objects.ts';
@@ -14,7 +13,6 @@ const VANISHED = 'the tiebreaker object was deleted from the object store and is
 export class ObjectStoreMonitor implements TimedPart {
   readonly #context: NodeContext;
   readonly #attributes: TransientAttributes;
-  #nextPollMs = NEVER;
 
   constructor(context: NodeContext, attributes: TransientAttributes) {
     this.#context = context;
@@ -22,22 +20,17 @@ export class ObjectStoreMonitor implements TimedPart {
   }
 
   advance(): void {
-    const { replica, witnessObjects, wonObjects, outbox, nowMs } = this.#context;
-    wonObjects.advance(replica, witnessObjects, outbox, nowMs);
+    const { replica, witnessObjects, wonObjects, timers, nowMs } = this.#context;
+    wonObjects.advance(this.#context);
     const { members } = replica.consensus.members;
     const { object } = members;
-    this.#nextPollMs = NEVER;
     if (object === undefined || findVoter(members, replica.consensus.self) === undefined) {
       this.#attributes.set(STORE_ATTRIBUTE, null);
       return;
     }
     const answer = witnessObjects.query('look', object, nowMs, POLL_MS);
     if (answer === undefined) return;
-    this.#nextPollMs = nowMs + (answer.problem === undefined ? POLL_MS : DEGRADED_POLL_MS);
+    timers.after('object store', answer.problem === undefined ? POLL_MS : DEGRADED_POLL_MS);
     this.#attributes.set(STORE_ATTRIBUTE, answer.problem ?? (answer.vanished ? VANISHED : REACHED));
-  }
-
-  nextDeadlineMs(): number {
-    return Math.min(this.#nextPollMs, this.#context.wonObjects.nextDeadlineMs());
   }
 }

@@ -1,6 +1,6 @@
 import { campaignRank, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter, isMajority } from '@holdfast/consensus';
-import { type FenceResult, NEVER } from '@holdfast/ports';
+import type { FenceResult } from '@holdfast/ports';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
 import { TieEvidence } from './tie-evidence.ts';
@@ -18,7 +18,6 @@ export class SilentPeers implements TimedPart {
   readonly #runIds: RunIds;
   readonly #devices: Pick<TieFencing, 'queriedLevels'>;
   readonly #queries = new Map<string, TieEvidence>();
-  #dueMs = NEVER;
 
   constructor(context: NodeContext, runIds: RunIds, devices: Pick<TieFencing, 'queriedLevels'>) {
     this.#context = context;
@@ -45,7 +44,6 @@ export class SilentPeers implements TimedPart {
           peer: name,
         });
       } else evidence.advance(name, () => this.#devices.queriedLevels(name), false);
-      this.#dueMs = Math.min(this.#dueMs, evidence.nextDeadlineMs());
     }
   }
 
@@ -54,24 +52,17 @@ export class SilentPeers implements TimedPart {
     return [...this.#queries.values()].some((evidence) => evidence.result(result));
   }
 
-  nextDeadlineMs(): number {
-    return this.#dueMs;
-  }
-
   /** Returns the admitted nodes that are silent, and whose tolerance is not about to end anyway. */
   #findTolerated(): string[] {
-    const { replica, membership, timing, nowMs } = this.#context;
+    const { replica, membership, timing, timers } = this.#context;
     const found: string[] = [];
-    this.#dueMs = NEVER;
     if (timing.toleratedMs === 0) return found;
     for (const { name, status } of replica.state.members.values()) {
       const state = membership.stateOf(name);
       if (status !== 'admitted' || (state !== 'suspected' && state !== 'silent' && state !== 'left'))
         continue;
-      const endMs = membership.toleratedUntilMs(name);
-      const lastQueryMs = toleranceEndingMs(this.#context, name);
-      if (nowMs < lastQueryMs) found.push(name);
-      if (nowMs < endMs) this.#dueMs = Math.min(this.#dueMs, nowMs < lastQueryMs ? lastQueryMs : endMs);
+      if (!timers.hasPassed('power query', toleranceEndingMs(this.#context, name))) found.push(name);
+      else timers.hasPassed('end of the tolerance', membership.toleratedUntilMs(name));
     }
     return found;
   }

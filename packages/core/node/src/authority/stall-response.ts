@@ -36,7 +36,6 @@ export class StallResponse implements TimedPart {
   #blockedBy: string | undefined;
   #yieldsAtMs = NEVER;
   #yieldsUntilMs = Number.NEGATIVE_INFINITY;
-  #checkAtMs = NEVER;
   #hasTestedLinks = false;
 
   constructor(context: NodeContext, slots: ResourceSlots, leaderRole: LeaderRole) {
@@ -68,10 +67,10 @@ export class StallResponse implements TimedPart {
   }
 
   advance(): void {
-    const { nowMs, timing, outbox } = this.#context;
+    const { nowMs, timing, outbox, timers } = this.#context;
     const isWaiting = this.#isAnythingWaiting();
     // No event announces that a wait has become a stall, or that one has ended.
-    this.#checkAtMs = isWaiting ? nowMs + timing.detectionMs : NEVER;
+    if (isWaiting) timers.after('stall check', timing.detectionMs);
     const hasCutOffVoter = isWaiting && this.#hasCutOffVoter();
     // The links to idle voters show no fault until they have an entry to carry.
     if (hasCutOffVoter && !this.#hasTestedLinks) this.#context.replica.propose([]);
@@ -83,10 +82,6 @@ export class StallResponse implements TimedPart {
     if (nowMs < this.#yieldsAtMs) return;
     this.#yieldsUntilMs = nowMs + YIELD_MS;
     outbox.log('error', 'yielding', `this node asks to be fenced: ${reason}`, {});
-  }
-
-  nextDeadlineMs(): number {
-    return this.#checkAtMs;
   }
 
   #isAnythingWaiting(): boolean {

@@ -76,6 +76,12 @@ export class TieBreak {
     }
     if (this.#jointAuthority) this.#settled.update(this.#context, this.#jointAuthority.peer);
     this.#gatherEvidence();
+    this.#context.timers.follow('fencing', {
+      nextDeadlineMs: () => {
+        const dueMs = this.#isFencing ? this.#fencing.nextDeadlineMs() : NEVER;
+        return dueMs > nowMs ? dueMs : NEVER;
+      },
+    });
     const isClaiming = this.#takeOverFromStalledPeer();
     if (this.#member.startsRefused(nowMs) === null) {
       this.#windDownFencing();
@@ -158,6 +164,7 @@ export class TieBreak {
       if (!this.#claim.advance(needs, this.#tiePeer(needs.other), attributes)) return true;
       this.#takenOver = needs;
     }
+    this.#context.timers.after('tie', this.#context.timing.heartbeatMs);
     this.#winByWitnessObject(needs);
     return true;
   }
@@ -194,12 +201,13 @@ export class TieBreak {
 
   /** Returns true if the peer is lost or was never seen by this incarnation: a node that boots alone may claim too. */
   #mayClaim(needs: SoleVoterNeeds): boolean {
-    const { replica, timing, nowMs, autonomy } = this.#context;
+    const { replica, timing, timers, autonomy } = this.#context;
     const { other } = needs;
+    const isDue = timers.hasPassed('tie', this.#claimAtMs(other));
     if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
     if (!this.#isAttentive() || !this.#hasMarkers(needs)) return false;
-    if (this.#isGone(other) || nowMs >= this.#claimAtMs(other)) return true;
-    return !this.#wasSeen(other) && nowMs >= this.#startedAtMs + timing.startGraceMs;
+    if (this.#isGone(other) || isDue) return true;
+    return !this.#wasSeen(other) && timers.hasPassed('tie', this.#startedAtMs + timing.startGraceMs);
   }
 
   /**
@@ -391,28 +399,6 @@ export class TieBreak {
     const confirmation = this.#confirmation;
     this.#confirmation = undefined;
     return confirmation;
-  }
-
-  nextDeadlineMs(): number {
-    const { replica, nowMs, timing } = this.#context;
-    const needs = this.#context.tie.sinceMs === undefined ? undefined : replica.consensus.soleVoterNeeds;
-    const claimMs = [
-      this.#claim.nextDeadlineMs(),
-      needs?.objects.length ? this.#claimAtMs(needs.other) : NEVER,
-    ];
-    return Math.min(
-      ...claimMs.filter((atMs) => atMs > nowMs),
-      this.#takenOver ? nowMs + timing.heartbeatMs : NEVER,
-      this.#fencingDueMs(),
-      this.#fencing.evidence.nextDeadlineMs(),
-    );
-  }
-
-  #fencingDueMs(): number {
-    if (!this.#isFencing) return NEVER;
-    const dueMs = this.#fencing.nextDeadlineMs();
-    // A deadline in the past belongs to an attempt that has already been made or is awaiting its result.
-    return dueMs > this.#context.nowMs ? dueMs : NEVER;
   }
 
   #recordJointAuthority(): void {

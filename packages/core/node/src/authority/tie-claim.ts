@@ -15,7 +15,6 @@ export class TieClaim {
   readonly #context: NodeContext;
   /** Time at which this node may start its claim; undefined while there is no tie. */
   #turnAtMs: number | undefined;
-  #nextAttemptMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -23,7 +22,7 @@ export class TieClaim {
 
   /** Advances the claim. Returns true once this node owns all the witness objects. */
   advance({ objects }: SoleVoterNeeds, peer: TiePeer, attributes: Readonly<Record<string, string>>): boolean {
-    const { nowMs, tie, outbox, witnessObjects, replica, timing } = this.#context;
+    const { nowMs, tie, outbox, witnessObjects, replica, timing, timers } = this.#context;
     if (this.#turnAtMs === undefined) {
       // A peer with a longer detection timeout notices the tie later.
       const lagMs = Math.max(...detectionTimeouts(replica.state, timing)) - timing.detectionMs;
@@ -32,13 +31,11 @@ export class TieClaim {
       const text = `${peer.peer} is unreachable: the S3 tiebreaker decides which node continues`;
       outbox.log('warn', 'tie', text, { target: peer.peer, delayMs });
     }
-    this.#nextAttemptMs = this.#turnAtMs;
-    if (nowMs < this.#turnAtMs) return false;
-    this.#nextAttemptMs = NEVER;
+    if (!timers.hasPassed('tie', this.#turnAtMs)) return false;
     for (const object of objects) {
       const answer = witnessObjects.query('create', object, nowMs, NEVER);
       if (answer === undefined) continue;
-      if (answer.problem !== undefined) this.#nextAttemptMs = nowMs + RETRY_MS;
+      if (answer.problem !== undefined) timers.after('object store', RETRY_MS);
       tie.claim = answer;
     }
     return objects.every((object) => witnessObjects.isOwn(object));
@@ -47,11 +44,6 @@ export class TieClaim {
   /** Abandons the claim because the tie is over or cannot be decided now. */
   abandon(): void {
     this.#turnAtMs = undefined;
-    this.#nextAttemptMs = NEVER;
     this.#context.tie.claim = undefined;
-  }
-
-  nextDeadlineMs(): number {
-    return this.#nextAttemptMs;
   }
 }

@@ -82,13 +82,14 @@ export class TieEvidence {
 
   /** @param levelsOf returns the fencing levels of the peer, reduced to their power fence devices */
   advance(peer: string, levelsOf: () => readonly DeviceLevel[], canProbe: boolean): void {
-    const { nowMs } = this.#context;
-    if (!this.#round && nowMs >= this.#nextRoundMs) this.#startRound(peer, levelsOf());
+    const { timers } = this.#context;
+    if (!this.#round && timers.hasPassed('power query', this.#nextRoundMs))
+      this.#startRound(peer, levelsOf());
     const round = this.#round;
     if (!round) return;
     this.#wasPresent ||= !canProbe;
     this.#first ??= canProbe ? this.#probe() : 'present';
-    if (nowMs < (round.probeAtMs ?? NEVER)) return;
+    if (!timers.hasPassed('power query', round.probeAtMs ?? NEVER)) return;
     round.probeAtMs = NEVER;
     if (!this.#wasPresent) round.probe = this.#probe();
     this.#finishIfDone(round);
@@ -150,11 +151,6 @@ export class TieEvidence {
     this.problem = undefined;
   }
 
-  nextDeadlineMs(): number {
-    const dueMs = this.#round ? (this.#round.probeAtMs ?? NEVER) : this.#nextRoundMs;
-    return dueMs > this.#context.nowMs ? dueMs : NEVER;
-  }
-
   #startRound(peer: string, all: readonly DeviceLevel[]): void {
     const { nowMs, outbox, options } = this.#context;
     const levels = all.filter((level) => level.length > 0);
@@ -194,7 +190,7 @@ export class TieEvidence {
     if (round.queries.size > 0 || isProbing) return;
     if (round.probeAtMs === undefined) this.#unansweredMs = round.startedMs;
     this.#round = undefined;
-    this.#nextRoundMs = this.#context.nowMs + this.#pauseMs;
+    this.#nextRoundMs = this.#context.timers.after('power query', this.#pauseMs);
     this.#pauseMs = Math.min(PAUSE_MS.longest, 2 * this.#pauseMs);
   }
 }

@@ -1,10 +1,19 @@
 import { findVoter, type WitnessObject } from '@holdfast/consensus';
-import { NEVER, type StoreOperation } from '@holdfast/ports';
+import type { StoreOperation } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
+import type { Timers } from '../timers.ts';
 import { DEGRADED_POLL_MS, type WitnessObjects } from './witness-objects.ts';
 
 const WON_KEY = 'witness-won';
+
+interface Parts {
+  readonly replica: Replica;
+  readonly witnessObjects: WitnessObjects;
+  readonly outbox: Outbox;
+  readonly timers: Timers;
+  readonly nowMs: number;
+}
 
 interface WonTie {
   readonly objects: readonly WitnessObject[];
@@ -22,7 +31,6 @@ export class WonWitnessObjects {
   readonly #persist: (batch: readonly StoreOperation[]) => void;
   #won: WonTie | undefined;
   #vanished = false;
-  #nextCheckMs = NEVER;
 
   constructor(records: ReadonlyMap<string, unknown>, persist: (batch: readonly StoreOperation[]) => void) {
     this.#won = records.get(WON_KEY) as WonTie | undefined;
@@ -40,8 +48,7 @@ export class WonWitnessObjects {
     this.#persist([{ op: 'put', key: WON_KEY, value: won }]);
   }
 
-  advance(replica: Replica, witnessObjects: WitnessObjects, outbox: Outbox, nowMs: number): void {
-    this.#nextCheckMs = NEVER;
+  advance({ replica, witnessObjects, outbox, timers, nowMs }: Parts): void {
     if (this.#won === undefined || replica.appliedIndex < this.#won.index) return;
     const { objects, loser } = this.#won;
     const votes = findVoter(replica.consensus.committedMembers.members, loser) !== undefined;
@@ -51,7 +58,7 @@ export class WonWitnessObjects {
       this.#persist([{ op: 'delete', key: WON_KEY }]);
       return;
     }
-    this.#nextCheckMs = nowMs + DEGRADED_POLL_MS;
+    timers.after('object store', DEGRADED_POLL_MS);
     for (const object of objects) {
       if (!witnessObjects.query('keep', object, nowMs, DEGRADED_POLL_MS)?.vanished || this.#vanished)
         continue;
@@ -59,9 +66,5 @@ export class WonWitnessObjects {
       const text = `S3 tiebreaker object ${object.name} disappeared from the object store and was recreated`;
       outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
     }
-  }
-
-  nextDeadlineMs(): number {
-    return this.#nextCheckMs;
   }
 }

@@ -1,5 +1,4 @@
 import { isMerelyExpired, type MemberRecord, type ReplicatedState } from '@holdfast/cluster-state';
-import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 
 /** How long before a peer counts as absent this node prepares to take over: enough to plan and to probe an address. */
@@ -10,8 +9,6 @@ export interface Absence {
   readonly absent: readonly string[];
   /** Whether a peer is about to be absent, unless it responds. */
   readonly isImminent: boolean;
-  /** When this may change without an input. */
-  readonly untilMs: number;
 }
 
 export function leadMs({ timing }: NodeContext): number {
@@ -24,10 +21,9 @@ export function leadMs({ timing }: NodeContext): number {
  * @param hasAuthority whether the log is current; if not, a node that it shows as down may have booted since
  */
 export function findAbsent(context: NodeContext, bootMs: number, hasAuthority: boolean): Absence {
-  const { replica, membership, timing, nowMs } = context;
+  const { replica, membership, timing, nowMs, timers } = context;
   const absent: string[] = [];
   let isImminent = false;
-  let untilMs = NEVER;
   for (const member of replica.state.members.values()) {
     const { name, witness, status } = member;
     if (name === context.options.name || witness || status === 'new') continue;
@@ -48,10 +44,10 @@ export function findAbsent(context: NodeContext, bootMs: number, hasAuthority: b
       isImminent ||= nowMs >= fromMs && nowMs < toMs && state !== 'alive';
       // The state of a peer that is alive changes with an event.
       if (state !== 'alive')
-        untilMs = Math.min(untilMs, ...[fromMs, endMs, toMs].filter((atMs) => atMs > nowMs));
+        for (const atMs of [fromMs, endMs, toMs]) timers.hasPassed('failover without a leader', atMs);
     }
   }
-  return { absent, isImminent, untilMs };
+  return { absent, isImminent };
 }
 
 /** Returns true if a node has stopped its resources or was switched off. Other kinds of fencing leave it running. */

@@ -35,7 +35,6 @@ export class LocalFailover implements TimedPart {
   #askedMs = 0;
   #actsUntilMs = Number.NEGATIVE_INFINITY;
   #unauthorizedSinceMs: number | undefined;
-  #dueMs = NEVER;
   /** The services that also run on a peer, with whether that is recorded in the history. */
   readonly #overlaps = new Map<string, boolean>();
 
@@ -58,7 +57,6 @@ export class LocalFailover implements TimedPart {
 
   advance(): void {
     const { availability, dirtyFlags, replica } = this.#context;
-    this.#dueMs = NEVER;
     if (!replica.isBehind) this.#followConfiguration();
     if (this.#families.length > 0 && !this.#context.autonomy.mustStopAll) this.#manage();
     else {
@@ -68,11 +66,6 @@ export class LocalFailover implements TimedPart {
     if (availability.isLocal === (this.#mode === 'acting')) return;
     availability.isLocal = !availability.isLocal;
     dirtyFlags.dirty = true;
-  }
-
-  nextDeadlineMs(): number {
-    // Whenever this node is not idle, the repetition of its standings also provides the ticks for everything else.
-    return Math.min(this.#dueMs, this.peers.nextDeadlineMs());
   }
 
   #followConfiguration(): void {
@@ -87,10 +80,9 @@ export class LocalFailover implements TimedPart {
   #manage(): void {
     const { nowMs } = this.#context;
     const hasAuthority = this.#member.admitted && this.#member.lease.holds(nowMs);
-    const { absent, isImminent, untilMs } = findAbsent(this.#context, this.#bootMs, hasAuthority);
+    const { absent, isImminent } = findAbsent(this.#context, this.#bootMs, hasAuthority);
     const peers = this.peers.current();
     const isAsked = [...peers.values()].some(({ message }) => message.mode !== 'idle');
-    this.#dueMs = untilMs;
     const isLeaderless = this.#isLeaderless(hasAuthority);
     const wasIdle = this.#mode === 'idle';
     if (wasIdle && absent.length === 0 && !isImminent && !isLeaderless && !isAsked) {
@@ -112,10 +104,8 @@ export class LocalFailover implements TimedPart {
     this.#mode = nowMs < this.#actsUntilMs || isDelegated ? 'acting' : isImminent ? 'preparing' : 'idle';
     if (wasIdle) this.#askedMs = nowMs;
     if (this.#member.record?.witness !== false) {
-      this.#dueMs = Math.min(
-        this.#dueMs,
-        this.#mode === 'idle' ? NEVER : nowMs + this.#context.timing.heartbeatMs,
-      );
+      if (this.#mode !== 'idle')
+        this.#context.timers.after('failover without a leader', this.#context.timing.heartbeatMs);
       return;
     }
     const planned = this.#mode === 'idle' ? [] : this.#plan();
@@ -136,17 +126,19 @@ export class LocalFailover implements TimedPart {
 
   /** Returns true if this node has had no authority for longer than an election takes, or a leader cannot act. */
   #isLeaderless(hasAuthority: boolean): boolean {
-    const { nowMs, timing, replica } = this.#context;
+    const { nowMs, timing, replica, timers } = this.#context;
     this.#unauthorizedSinceMs = hasAuthority ? undefined : (this.#unauthorizedSinceMs ?? nowMs);
     const atMs = Math.min(
       (this.#unauthorizedSinceMs ?? NEVER) + ELECTION_DETECTIONS * timing.detectionMs,
       (replica.consensus.commitStalledSinceMs ?? NEVER) + timing.detectionMs,
     );
-    if (nowMs < atMs) this.#dueMs = Math.min(this.#dueMs, atMs);
     const hosts = replica.isLeader
       ? [...replica.state.members.values()].filter(({ witness }) => !witness)
       : [];
-    return nowMs >= atMs || hosts.some(({ name }) => isCutOff(this.#context, name));
+    return (
+      timers.hasPassed('failover without a leader', atMs) ||
+      hosts.some(({ name }) => isCutOff(this.#context, name))
+    );
   }
 
   #services(): FloatingService[] {
@@ -161,7 +153,7 @@ export class LocalFailover implements TimedPart {
       if (family.update()) runs++;
       return true;
     });
-    if (planned.length < this.#families.length) this.#dueMs = this.#context.nowMs + 1;
+    if (planned.length < this.#families.length) this.#context.timers.after('failover without a leader', 1);
     return planned;
   }
 

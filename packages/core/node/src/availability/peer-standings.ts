@@ -65,13 +65,14 @@ export class PeerStandings {
 
   /** Sends this node's standings when they have changed, and repeats them until `stop`. */
   send(mode: Standings['mode'], services: readonly ServiceStanding[], absent: readonly string[]): void {
-    const { nowMs, timing } = this.#context;
-    const isDue = !this.#own || !isSame(this.#own, { mode, services }) || nowMs >= this.#repeatAtMs;
+    const { nowMs, timing, timers } = this.#context;
+    const isNew = !this.#own || !isSame(this.#own, { mode, services });
     this.#own = { mode, services };
     this.#called = services.some(({ holds }) => holds) ? absent : [];
     this.#callAtMs = this.#called.length > 0 ? Math.min(this.#callAtMs, nowMs + CALL_INTERVAL_MS) : NEVER;
-    if (!isDue) return;
-    this.#repeatAtMs = nowMs + timing.detectionMs / 5;
+    if (!isNew && !timers.hasPassed('standings', this.#repeatAtMs)) return;
+    // This timer also drives everything else that a node does without a leader.
+    this.#repeatAtMs = timers.after('standings', timing.detectionMs / 5);
     this.#sendTo(this.#peers());
   }
 
@@ -79,10 +80,6 @@ export class PeerStandings {
     this.#own = undefined;
     this.#repeatAtMs = NEVER;
     this.#callAtMs = NEVER;
-  }
-
-  nextDeadlineMs(): number {
-    return this.#repeatAtMs;
   }
 
   #sendTo(names: readonly string[]): void {

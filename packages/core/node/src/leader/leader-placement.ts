@@ -16,14 +16,13 @@ export class LeaderPlacement implements TimedPart {
   #keepsLeadership = false;
   #confirmedAtMs = NEVER;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
-  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
   advance(): void {
-    const { replica, membership, nowMs, timing, outbox } = this.#context;
+    const { replica, membership, nowMs, timing, outbox, timers } = this.#context;
     const { consensus, state } = replica;
     // Older nodes do not say which peers they miss.
     if (state.featureLevel < RECORDED_TIMING_LEVEL) return;
@@ -32,23 +31,19 @@ export class LeaderPlacement implements TimedPart {
     consensus.keepLeadership(this.#keepsLeadership, nowMs);
     const isPartial = replica.isLeader && membership.unreached > 0;
     // No event announces what the other nodes reach.
-    this.#recheckAtMs = isPartial || (isWitness && replica.isLeader) ? nowMs + RECHECK_MS : NEVER;
+    if (isPartial || (isWitness && replica.isLeader)) timers.after('leader placement', RECHECK_MS);
     const cutOff = isPartial ? this.#countCutOff() : 0;
     // The other voters notice a broken path of their own at the same time, and need a heartbeat to say so.
     this.#confirmedAtMs =
       cutOff === 0 ? NEVER : Math.min(this.#confirmedAtMs, nowMs + 2 * timing.heartbeatMs);
-    if (nowMs < this.#confirmedAtMs) this.#recheckAtMs = Math.min(this.#recheckAtMs, this.#confirmedAtMs);
+    const isConfirmed = timers.hasPassed('leader placement', this.#confirmedAtMs);
     if (!isPartial || nowMs < this.#notBeforeMs) return;
-    const successor = this.#findSuccessor(nowMs < this.#confirmedAtMs ? 0 : cutOff);
+    const successor = this.#findSuccessor(isConfirmed ? cutOff : 0);
     if (successor === undefined || !consensus.transferLeadership(successor, nowMs).ok) return;
     // Writes are refused during a transfer, so one that does not complete is not repeated at once.
     this.#notBeforeMs = nowMs + 2 * timing.detectionMs;
     const text = `transferring the leadership to ${successor}, which reaches more nodes than this one`;
     outbox.log('warn', 'leader-moving', text, { successor });
-  }
-
-  nextDeadlineMs(): number {
-    return this.#recheckAtMs;
   }
 
   /** Counts the admitted nodes that only others reach. Flap damping keeps that state after a path has recovered. */

@@ -69,8 +69,4 @@ export class LeaderRole {
   advance(): void {
     this.#leadership?.advance();
   }
-
-  nextDeadlineMs(): number {
-    return this.#leadership?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
-  }
 }

@@ -1,10 +1,4 @@
-import {
-  type ReadOnlyLeader,
-  ReportRegistry,
-  soonestMs,
-  type TimedPart,
-  usesTicket,
-} from '@holdfast/cluster-state';
+import { type ReadOnlyLeader, ReportRegistry, type TimedPart, usesTicket } from '@holdfast/cluster-state';
 import type { Configuration } from '@holdfast/model';
 import {
   FailoverPreparation,
@@ -31,9 +25,11 @@ import {
   ResourceStateCache,
 } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
+import { guarded } from '../error-boundaries.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
+import { followed } from '../timers.ts';
 import type { CreateDrains, Drains } from './drains.ts';
 import { DeviceHealth } from './fencing/device-health.ts';
 import { DeviceHealthChecks } from './fencing/device-health-checks.ts';
@@ -98,7 +94,7 @@ export class Leadership {
     this.#context = context;
     this.term = context.replica.consensus.term;
     const { reports } = this;
-    const { boundaries, outbox } = context;
+    const { boundaries, outbox, timers } = context;
     this.hosts = new FenceHosts(context, reports, new DeviceHealth(earlier?.fencing.unreached));
     const { hosts } = this;
     this.fencing = new FenceCoordinator(context, { hosts, leases }, earlier?.fencing.history);
@@ -173,18 +169,19 @@ export class Leadership {
       new RemoteConnectionCleanup(context),
       unsafeAcks,
       // Device checks come before fencing, so that they are cancelled before it starts.
-      this.#deviceChecks,
-      fencing,
+      followed(timers, 'device check', this.#deviceChecks),
+      followed(timers, 'fencing', fencing),
       ownership,
-      boundaries.around(DRAINS, this.drains),
+      guarded(context, DRAINS, followed(timers, 'drain', this.drains)),
       this.planner,
-      boundaries.around(
+      guarded(
+        context,
         'the preparation of failovers',
         new FailoverPreparation(readOnly(context), reports, plans, (input) =>
           outbox.emit({ kind: 'prepare', input }),
         ),
       ),
-      boundaries.around(FORECAST, this.#losses),
+      guarded(context, FORECAST, followed(timers, 'forecast', this.#losses)),
       new ReportResync(context, reports, current),
     ];
   }
@@ -283,13 +280,8 @@ export class Leadership {
       this.#configIndex = state.configIndex;
     }
     for (const part of this.#parts) part.advance();
-  }
-
-  nextDeadlineMs(): number {
-    // Request no tick: time alone cannot let this leader decide, and an overdue component would cause a busy loop.
-    if (!this.#mayDecide) return Number.POSITIVE_INFINITY;
-    const ticketsMs = this.tickets.nextDeadlineMs();
-    return this.tickets.blocksLeader ? ticketsMs : Math.min(ticketsMs, soonestMs(this.#parts));
+    // The last transition may just have ended.
+    this.#ownership.sendBarriers();
   }
 
   /** Whether the applied state is current enough to base decisions on. */

@@ -28,9 +28,9 @@ export class MaintenanceExpiry {
   }
 
   advance(): void {
-    const { replica, nowMs, wallMs, options } = this.#context;
-    if (nowMs < this.nextDeadlineMs()) return;
-    this.#notBeforeMs = nowMs + RETRY_MS;
+    const { replica, timers, wallMs, options } = this.#context;
+    if (!timers.hasPassed('end of maintenance', this.#dueMs())) return;
+    this.#notBeforeMs = timers.after('end of maintenance', RETRY_MS);
     const { configuration, revisions } = replica.state.configuration;
     const ended = withMaintenanceEnded(configuration, wallMs);
     // The revisions void this change if an operator has replaced the timer in the meantime.
@@ -39,7 +39,7 @@ export class MaintenanceExpiry {
     replica.propose([{ kind: 'configure', change, origin: by.user, by, atMs: wallMs }]);
   }
 
-  nextDeadlineMs(): number {
+  #dueMs(): number {
     const { replica, nowMs, wallMs } = this.#context;
     if (replica.state.featureLevel < TIMED_MAINTENANCE_LEVEL) return NEVER;
     let dueMs = NEVER;

@@ -51,22 +51,18 @@ export class FenceExecutor {
 
   /** Cancels the device checks of a deposed leader, because its successor may need the device at once. */
   advance(): void {
-    const { replica, fenceRuns, nowMs } = this.#context;
+    const { replica, fenceRuns, nowMs, timers } = this.#context;
     const { leader } = replica.consensus;
     for (const [runId, { command, leader: requester }] of this.#running)
       if (command.asksOnly && requester !== leader) this.#cancelCheck(runId);
     this.#leftOffSinceMs = fenceRuns.leftOff.length > 0 ? Math.min(this.#leftOffSinceMs, nowMs) : NEVER;
-    if (nowMs >= this.#leaderlessDueMs()) {
+    if (timers.hasPassed('power-on', this.#leaderlessDueMs())) {
       this.#leftOffSinceMs = NEVER;
       for (const run of fenceRuns.leftOff) this.#switchOnAlone(run);
     }
-    for (const order of fenceRuns.orders) if (nowMs >= this.#dueMs(order)) this.#settle(order);
-    if (nowMs >= this.#noticeDueMs) this.#sendNotices();
-  }
-
-  nextDeadlineMs(): number {
-    const dues = this.#context.fenceRuns.orders.map((order) => this.#dueMs(order));
-    return Math.min(this.#leaderlessDueMs(), this.#noticeDueMs, ...dues);
+    for (const order of fenceRuns.orders)
+      if (timers.hasPassed('power-on', this.#dueMs(order))) this.#settle(order);
+    if (timers.hasPassed('reboot notice', this.#noticeDueMs)) this.#sendNotices();
   }
 
   #leaderlessDueMs(): number {
@@ -77,9 +73,9 @@ export class FenceExecutor {
 
   /** Tells the other voters which hosts this node is switching off, because it may be the next itself. */
   #sendNotices(): void {
-    const { fenceRuns, nowMs, timing } = this.#context;
+    const { fenceRuns, nowMs, timing, timers } = this.#context;
     const runs = fenceRuns.list(nowMs).filter(({ done, method }) => !done && method === 'off');
-    this.#noticeDueMs = runs.length > 0 ? nowMs + timing.repeatMs : NEVER;
+    this.#noticeDueMs = runs.length > 0 ? timers.after('reboot notice', timing.repeatMs) : NEVER;
     for (const run of runs) this.#sendNotice(run);
   }
 

@@ -257,8 +257,10 @@ export class LocalMember implements MemberFacts {
   }
 
   advance(): void {
-    const { nowMs, wallMs, replica, outbox, incarnation, lifecycle } = this.#context;
+    const { nowMs, wallMs, replica, outbox, incarnation, lifecycle, timers } = this.#context;
     const { leader, term } = replica.consensus;
+    timers.follow('operations', this.operations);
+    timers.follow('write of the node state', this.#memory);
     this.#outages.observe(nowMs, this.lease.untilMs);
     this.#expectArrivals();
     this.#acknowledgeUnsafeRecovery();
@@ -294,27 +296,13 @@ export class LocalMember implements MemberFacts {
       stateHash: replica.state.hash,
       fencings: this.#context.fenceRuns.list(nowMs),
     };
-    const report = this.#reporter.take(nowMs, basis);
+    const report = this.#reporter.take(this.#context, basis);
     if (report) outbox.send(leader, report);
     this.#context.stalledReports.ownSinceMs = this.#reporter.outstandingSinceMs;
-    if (lifecycle.isShuttingDown && nowMs >= this.#leaveAtMs) {
-      this.#leaveAtMs = nowMs + this.#context.timing.repeatMs;
+    if (lifecycle.isShuttingDown && timers.hasPassed('request to leave', this.#leaveAtMs)) {
+      this.#leaveAtMs = timers.after('request to leave', this.#context.timing.repeatMs);
       outbox.send(leader, { kind: 'leave', incarnation, demote: lifecycle.state === 'leaving' });
     }
-  }
-
-  nextDeadlineMs(): number {
-    const hasLeader = this.#context.replica.consensus.leader !== undefined;
-    const leaveAtMs = this.#context.lifecycle.isShuttingDown ? this.#leaveAtMs : NEVER;
-    return Math.min(
-      this.operations.nextDeadlineMs(),
-      this.#memory.nextDeadlineMs(),
-      this.#quorumLoss.nextDeadlineMs(),
-      this.#watchdog.nextDeadlineMs(),
-      this.#fences.nextDeadlineMs(),
-      hasLeader && (!this.admitted || this.#mustAnnounce) ? this.#helloAtMs : NEVER,
-      hasLeader && this.admitted ? Math.min(this.#reporter.nextDeadlineMs(), leaveAtMs) : NEVER,
-    );
   }
 
   /** Persists state for later incarnations on this boot, and discards the attributes that fencing has invalidated. */
@@ -477,9 +465,9 @@ export class LocalMember implements MemberFacts {
   }
 
   #sendHello(leader: string): void {
-    const { nowMs, timing, outbox, incarnation } = this.#context;
-    if (nowMs < this.#helloAtMs) return;
-    this.#helloAtMs = nowMs + timing.repeatMs;
+    const { timers, timing, outbox, incarnation } = this.#context;
+    if (!timers.hasPassed('hello', this.#helloAtMs)) return;
+    this.#helloAtMs = timers.after('hello', timing.repeatMs);
     const { detection } = this.#context.replica.state.timing;
     outbox.send(leader, {
       kind: 'hello',

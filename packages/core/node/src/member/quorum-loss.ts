@@ -52,7 +52,7 @@ export class QuorumLoss {
 
   /** Refuses queued starts at once. After the delay, stops or demotes the instances, newest first. */
   advance(): void {
-    const { nowMs, wallMs, outbox, replica, autonomy, tie } = this.#context;
+    const { nowMs, wallMs, outbox, replica, autonomy, tie, timers } = this.#context;
     const { mustStopAll } = autonomy;
     if (this.#lease.holds(nowMs) && !mustStopAll) {
       this.#lapsed = false;
@@ -71,7 +71,9 @@ export class QuorumLoss {
       withdrawnTicketUses(this.#context, slots, { hasLease: false }).length > 0;
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     tie.resourceAction = this.#resourceAction(policy);
-    if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
+    if (replica.state.siteTickets.list.length > 0) timers.after('ticket expiry', TICKET_POLL_MS);
+    if ((!timers.hasPassed('stop without quorum', this.#stopAtMs()) && !mustStopAll) || policy === 'leave')
+      return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
     // If other nodes recover without fencing, this stop replaces fencing, so it includes unmanaged resources too.
     const sparesUnmanaged = !this.#takeover.withoutConfirmation();
@@ -128,15 +130,6 @@ export class QuorumLoss {
     const demotes = policy === 'demote' && this.#mayBePromoted(id);
     if (demotes && !this.#tried.has(`demote ${id}`)) return 'demote';
     return this.#tried.has(`stop ${id}`) ? undefined : 'stop';
-  }
-
-  nextDeadlineMs(): number {
-    if (!this.#lapsed) return this.#lease.untilMs;
-    const { nowMs, replica } = this.#context;
-    const pollMs =
-      replica.state.siteTickets.list.length > 0 ? nowMs + TICKET_POLL_MS : Number.POSITIVE_INFINITY;
-    const stopAtMs = this.#stopAtMs();
-    return nowMs < stopAtMs ? Math.min(stopAtMs, pollMs) : pollMs;
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { FencingNote, MemberReport } from '@holdfast/protocol';
+import type { Timers } from '../timers.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 
 /** The fields of a report that do not come from `OperationExecutor`. */
@@ -25,7 +26,7 @@ export class Reporter {
   #attributesSent = -1;
   #outstanding: MemberReport | undefined;
   #madeAtMs = 0;
-  #repeatAtMs = Number.POSITIVE_INFINITY;
+  #repeatAtMs = 0;
 
   constructor(operations: OperationExecutor, repeatMs: number) {
     this.#operations = operations;
@@ -40,7 +41,6 @@ export class Reporter {
     this.#sequence = 0;
     this.#full = true;
     this.#outstanding = undefined;
-    this.#repeatAtMs = Number.POSITIVE_INFINITY;
     if (leader !== undefined) this.#operations.intake.guard.raise(term, 0);
   }
 
@@ -58,13 +58,12 @@ export class Reporter {
     }
     if (term !== this.#term || this.#outstanding?.sequence !== sequence) return;
     this.#outstanding = undefined;
-    this.#repeatAtMs = Number.POSITIVE_INFINITY;
   }
 
-  take(nowMs: number, basis: ReportBasis): MemberReport | undefined {
+  take({ nowMs, timers }: { nowMs: number; timers: Timers }, basis: ReportBasis): MemberReport | undefined {
     if (this.#leader === undefined) return undefined;
     if (this.#outstanding) {
-      if (nowMs < this.#repeatAtMs) return undefined;
+      if (!timers.hasPassed('report', this.#repeatAtMs)) return undefined;
     } else if (
       this.#full ||
       !this.#operations.changes.empty ||
@@ -75,17 +74,13 @@ export class Reporter {
     } else {
       return undefined;
     }
-    this.#repeatAtMs = nowMs + this.#repeatMs;
+    this.#repeatAtMs = timers.after('report', this.#repeatMs);
     return this.#outstanding;
   }
 
   /** Since when a report has been unacknowledged; undefined if none is. */
   get outstandingSinceMs(): number | undefined {
     return this.#outstanding && this.#madeAtMs;
-  }
-
-  nextDeadlineMs(): number {
-    return this.#outstanding ? this.#repeatAtMs : Number.POSITIVE_INFINITY;
   }
 
   #make(basis: ReportBasis): MemberReport {

@@ -54,8 +54,6 @@ export class WatchdogController {
   #petAtMs = NEVER;
   /** Whether the last feeding was withheld. The next one is then due as soon as it is allowed. */
   #isOverdue = false;
-  /** When a date rule may next start or end maintenance. */
-  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext, stored: ArmedWatchdogRecord, hooks: WatchdogHooks) {
     this.#stored = stored;
@@ -100,7 +98,6 @@ export class WatchdogController {
   }
 
   advance(): void {
-    this.#recheckAtMs = NEVER;
     if (this.#hooks.admitted()) {
       this.#probed ||= this.#hooks.record()?.probed === true;
       this.#reconcile();
@@ -116,12 +113,8 @@ export class WatchdogController {
     this.#context.outbox.emit({ kind: 'watchdog', action: 'disarm' });
   }
 
-  nextDeadlineMs(): number {
-    return Math.min(this.#petAtMs, this.#recheckAtMs);
-  }
-
   #reconcile(): void {
-    const { replica, outbox, autonomy, maintenanceScope, nowMs, wallMs } = this.#context;
+    const { replica, outbox, autonomy, maintenanceScope, timers, wallMs } = this.#context;
     const configuredMs = replica.facts.value('fencing-watchdog-timeout');
     // The tolerance delays the stops and the tiebreaker, for which the operator has chosen the timeout.
     // Rule 21: in maintenance the watchdog is disarmed, with the same steps as when the option is switched off.
@@ -129,7 +122,7 @@ export class WatchdogController {
       configuredMs > 0 && autonomy.maySelfFence
         ? Math.max(configuredMs + toleranceOf(replica), this.#tolerantMs())
         : 0;
-    if (configuredMs > 0) this.#recheckAtMs = nowMs + maintenanceScope.changesAtMs - wallMs;
+    if (configuredMs > 0) timers.after('end of maintenance', maintenanceScope.changesAtMs - wallMs);
     if (this.#device === 'idle') {
       // Only a process that has opened the device can stop it, so an inherited one is armed even if it is not wanted.
       const timeoutMs = wantedMs || this.#inheritedMs;
@@ -187,10 +180,10 @@ export class WatchdogController {
    * before this node has acknowledged it.
    */
   #feed(): void {
-    const { nowMs, outbox } = this.#context;
-    const isDue = nowMs >= this.#petAtMs;
+    const { nowMs, outbox, timers } = this.#context;
+    const isDue = timers.hasPassed('watchdog feeding', this.#petAtMs);
     if (!isDue && !(this.#isOverdue && this.isArmed)) return;
-    if (isDue) this.#petAtMs = nowMs + Math.floor(this.#armedMs / FEEDINGS);
+    if (isDue) this.#petAtMs = timers.after('watchdog feeding', Math.floor(this.#armedMs / FEEDINGS));
     const graceMs = Math.max(0, this.#promisedMs - this.#armedMs);
     const mayStay = nowMs - graceMs < this.#hooks.mayRunUntilMs() || !this.mayHost;
     this.#isOverdue = this.isResetting || this.#hooks.selfFence() || !mayStay;

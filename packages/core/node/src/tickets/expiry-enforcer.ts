@@ -22,7 +22,6 @@ export class ExpiryEnforcer {
   /** The operations that this node has run by itself, such as `stop web`. Each is tried once. */
   readonly #tried = new Set<string>();
   #actAtMs = NEVER;
-  #pollAtMs = NEVER;
 
   constructor(context: NodeContext, { operations, lease }: Pick<LocalMember, 'operations' | 'lease'>) {
     this.#lease = lease;
@@ -31,7 +30,7 @@ export class ExpiryEnforcer {
   }
 
   advance(): void {
-    const { replica, outbox, nowMs, wallMs } = this.#context;
+    const { replica, outbox, nowMs, wallMs, timers } = this.#context;
     const timeMs = ticketTimeMs(this.#context);
     const { slots } = this.#operations;
     const expiries = new Map<string, number>();
@@ -43,7 +42,7 @@ export class ExpiryEnforcer {
       expiries.size > 0
         ? withdrawnTicketUses(this.#context, slots, { hasLease: this.#lease.holds(nowMs) })
         : [];
-    this.#pollAtMs = uses.length > 0 ? nowMs + POLL_MS : NEVER;
+    if (uses.length > 0) timers.after('ticket expiry', POLL_MS);
     const overdue = uses.filter(({ id }) => (expiries.get(id) ?? NEVER) <= timeMs);
     if (overdue.length === 0) {
       this.#actAtMs = NEVER;
@@ -77,9 +76,5 @@ export class ExpiryEnforcer {
     const { configuration } = this.#context.replica.state.configuration;
     const unordered = resourcesUnorderedWith(configuration, resources);
     return stopping.some(({ id }) => !unordered.has(resourceIdOf(id)));
-  }
-
-  nextDeadlineMs(): number {
-    return this.#pollAtMs;
   }
 }

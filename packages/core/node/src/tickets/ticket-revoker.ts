@@ -84,19 +84,15 @@ export class TicketRevoker {
   advance(): void {
     if (this.#isRevoking) return;
     const granted = this.#granted();
-    const expired = granted.filter((each) => isGrantOverdue(each, ticketTimeMs(this.#context)));
+    const timeMs = ticketTimeMs(this.#context);
+    const expired = granted.filter((each) => isGrantOverdue(each, timeMs));
     if (expired.length > 0) this.#revoke(expired, 'expiry');
     else if (!this.#isSettled) this.#settle(granted);
-  }
-
-  nextDeadlineMs(): number {
-    if (this.#isRevoking) return NEVER;
-    const { nowMs, timing } = this.#context;
-    if (!this.#isSettled) return nowMs + timing.heartbeatMs;
-    const expiryMs = Math.min(...this.#granted().map((each) => ticketExpiryMs(each) ?? NEVER));
-    return expiryMs === NEVER
-      ? NEVER
-      : nowMs + Math.max(1, Math.min(POLL_MS, expiryMs - ticketTimeMs(this.#context)));
+    const { timers, timing } = this.#context;
+    const leftMs = Math.min(...granted.map((each) => ticketExpiryMs(each) ?? NEVER)) - timeMs;
+    if (this.#isRevoking) return;
+    if (!this.#isSettled) timers.after('ticket expiry', timing.heartbeatMs);
+    else if (leftMs < NEVER) timers.after('ticket expiry', Math.max(1, Math.min(POLL_MS, leftMs)));
   }
 
   #granted(): TicketState[] {

@@ -9,6 +9,7 @@ import { PersistedNodeState } from '../../src/member/persisted-node-state.ts';
 import { Reporter } from '../../src/member/reporter.ts';
 import { RunIds } from '../../src/member/run-ids.ts';
 import { Outbox } from '../../src/outbox.ts';
+import { Timers } from '../../src/timers.ts';
 
 function action(id: number, operation: string, attributes: Record<string, string> = {}): GraphAction {
   return {
@@ -346,7 +347,7 @@ describe('an erased operation history', () => {
     const reporter = new Reporter(harness.executor, 100);
     reporter.setLeader('n2', 2);
     const next = () => {
-      const report = reporter.take(harness.nowMs, basis);
+      const report = reporter.take({ nowMs: harness.nowMs, timers: new Timers(harness) }, basis);
       if (report) reporter.acknowledged(2, report.sequence);
       return report;
     };

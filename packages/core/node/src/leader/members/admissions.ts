@@ -61,7 +61,6 @@ export class Admissions {
   #hadWatchdogFencing = false;
   /** Per node that has not reported yet, when to request its report. */
   readonly #reportDueMs = new Map<string, number>();
-  #recheckAtMs = NEVER;
 
   constructor(
     context: NodeContext,
@@ -94,7 +93,7 @@ export class Admissions {
         node: name,
         problem,
       });
-      this.#recheckIn(0);
+      this.#context.dirtyFlags.dirty = true;
     });
   }
 
@@ -113,7 +112,6 @@ export class Admissions {
   }
 
   advance(): void {
-    this.#recheckAtMs = NEVER;
     const { state } = this.#context.replica;
     for (const record of [...state.members.values()]) {
       if (this.#busy.has(record.name)) continue;
@@ -131,10 +129,6 @@ export class Admissions {
       this.#schedule.invalidateAndRetry('the availability of watchdog fencing changed');
     }
     this.voters.advance();
-  }
-
-  nextDeadlineMs(): number {
-    return Math.min(this.#recheckAtMs, this.voters.nextDeadlineMs());
   }
 
   #considerHello(record: MemberRecord): void {
@@ -169,7 +163,7 @@ export class Admissions {
       this.#fencing.isFencing(record.name) ||
       this.#fencing.mayHaveReset(record.name, incarnation)
     ) {
-      this.#recheckIn(this.#context.timing.heartbeatMs);
+      this.#context.timers.after('admission', this.#context.timing.heartbeatMs);
       return;
     }
     const { self } = this.#context.replica.consensus;
@@ -177,7 +171,7 @@ export class Admissions {
     // A node that is admitted after the entry that releases all others would be left without a leader.
     const mayBeReleasingAll = this.#isStoppingAll && this.#busy.has(self);
     if (this.resets.mustWait(record.name, alive) || !alive || mayBeReleasingAll) {
-      this.#recheckIn(this.#context.timing.heartbeatMs);
+      this.#context.timers.after('admission', this.#context.timing.heartbeatMs);
       return;
     }
     this.#hellos.delete(record.name);
@@ -229,14 +223,13 @@ export class Admissions {
       this.#reportDueMs.delete(name);
       return;
     }
-    const { nowMs, timing, outbox, replica } = this.#context;
-    const reportDueMs = this.#reportDueMs.get(name) ?? nowMs + timing.repeatMs;
-    if (reportDueMs <= nowMs) {
+    const { nowMs, timing, timers, outbox, replica } = this.#context;
+    let dueMs = this.#reportDueMs.get(name) ?? nowMs + timing.repeatMs;
+    if (timers.hasPassed('missing report', dueMs)) {
       outbox.send(name, { kind: 'reportReceived', term: replica.consensus.term, incarnation, sequence: 0 });
+      dueMs = timers.after('missing report', timing.repeatMs);
     }
-    const nextMs = reportDueMs <= nowMs ? nowMs + timing.repeatMs : reportDueMs;
-    this.#reportDueMs.set(name, nextMs);
-    this.#recheckIn(nextMs - nowMs);
+    this.#reportDueMs.set(name, dueMs);
   }
 
   #considerLoss(record: MemberRecord): void {
@@ -248,10 +241,7 @@ export class Admissions {
       return;
     }
     const dueMs = this.losses.lossDueMs(record, membership.stateOf(name));
-    if (dueMs > nowMs) {
-      if (dueMs < NEVER) this.#recheckIn(dueMs - nowMs);
-      return;
-    }
+    if (!this.#context.timers.hasPassed('node loss', dueMs)) return;
     this.losses.declared(name);
     const unsafe = this.losses.releasesWithoutConfirmation(record);
     const receivedMs = membership.peer(name)?.lastHeardMs;
@@ -288,7 +278,7 @@ export class Admissions {
     const { name: target, incarnation: targetIncarnation } = record;
     const next = this.#fencing.watchdogs.next(record);
     if (typeof next === 'number') {
-      this.#recheckAtMs = Math.min(this.#recheckAtMs, next);
+      this.#context.timers.set('watchdog fencing', next);
       return false;
     }
     this.#commit(target, [next], () => {
@@ -328,7 +318,7 @@ export class Admissions {
       candidates.find((voter) => isPresent(this.#context, voter.name)) ??
       candidates.find((voter) => this.#isFollowing(voter.name));
     if (isSelf && successor) {
-      this.#recheckIn(timing.heartbeatMs);
+      this.#context.timers.after('release of a node', timing.heartbeatMs);
       replica.consensus.transferLeadership(successor.name, nowMs);
       return;
     }
@@ -339,12 +329,12 @@ export class Admissions {
         { type: 'demote', member: name, details: 'leave' },
         nowMs,
       );
-      this.#recheckIn(timing.heartbeatMs);
+      this.#context.timers.after('release of a node', timing.heartbeatMs);
       if (refused && refused.reason !== 'no-majority-after') return;
       if (!refused) return;
     }
     if (isSelf && this.#anyoneElsePresent(name)) {
-      this.#recheckIn(timing.heartbeatMs);
+      this.#context.timers.after('release of a node', timing.heartbeatMs);
       return;
     }
     this.#release([{ record, keeps }]);
@@ -377,7 +367,7 @@ export class Admissions {
         (status !== 'admitted' && status !== 'left' && watchdogMs !== null) ||
         (status === 'lost' && this.#fencing.enabled && this.#fencing.queue.backOff.failures(name) === 0),
     );
-    if (waits) this.#recheckIn(timing.heartbeatMs);
+    if (waits) this.#context.timers.after('release of a node', timing.heartbeatMs);
     return waits;
   }
 
@@ -409,7 +399,7 @@ export class Admissions {
           this.#schedule.invalidateAndRetry(`${node} left the cluster`, 'membership');
           this.#sendReleased(node, incarnation);
         }
-        this.#recheckIn(0);
+        this.#context.dirtyFlags.dirty = true;
       },
     );
   }
@@ -439,11 +429,7 @@ export class Admissions {
       this.#busy.delete(name);
       this.#reports.admitting.delete(name);
       if (outcomes !== null) done();
-      this.#recheckIn(0);
+      this.#context.dirtyFlags.dirty = true;
     });
-  }
-
-  #recheckIn(afterMs: number): void {
-    this.#recheckAtMs = Math.min(this.#recheckAtMs, this.#context.nowMs + afterMs);
   }
 }

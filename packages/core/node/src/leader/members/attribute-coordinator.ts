@@ -1,7 +1,6 @@
 import { attributeChanges, type OwnAttributes, type ReportRegistry } from '@holdfast/cluster-state';
 import { pendingAttribute } from '@holdfast/model';
 import { mattersForPlacement, type TransitionSchedule } from '@holdfast/planning';
-import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 
 /** Lowest feature level at which transient node attributes are replicated in the log. */
@@ -77,12 +76,6 @@ export class AttributeCoordinator {
     this.#publish();
   }
 
-  nextDeadlineMs(): number {
-    let soonestMs = NEVER;
-    for (const { dueMs } of this.#waiting.values()) soonestMs = Math.min(soonestMs, dueMs);
-    return soonestMs;
-  }
-
   #hold(node: string, name: string, value: string | null, forMs: number): void {
     const waiting = this.#waiting.get(name) ?? { dueMs: 0, values: new Map() };
     this.#waiting.set(name, waiting);
@@ -93,9 +86,9 @@ export class AttributeCoordinator {
   }
 
   #release(): void {
-    const { nowMs, replica } = this.#context;
+    const { timers, replica } = this.#context;
     for (const [name, { dueMs, values }] of this.#waiting) {
-      if (dueMs > nowMs) continue;
+      if (!timers.hasPassed('attribute dampening', dueMs)) continue;
       this.#waiting.delete(name);
       for (const [node, value] of values) this.#settle(node, name, value);
       if (values.size === 0) continue;

@@ -1,5 +1,4 @@
 import { isLimited, type ReportRegistry } from '@holdfast/cluster-state';
-import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 
 /** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
@@ -16,7 +15,7 @@ export class AwaitedReports {
 
   /** Returns true if every admitted node has reported, unless it is cut off, or owns nothing and has timed out. */
   areComplete(cutOff: readonly string[]): boolean {
-    const { replica, nowMs } = this.#context;
+    const { replica, nowMs, timing, timers } = this.#context;
     const { members } = replica.state;
     // A leader that is not admitted itself, or counts as lost, must not schedule as if it were another node.
     if (members.get(replica.consensus.self)?.status !== 'admitted') return false;
@@ -29,14 +28,8 @@ export class AwaitedReports {
       this.#sinceMs.set(key, before.get(key) ?? nowMs);
     }
     if (this.#sinceMs.size === 0) return true;
-    return this.nextDeadlineMs() === NEVER && !this.#awaitsOwner();
-  }
-
-  /** Returns when the next wait times out. */
-  nextDeadlineMs(): number {
-    const { nowMs, timing } = this.#context;
-    const dueMs = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + timing.reportWaitMs);
-    return Math.min(...dueMs.filter((each) => each > nowMs));
+    const untilMs = Math.max(...this.#sinceMs.values()) + timing.reportWaitMs;
+    return timers.hasPassed('missing report', untilMs) && !this.#awaitsOwner();
   }
 
   /** Returns true if an awaited node owns a limited instance. Only its report can show whether that still runs. */

@@ -27,8 +27,4 @@ export class RebootedDlmMembers {
       replica.propose([{ kind: 'dlmDrop', node, incarnation }], () => this.#dropping.delete(node));
     }
   }
-
-  nextDeadlineMs(): number {
-    return Number.POSITIVE_INFINITY;
-  }
 }

@@ -24,9 +24,9 @@ export class ReportResync implements TimedPart {
   }
 
   advance(): void {
-    const { nowMs, replica, outbox } = this.#context;
-    if (nowMs < this.#dueMs) return;
-    this.#dueMs = nowMs + this.#pauseMs;
+    const { timers, replica, outbox } = this.#context;
+    if (!timers.hasPassed('full report', this.#dueMs)) return;
+    this.#dueMs = timers.after('full report', this.#pauseMs);
     const members = [...replica.state.members.values()];
     const member = members[this.#turn++ % members.length];
     if (member?.status !== 'admitted' || this.#current.isBusy(member.name)) return;
@@ -34,10 +34,6 @@ export class ReportResync implements TimedPart {
     if (!this.#reports.current(name, incarnation)) return;
     // Acknowledging sequence 0 signals that the leader has no state, so the node sends a full report.
     outbox.send(name, { kind: 'reportReceived', term: replica.consensus.term, incarnation, sequence: 0 });
-  }
-
-  nextDeadlineMs(): number {
-    return this.#dueMs;
   }
 
   get #pauseMs(): number {

@@ -1,6 +1,5 @@
 import { type MemberRecord, stallOf, witnessHasVeto } from '@holdfast/cluster-state';
 import { findVoter, isMajority, type Voter } from '@holdfast/consensus';
-import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 
 /** Timeout for removing the previous identity of a node name, in milliseconds. */
@@ -46,20 +45,14 @@ export class VoterReconciler {
     string,
     { readonly done: (removed: boolean) => void; readonly untilMs: number }
   >();
-  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
   advance(): void {
-    this.#recheckAtMs = NEVER;
     this.#considerReplacements();
     this.#considerVotes();
-  }
-
-  nextDeadlineMs(): number {
-    return this.#recheckAtMs;
   }
 
   /**
@@ -71,7 +64,7 @@ export class VoterReconciler {
   }
 
   #considerReplacements(): void {
-    const { replica, nowMs, timing } = this.#context;
+    const { replica, nowMs, timing, timers } = this.#context;
     for (const [name, { done, untilMs }] of this.#replacing) {
       const { members, index } = replica.consensus.members;
       const votes = findVoter(members, name) !== undefined;
@@ -85,7 +78,7 @@ export class VoterReconciler {
       } else {
         const type = votes ? 'demote' : 'remove-learner';
         if (isListed) replica.proposeMembershipChange({ type, member: name, details: 'new identity' }, nowMs);
-        this.#recheckIn(Math.min(timing.heartbeatMs, 50));
+        timers.after('voter list', Math.min(timing.heartbeatMs, 50));
       }
     }
   }
@@ -96,7 +89,7 @@ export class VoterReconciler {
 
   /** Proposes at most one change towards the voter list that the node records call for. */
   #considerVotes(): void {
-    const { replica, nowMs, timing } = this.#context;
+    const { replica, nowMs, timing, timers } = this.#context;
     if (replica.state.stopAll) return;
     const { voters, learners } = replica.consensus.members.members;
     for (const name of replica.state.removed.names) {
@@ -105,7 +98,7 @@ export class VoterReconciler {
       if (!votes && !learners.includes(name)) continue;
       const type = votes ? 'demote' : 'remove-learner';
       replica.proposeMembershipChange({ type, member: name, details: 'removed' }, nowMs);
-      this.#recheckIn(timing.heartbeatMs);
+      timers.after('voter list', timing.heartbeatMs);
       return;
     }
     for (const record of replica.state.members.values()) {
@@ -118,7 +111,7 @@ export class VoterReconciler {
       if (isLost) {
         const type = 'demote';
         if (replica.proposeMembershipChange({ type, member: name, details: 'outdated store' }, nowMs)) {
-          this.#recheckIn(timing.heartbeatMs);
+          timers.after('voter list', timing.heartbeatMs);
           continue;
         }
       } else if (!votes && !learns) {
@@ -133,7 +126,7 @@ export class VoterReconciler {
       } else {
         continue;
       }
-      this.#recheckIn(timing.heartbeatMs);
+      timers.after('voter list', timing.heartbeatMs);
       return;
     }
   }
@@ -149,9 +142,5 @@ export class VoterReconciler {
       ({ name, witness }) => !witness && isStaying(this.#context, name),
     );
     if (successor) replica.consensus.transferLeadership(successor.name, nowMs);
-  }
-
-  #recheckIn(afterMs: number): void {
-    this.#recheckAtMs = Math.min(this.#recheckAtMs, this.#context.nowMs + afterMs);
   }
 }

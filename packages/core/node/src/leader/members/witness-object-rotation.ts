@@ -18,7 +18,6 @@ export class WitnessObjectRotation implements TimedPart {
   #next: WitnessObject | undefined;
   /** Name of the last object whose deletion was logged. */
   #vanished = '';
-  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -26,7 +25,6 @@ export class WitnessObjectRotation implements TimedPart {
 
   advance(): void {
     const { replica, nowMs } = this.#context;
-    this.#recheckAtMs = NEVER;
     const { members, index } = replica.consensus.members;
     if (members.voters.length !== 2 || members.voters.some(({ witness }) => witness)) return;
     const wanted = replica.facts.option('witness-object') || undefined;
@@ -37,20 +35,16 @@ export class WitnessObjectRotation implements TimedPart {
     if (object === undefined || (object === null && members.object === undefined)) return;
     const refused = replica.proposeMembershipChange({ type: 'object', object }, nowMs);
     if (refused === undefined) this.#next = undefined;
-    else this.#recheckAtMs = nowMs + RECHECK_MS;
-  }
-
-  nextDeadlineMs(): number {
-    return this.#recheckAtMs;
+    else this.#context.timers.after('object store', RECHECK_MS);
   }
 
   /** Returns true if the object can no longer decide a tie fairly: it is claimed, deleted, or has no markers. */
   #isSpent(object: WitnessObject | undefined): boolean {
     if (object === undefined) return false;
-    const { replica, witnessObjects, outbox, nowMs } = this.#context;
+    const { replica, witnessObjects, outbox, timers, nowMs } = this.#context;
     if (object.voters === undefined && replica.state.featureLevel >= WITNESS_MARKER_LEVEL) return true;
     const answer = witnessObjects.query('look', object, nowMs, POLL_MS);
-    this.#recheckAtMs = nowMs + (answer === undefined || answer.problem !== undefined ? RECHECK_MS : POLL_MS);
+    timers.after('object store', answer === undefined || answer.problem !== undefined ? RECHECK_MS : POLL_MS);
     if (answer?.vanished && this.#vanished !== object.name) {
       this.#vanished = object.name;
       const text = `S3 tiebreaker object ${object.name} disappeared from the object store and is being replaced`;
@@ -63,7 +57,7 @@ export class WitnessObjectRotation implements TimedPart {
   #newObject(store: string): WitnessObject | null | undefined {
     const { options, replica, witnessObjects, nowMs } = this.#context;
     const { term, lastIndex, members } = replica.consensus;
-    this.#recheckAtMs = nowMs + RECHECK_MS;
+    this.#context.timers.after('object store', RECHECK_MS);
     const testResult = witnessObjects.query(
       'try',
       { store, name: `${options.clusterUuid}/try` },

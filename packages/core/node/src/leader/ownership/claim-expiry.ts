@@ -23,10 +23,6 @@ export class ClaimExpiry {
     }
   }
 
-  nextDeadlineMs(): number {
-    return Number.POSITIVE_INFINITY;
-  }
-
   #hasOwnerStopped({ node, incarnation, copy: instance, index }: Claim): boolean {
     const member = this.#context.replica.state.members.get(node);
     const entry = member?.status === 'admitted' ? this.#reports.current(node, member.incarnation) : undefined;

@@ -28,7 +28,7 @@ export class CommandSender {
   }
 
   send(to: string, incarnation: number, transition: number, action: GraphAction): void {
-    const { replica, outbox, nowMs, timing } = this.#context;
+    const { replica, outbox, timers, timing } = this.#context;
     const { term } = replica.consensus;
     const command: Command = {
       kind: 'command',
@@ -37,7 +37,12 @@ export class CommandSender {
       afterIndex: storesNothing(this.#context, to) ? 0 : replica.appliedIndex,
       action,
     };
-    this.#outstanding.set(action.id, { to, command, received: false, repeatAtMs: nowMs + timing.repeatMs });
+    this.#outstanding.set(action.id, {
+      to,
+      command,
+      received: false,
+      repeatAtMs: timers.after('command', timing.repeatMs),
+    });
     outbox.send(to, command);
   }
 
@@ -62,19 +67,12 @@ export class CommandSender {
 
   advance(): void {
     if (this.#outstanding.size === 0) return;
-    const { nowMs, timing, outbox } = this.#context;
+    const { timers, timing, outbox } = this.#context;
     for (const entry of this.#outstanding.values()) {
-      if (entry.repeatAtMs > nowMs || !this.#isRepeated(entry)) continue;
-      entry.repeatAtMs = nowMs + (entry.received ? RESEND_AFTER_ACK_MS : timing.repeatMs);
+      if (!this.#isRepeated(entry) || !timers.hasPassed('command', entry.repeatAtMs)) continue;
+      entry.repeatAtMs = timers.after('command', entry.received ? RESEND_AFTER_ACK_MS : timing.repeatMs);
       outbox.send(entry.to, entry.command);
     }
-  }
-
-  nextDeadlineMs(): number {
-    let soonestMs = Number.POSITIVE_INFINITY;
-    for (const entry of this.#outstanding.values())
-      if (this.#isRepeated(entry)) soonestMs = Math.min(soonestMs, entry.repeatAtMs);
-    return soonestMs;
   }
 
   #isRepeated({ received }: Outstanding): boolean {

@@ -22,10 +22,10 @@ import {
   withoutTimes,
 } from '@holdfast/cluster-state';
 import type { ResourceHistory } from '@holdfast/model';
-import { NEVER } from '@holdfast/ports';
 import type { OwnershipRecord } from '@holdfast/protocol/log';
 import type { NodeContext } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import { sendReprobe } from '../transitions/resource-cleanup.ts';
 
 /**
  * Tracks what may have arrived on the targets of live migrations. `migrate_to` runs on the source, so a virtual machine
@@ -190,12 +190,6 @@ export class MigrationTargets {
     return settled;
   }
 
-  nextDeadlineMs(): number {
-    let soonestMs = NEVER;
-    for (const atMs of this.#reprobeAtMs.values()) soonestMs = Math.min(soonestMs, atMs);
-    return soonestMs;
-  }
-
   /** Returns true if the target's newest report proves that nothing has arrived. */
   #isSettled(target: OwnershipRecord, migrating: ReadonlySet<string>): boolean {
     const { instance, node } = target;
@@ -217,30 +211,17 @@ export class MigrationTargets {
       this.#reprobeAtMs.delete(name);
       return true;
     }
-    const { nowMs, timing } = this.#context;
-    if ((this.#reprobeAtMs.get(name) ?? nowMs) > nowMs) return false;
-    this.#reprobeAtMs.set(name, nowMs + timing.repeatMs);
-    this.#reprobe(node, instance);
+    const { nowMs, timing, timers } = this.#context;
+    if (!timers.hasPassed('reprobe of a migration target', this.#reprobeAtMs.get(name) ?? nowMs))
+      return false;
+    this.#reprobeAtMs.set(name, timers.after('reprobe of a migration target', timing.repeatMs));
+    sendReprobe(this.#context, node, instance);
     return false;
   }
 
   #forget(name: string): void {
     this.#quietSince.delete(name);
     this.#reprobeAtMs.delete(name);
-  }
-
-  #reprobe(node: string, resource: string): void {
-    const { replica, outbox } = this.#context;
-    const { term } = replica.consensus;
-    outbox.send(node, {
-      kind: 'records',
-      term,
-      order: 'reprobe',
-      resource,
-      operation: null,
-      name: null,
-      value: null,
-    });
   }
 
   /** Returns true if every other owner is admitted, all nodes have reported, and no migration is pending. */

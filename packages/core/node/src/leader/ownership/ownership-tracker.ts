@@ -69,21 +69,17 @@ export class OwnershipTracker {
     if (basis !== this.#reviewed) for (const member of state.members.keys()) this.review(member);
     this.#reviewed = basis;
     for (const member of this.arrivals.advance()) this.review(member);
-    if (!this.#isBarrierDue) return;
-    for (const member of this.#awaitingBarrier) this.#current.barrier(member);
-    this.#awaitingBarrier.clear();
-  }
-
-  nextDeadlineMs(): number {
-    return this.#isBarrierDue ? this.#context.nowMs : this.arrivals.nextDeadlineMs();
+    this.sendBarriers();
   }
 
   /**
-   * Whether to send barriers now. They rule out a delayed start on a node for which no later transition has an action.
-   * A barrier also cancels the commands of transitions in progress, so it waits until those have finished.
+   * Sends the barriers that rule out a delayed start on a node for which no later transition has an action. A barrier
+   * also cancels the commands of transitions in progress, so it waits until those have finished.
    */
-  get #isBarrierDue(): boolean {
-    return this.#awaitingBarrier.size > 0 && this.#current.walks.length === 0;
+  sendBarriers(): void {
+    if (this.#current.walks.length > 0) return;
+    for (const member of this.#awaitingBarrier) this.#current.barrier(member);
+    this.#awaitingBarrier.clear();
   }
 
   /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */

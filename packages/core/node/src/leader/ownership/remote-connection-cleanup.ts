@@ -34,8 +34,4 @@ export class RemoteConnectionCleanup implements TimedPart {
     if (ownershipRecords.length > 0)
       replica.propose([{ kind: 'release', holdings: ownershipRecords, evidence: 'stopped' }]);
   }
-
-  nextDeadlineMs(): number {
-    return Number.POSITIVE_INFINITY;
-  }
 }

@@ -12,6 +12,7 @@ import {
   StartRetries,
 } from '@holdfast/planning';
 import { plannedSteps } from '@holdfast/status';
+import { guarded } from '../../error-boundaries.ts';
 import { type NodeContext, readOnly } from '../../node-context.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
@@ -59,7 +60,7 @@ export class TransitionPlanner implements PlannerView {
   readonly #awaited: AwaitedReports;
   readonly #locks: ShutdownLocks;
   readonly #planning: Planning;
-  readonly #guardedRetries: Required<TimedPart>;
+  readonly #guardedRetries: TimedPart;
   #walks: readonly TransitionWalk[] = [];
   #computing: Computing | undefined;
   #nextToken = 1;
@@ -90,7 +91,7 @@ export class TransitionPlanner implements PlannerView {
       clearFailures: (resource, node) => clearFailures(context, { resource, node }),
       log: context.outbox.log,
     });
-    this.#guardedRetries = context.boundaries.around('the retry of failed starts', this.retries);
+    this.#guardedRetries = guarded(context, 'the retry of failed starts', this.retries);
     this.#probes = new ProbeTracker(context, reports, () =>
       parts.schedule.invalidate('the log does not accept entries'),
     );
@@ -117,8 +118,14 @@ export class TransitionPlanner implements PlannerView {
 
   advance(): void {
     const { schedule, planned, reports } = this.#parts;
+    const { timers } = this.#context;
+    const { stalled, failedProbes } = this.#planning;
+    const isIdle = () => this.#walks.length === 0 && !this.#computing;
+    const due = { nextDeadlineMs: () => schedule.nextDeadlineMs(isIdle()) };
+    for (const each of [due, stalled, failedProbes, this.retries, this.crashLoops])
+      timers.follow('transition', each);
     schedule.advance();
-    for (const { node, resource } of this.#planning.failedProbes.takeDue()) {
+    for (const { node, resource } of failedProbes.takeDue()) {
       reports.forget(node, resource);
       sendReprobe(this.#context, node, resource);
     }
@@ -135,8 +142,7 @@ export class TransitionPlanner implements PlannerView {
     this.#proposeStopFencings();
     if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
     if (this.#isQuiet) this.#guardedRetries.advance();
-    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete(this.#planning.stalled.cutOff))
-      return;
+    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete(stalled.cutOff)) return;
     if (this.#walks.length === 0) {
       if (schedule.isTransitionDue && !this.#probes.isRecording) this.#compute();
     } else if (schedule.isLookaheadDue) {
@@ -148,18 +154,6 @@ export class TransitionPlanner implements PlannerView {
       planned.snapshotNodeStates();
       this.#runEngine(true);
     }
-  }
-
-  nextDeadlineMs(): number {
-    return Math.min(
-      this.#parts.schedule.nextDeadlineMs(this.#walks.length === 0 && !this.#computing),
-      ...this.#walks.map((walk) => walk.nextDeadlineMs()),
-      this.#guardedRetries.nextDeadlineMs(),
-      this.#planning.stalled.nextDeadlineMs(),
-      this.#planning.failedProbes.nextDeadlineMs(),
-      this.crashLoops.nextDeadlineMs(),
-      this.#awaited.nextDeadlineMs(),
-    );
   }
 
   computed(token: number, answer: PolicyAnswer): void {

@@ -72,17 +72,14 @@ export class TransitionWalk implements ActiveTransition {
     const { walker } = this;
     this.#dispatcher.commands.advance();
     if (walker.ended) return;
-    const { nowMs } = this.#context;
+    const { nowMs, timers } = this.#context;
+    timers.follow('transition', walker);
     if (walker.nextDeadlineMs() <= nowMs) this.#expire();
     const forMembers = walker
       .next(nowMs)
       .filter((action) => action.kind !== 'cluster' || !this.#clusterAction(action));
     this.#dispatcher.dispatch(walker, forMembers);
     this.#hasWaited ||= walker.delayedActions().length > 0;
-  }
-
-  nextDeadlineMs(): number {
-    return Math.min(this.#dispatcher.commands.nextDeadlineMs(), this.walker.nextDeadlineMs());
   }
 
   received(from: string, actions: readonly number[]): void {
