@@ -16,7 +16,6 @@ import { ReplicatedState } from '../../packages/core/cluster-state/src/replicate
 import { DlmController } from '../../packages/core/dlm/src/dlm-controller.ts';
 import { PosixLocks } from '../../packages/core/dlm/src/posix-locks.ts';
 import { FenceScheduler } from '../../packages/core/fencing/src/fence-scheduler.ts';
-import { TieBreak } from '../../packages/core/node/src/authority/tie-break.ts';
 import { RollbackDetector } from '../../packages/core/node/src/incarnations/rollback-detector.ts';
 import { LeaderPlacement } from '../../packages/core/node/src/leader/leader-placement.ts';
 import { RebootLoops } from '../../packages/core/node/src/leader/members/reboot-loops.ts';
@@ -155,9 +154,9 @@ describe('the checkers catch a node that breaks a rule', () => {
   });
 
   it('rule 9 (ii): one of two voters continues alone without a fencing confirmation', () => {
-    const { result } = TieBreak.prototype;
-    replace(TieBreak.prototype, 'result', function (this: TieBreak, answer) {
-      return result.call(this, { ...answer, rcCode: 0, timedOut: false });
+    const { runOwn } = FenceExecutor.prototype;
+    replace(FenceExecutor.prototype, 'runOwn', function (this: FenceExecutor, command, done) {
+      return runOwn.call(this, command, (answer) => done({ ...answer, rcCode: 0, timedOut: false }));
     });
     const by = ['S10-proof', 'S2-fence-before-recover', 'S1-exclusive', 'S5-log', 'S6-one-leader'];
     expectCaught({ by, firstSeed: 8, seeds: 20, faults: FENCING, design: { shape: 'pair' } });

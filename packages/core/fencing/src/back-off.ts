@@ -68,8 +68,10 @@ export class BackOff {
     known.retryAtMs = nowMs + (known.count >= this.maxAttempts ? Math.max(shortMs, this.recheckMs) : shortMs);
   }
 
-  forget(target: string): void {
-    this.#targets.delete(target);
+  /** Forgets the failures of one target, or of all. */
+  forget(target?: string): void {
+    if (target === undefined) this.#targets.clear();
+    else this.#targets.delete(target);
   }
 
   /** Resets the backoff of targets whose devices or levels have changed. Other targets keep their delay. */

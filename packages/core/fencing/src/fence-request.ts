@@ -13,6 +13,8 @@ export interface FenceOrder {
   readonly action: FenceAction;
   /** Head start for the target, added to device delays (`priority-fencing-delay`). Milliseconds. */
   readonly delayMs: number;
+  /** Whether the requester's own delay replaces `pcmk_delay_base` and `pcmk_delay_max`. */
+  readonly skipsDeviceDelays?: boolean;
   readonly requestedBy: string;
   readonly reason: string;
 }

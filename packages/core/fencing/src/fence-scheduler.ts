@@ -49,10 +49,6 @@ export interface FenceSchedulerOptions {
   readonly backOffMs?: number;
   /** Maximum backoff. Milliseconds, default 30,000. */
   readonly backOffMaxMs?: number;
-  /** Grace period after an agent's timeout before its result counts as lost. Milliseconds, default 2,000. */
-  readonly answerGraceMs?: number;
-  /** False if the caller's own delay replaces `pcmk_delay_base` and `pcmk_delay_max`. Default: true. */
-  readonly deviceDelays?: boolean;
   /** Returns the nodes that can run a step against a target, best first. Default: the caller's own node. */
   readonly hostsOf?: (step: FenceStep, target: string) => readonly string[];
 }
@@ -61,14 +57,13 @@ interface Running {
   readonly request: FenceRequest;
   readonly device: string;
   readonly host: string;
-  readonly deadlineMs: number;
   /** Time at which the agent's own timeout expires. */
   readonly timeoutAtMs: number;
 }
 
 const CALLER: readonly string[] = [''];
 
-/** Schedules a leader's fence requests: delays, retries, action limits and backoff. No I/O or clock. */
+/** Schedules fence requests: delays, retries, action limits and backoff. No I/O or clock. */
 export class FenceScheduler {
   readonly #options: Required<FenceSchedulerOptions>;
   #devices: readonly FenceDevice[] = [];
@@ -83,8 +78,6 @@ export class FenceScheduler {
     this.#options = {
       backOffMs: 500,
       backOffMaxMs: 30_000,
-      answerGraceMs: 2000,
-      deviceDelays: true,
       hostsOf: () => CALLER,
       ...options,
     };
@@ -113,10 +106,6 @@ export class FenceScheduler {
     return this.#requests.get(target)?.problem ?? '';
   }
 
-  retryAtMs(target: string): number {
-    return this.backOff.retryAtMs(target);
-  }
-
   /** Starts a fence request. Returns false if the target already has one or is in backoff. */
   request(
     order: FenceOrder,
@@ -124,7 +113,7 @@ export class FenceScheduler {
     nowMs: number,
     lifecycle = new FenceLifecycle(),
   ): boolean {
-    if (this.#requests.has(order.target) || this.retryAtMs(order.target) > nowMs) return false;
+    if (this.#requests.has(order.target) || this.backOff.retryAtMs(order.target) > nowMs) return false;
     const { target, action } = order;
     const tried = { target, action, attributes };
     const levels = this.levelsOf(tried);
@@ -142,14 +131,10 @@ export class FenceScheduler {
   /** Cancels a request, because the target is confirmed down by other means or leadership was lost. */
   cancel(target: string): void {
     this.#requests.delete(target);
+    this.#outcomes = this.#outcomes.filter(({ order }) => order.target !== target);
     for (const [id, running] of this.#running) {
       if (running.request.order.target === target) this.#running.delete(id);
     }
-  }
-
-  /** Clears the failure history of a target, as an operator's cleanup does. */
-  clearFailures(target: string): void {
-    this.backOff.forget(target);
   }
 
   /** Returns the agent runs that are due, and marks them as running. */
@@ -180,8 +165,7 @@ export class FenceScheduler {
     const timeoutMs = actionMs + targetCheckMs(device, target);
     const attemptId = this.#nextAttempt++;
     const timeoutAtMs = nowMs + timeoutMs;
-    const deadlineMs = timeoutAtMs + this.#options.answerGraceMs;
-    this.#running.set(attemptId, { request, device: device.id, host, deadlineMs, timeoutAtMs });
+    this.#running.set(attemptId, { request, device: device.id, host, timeoutAtMs });
     const proves = request.completes && action !== 'on';
     request.markStarted(host, nowMs);
     const check = targetCheck(device, target);
@@ -225,13 +209,6 @@ export class FenceScheduler {
     return levelsFor({ ...tried, levels: this.#levels, devices: this.#devices });
   }
 
-  /** Fails the attempts whose results are overdue. */
-  tick(nowMs: number): void {
-    for (const [id, { deadlineMs }] of [...this.#running]) {
-      if (deadlineMs <= nowMs) this.handleResult(id, false, 'timed out waiting for the fence agent', nowMs);
-    }
-  }
-
   takeOutcomes(): readonly FenceOutcome[] {
     const outcomes = this.#outcomes;
     if (outcomes.length > 0) this.#outcomes = [];
@@ -240,7 +217,6 @@ export class FenceScheduler {
 
   nextDeadlineMs(): number {
     let soonestMs = NEVER;
-    for (const { deadlineMs } of this.#running.values()) soonestMs = Math.min(soonestMs, deadlineMs);
     for (const request of this.#requests.values()) {
       if (!request.lifecycle.can('run') || !request.step) continue;
       if (this.#isBelowActionLimit(request.step.device)) soonestMs = Math.min(soonestMs, request.notBeforeMs);
@@ -266,7 +242,7 @@ export class FenceScheduler {
   }
 
   #deviceDelayMs(order: FenceOrder, device: FenceDevice | undefined): number {
-    if (!device || order.action === 'on' || !this.#options.deviceDelays) return 0;
+    if (!device || order.action === 'on' || order.skipsDeviceDelays) return 0;
     const [host = ''] = this.#hostsOf({ device, action: order.action }, order.target);
     const { delayBase, delayMaxMs } = deviceOn(device, host) ?? device;
     const baseMs = readDelayByTarget(delayBase, order.target);

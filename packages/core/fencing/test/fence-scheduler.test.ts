@@ -82,8 +82,7 @@ describe('fencing', () => {
     expect(shown(made, 0)).toEqual(['1 a reboot n2']);
     made.handleResult(1, false, 'refused', 1);
     expect(shown(made, 1)).toEqual(['2 a reboot n2']);
-    expect(made.nextDeadlineMs()).toBe(7001);
-    made.tick(7001);
+    made.handleResult(2, false, 'timed out', 7001);
     expect(shown(made, 7001)).toEqual(['3 b reboot n2']);
     made.handleResult(2, true, '', 7002);
     expect(made.takeOutcomes()).toEqual([]);
@@ -103,7 +102,7 @@ describe('fencing', () => {
     expect(made.request(order(), none, 500)).toBe(true);
     expect(made.request(order(), none, 60_499)).toBe(false);
     expect(made.request(order(), none, 60_500)).toBe(true);
-    made.clearFailures('n2');
+    made.backOff.forget('n2');
     expect(made.request(order(), none, 60_501)).toBe(true);
   });
 
@@ -118,12 +117,12 @@ describe('fencing', () => {
       shown(made, 0);
       made.handleResult(id, false, 'login refused', 0);
     }
-    const waitMs = made.retryAtMs('n2');
+    const waitMs = made.backOff.retryAtMs('n2');
     expect(waitMs).toBe(15 * 60_000);
     configure(broken, device('b', { pcmk_host_list: 'n8' }));
-    expect(made.retryAtMs('n2')).toBe(waitMs);
+    expect(made.backOff.retryAtMs('n2')).toBe(waitMs);
     configure(device('a', { password: 'new' }));
-    expect(made.retryAtMs('n2')).toBe(2000);
+    expect(made.backOff.retryAtMs('n2')).toBe(2000);
   });
 
   test("pcmk_host_map translates the target's name for the device", () => {

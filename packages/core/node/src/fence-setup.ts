@@ -1,17 +1,13 @@
 import { ALL_OWNERS_LEVEL, POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import {
-  type FenceAttempt,
+  type DeviceLevel,
+  type FenceAction,
   type FenceDevice,
-  type FenceLifecycle,
-  type FenceOrder,
-  type FenceScheduler,
   fenceDevices,
+  levelsFor,
   serializeDevices,
-  type TriedOrder,
 } from '@holdfast/fencing';
-import { type Configuration, optionValue, unconditionalBlocks } from '@holdfast/model';
-import type { FenceRun } from '@holdfast/ports';
-import type { FenceCommand } from '@holdfast/protocol';
+import { type Configuration, type FencingLevel, optionValue, unconditionalBlocks } from '@holdfast/model';
 import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import type { Replica } from './replicated/replica.ts';
 
@@ -89,28 +85,18 @@ export class FenceSetup {
     return this.#replica.facts.value('fencing-action') === 'reboot' ? 'reboot' : 'off';
   }
 
-  /** Queues a fencing order. Returns false if an order for the same target is in progress or in backoff. */
-  request(queue: FenceScheduler, order: FenceOrder, nowMs: number, lifecycle?: FenceLifecycle): boolean {
-    this.configure(queue);
-    return queue.request(order, this.#attributesOf(order.target), nowMs, lifecycle);
+  get topology(): readonly FencingLevel[] {
+    return this.#replica.state.configuration.configuration.fencingTopology;
   }
 
   /** Returns the devices that an order would use, by fencing level. */
-  levelsOf(
-    queue: FenceScheduler,
-    target: string,
-    action: TriedOrder['action'],
-  ): ReturnType<FenceScheduler['levelsOf']> {
-    this.configure(queue);
-    return queue.levelsOf({ target, action, attributes: this.#attributesOf(target) });
-  }
-
-  configure(queue: FenceScheduler): void {
-    queue.configure(this.devices, this.#replica.state.configuration.configuration.fencingTopology);
+  levelsOf(target: string, action: FenceAction): DeviceLevel[] {
+    const { devices, topology: levels } = this;
+    return levelsFor({ target, action, attributes: this.attributesOf(target), levels, devices });
   }
 
   /** Returns the target's permanent node attributes. As in Pacemaker, transient ones do not select a level. */
-  #attributesOf(target: string): ReadonlyMap<string, string> {
+  attributesOf(target: string): ReadonlyMap<string, string> {
     const { nodes } = this.#replica.state.configuration.configuration;
     const blockById = (id: string) =>
       nodes.flatMap(({ attributes }) => attributes).find((each) => each.id === id);
@@ -133,51 +119,4 @@ function hasSameDevices(one: Configuration, other: Configuration): boolean {
     one.options === other.options &&
     one.resourceDefaults === other.resourceDefaults
   );
-}
-
-/** Builds the command that makes a node execute one fencing attempt. */
-export function fenceCommand(
-  { device, proves, powerOn, targetCheck, ...attempt }: FenceAttempt,
-  term: number,
-): FenceCommand {
-  const query = targetCheck && device.questions[targetCheck];
-  return {
-    kind: 'fence',
-    term,
-    attempt: attempt.attemptId,
-    target: attempt.target,
-    agent: device.agent,
-    action: attempt.agentAction,
-    targetName: attempt.targetName,
-    targetArgument: device.targetArgument ?? null,
-    targetCheck: targetCheck ?? null,
-    parameters: device.parameters,
-    timeoutMs: attempt.timeoutMs,
-    device: device.id,
-    targetIncarnation: attempt.targetIncarnation,
-    proves: proves ?? null,
-    ...(powerOn && { powerOn }),
-    ...(query && { checkAction: query.agentAction, checkAttempts: query.attempts }),
-    ...(query?.timeoutMs === undefined ? {} : { checkTimeoutMs: query.timeoutMs }),
-  };
-}
-
-/** Builds the fence agent invocation for a command. */
-export function fenceRun(command: FenceCommand, runId: number): FenceRun {
-  const { agent, action, target, targetName, targetArgument, targetCheck, checkAction } = command;
-  return {
-    runId,
-    agent,
-    ...(command.device === undefined ? {} : { device: command.device }),
-    action,
-    target: targetName,
-    nodeName: target,
-    ...(targetArgument === null ? {} : { targetArgument }),
-    ...(targetCheck === null ? {} : { targetCheck }),
-    ...(checkAction === undefined ? {} : { checkAction }),
-    ...(command.checkAttempts === undefined ? {} : { checkAttempts: command.checkAttempts }),
-    ...(command.checkTimeoutMs === undefined ? {} : { checkTimeoutMs: command.checkTimeoutMs }),
-    parameters: command.parameters,
-    timeoutMs: command.timeoutMs,
-  };
 }

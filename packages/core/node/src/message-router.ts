@@ -1,5 +1,6 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { Message } from '@holdfast/consensus';
+import type { FenceService } from '@holdfast/fencing';
 import type { Message as MembershipMessage } from '@holdfast/membership';
 import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
@@ -31,6 +32,7 @@ function isSupport({ type }: Message): boolean {
 export interface Recipients {
   readonly member: LocalMember;
   readonly failover: LocalFailover;
+  readonly fenceService: FenceService;
   readonly leases: LeaseGranter;
   readonly requests: ClientRequests;
   readonly api: LeaderRequests;
@@ -98,7 +100,7 @@ export class MessageRouter {
         if (this.#to.failover.peers.receive(from, part)) dirtyFlags.dirty = true;
         return;
       case 'rebootNotice':
-        this.#to.member.rebootNotice(part.run);
+        this.#to.member.fences.receiveNotice(part.run);
         return;
       case 'lease':
         this.#to.failover.noteLeaderConfiguration(part.configIndex ?? 0);
@@ -149,7 +151,7 @@ export class MessageRouter {
           leadership.current.find(part.transition)?.received(from, part.actions);
         return true;
       case 'fenceAnswer':
-        leadership?.fenceAnswer(part);
+        this.#to.fenceService.runs.answered(part);
         return true;
       case 'leave':
         leadership?.leave(from, part);
@@ -185,7 +187,7 @@ export class MessageRouter {
           this.#to.member.acknowledged(part.term, part.sequence);
         return;
       case 'fence':
-        this.#to.member.fence(from, part);
+        this.#to.member.fences.accept(from, part);
         return;
       case 'response':
         this.#to.statusPublisher.noteLeaderIndex(part.appliedIndex ?? 0);

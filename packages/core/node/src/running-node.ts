@@ -51,6 +51,7 @@ import { MembershipDriver } from './membership-driver.ts';
 import { Mesh } from './mesh.ts';
 import { MessageRouter } from './message-router.ts';
 import { type NodeContext, readOnly } from './node-context.ts';
+import { createFenceService } from './node-fencing.ts';
 import { NodeView } from './node-view.ts';
 import { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
@@ -208,13 +209,15 @@ export class RunningNode {
       persist: (batch) => persist(batch, () => undefined),
     });
     const member = new LocalMember(context, { runIds, memory, bootSince: init.bootSince });
-    const tieBreak = new TieBreak(context, { runIds, member });
+    const fenceService = createFenceService(context, member.fences);
+    const tieBreak = new TieBreak(context, { runIds, member, fenceService });
     const failover = new LocalFailover(context, { runIds, member });
     const leases = new LeaseGranter();
     const newest = new NewestReport();
     const leaderRole = new LeaderRole(context, {
       member,
       leases,
+      fenceService,
       tieBreak,
       newest,
       createDrains: handlers.forDrains,
@@ -254,6 +257,7 @@ export class RunningNode {
     const recipients = {
       member,
       failover,
+      fenceService,
       leases,
       requests,
       api,
@@ -293,6 +297,8 @@ export class RunningNode {
       new LeaderPlacement(context),
       new ObjectStoreMonitor(context, member.operations.attributes),
       leaderRole,
+      // After those who order fencing, so that they can withdraw an order before it is carried out.
+      followed(timers, 'fencing', fenceService),
       followed(timers, 'client requests', requests),
       followed(timers, 'status', statusPublisher),
       lifecycleDriver,
@@ -336,8 +342,7 @@ export class RunningNode {
         this.#member.operations.processExited(input.resource, nowMs);
         break;
       case 'fenceResult':
-        if (!this.#context.fenceAgents.result(input.result) && !this.#tieBreak.result(input.result))
-          this.#member.fenceResult(input.result);
+        if (!this.#context.fenceAgents.result(input.result)) this.#member.fenceResult(input.result);
         break;
       case 'computed':
         this.#leaderRole.leadership?.planner.computed(input.token, input.result);

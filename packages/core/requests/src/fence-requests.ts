@@ -26,8 +26,8 @@ export function fenceOnRequest(
     respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
     return;
   }
-  if (action !== 'on') leadership.fencing.queue.clearFailures(node);
-  else if (mayRegainFabric(context, leadership, node)) {
+  if (action !== 'on') leadership.fencing.backOff.forget(node);
+  else if (mayRegainFabric(context, node)) {
     const problem = `${node} may still run resources that were recovered elsewhere; it is unfenced when it rejoins`;
     respond(refusal('REQUEST_INVALID', { problem }));
     return;
@@ -43,12 +43,8 @@ export function fenceOnRequest(
 }
 
 /** Returns true if unfencing would give a lost node access to the fabric again, which voids its fencing (rule 18). */
-function mayRegainFabric(
-  { replica, fenceSetup }: NodeContext,
-  { fencing }: Leadership,
-  node: string,
-): boolean {
-  const devices = fenceSetup.levelsOf(fencing.queue, node, 'on').flat();
+function mayRegainFabric({ replica, fenceSetup }: NodeContext, node: string): boolean {
+  const devices = fenceSetup.levelsOf(node, 'on').flat();
   return (
     replica.state.members.get(node)?.status !== 'admitted' &&
     devices.some(({ traits }) => traits.effect === 'fabric')

@@ -265,7 +265,7 @@ export class LeaderApi {
       clearFailures(this.#context, { resource, operation, node });
       if (request.refresh) orderReprobe(this.#context, leadership.reports, { resource, node });
     }
-    for (const name of replica.state.members.keys()) leadership.fencing.queue.clearFailures(name);
+    leadership.fencing.backOff.forget();
     leadership.hosts.health.retryFailed();
     if ((operation ?? 'stop') === 'stop') leadership.planner.stopFencings.cleanUp(targets);
     recordRequest(

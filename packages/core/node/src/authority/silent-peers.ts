@@ -1,9 +1,7 @@
 import { campaignRank, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter, isMajority } from '@holdfast/consensus';
-import type { FenceResult } from '@holdfast/ports';
-import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import { TieEvidence } from './tie-evidence.ts';
+import type { TieEvidence } from './tie-evidence.ts';
 import type { TieFencing } from './tie-fencing.ts';
 
 /** The number of nodes whose power is queried at the same time. Each query is a process. */
@@ -15,13 +13,17 @@ const MAX_QUERIED = 8;
  */
 export class SilentPeers implements TimedPart {
   readonly #context: NodeContext;
-  readonly #runIds: RunIds;
+  readonly #newEvidence: () => TieEvidence;
   readonly #devices: Pick<TieFencing, 'queriedLevels'>;
   readonly #queries = new Map<string, TieEvidence>();
 
-  constructor(context: NodeContext, runIds: RunIds, devices: Pick<TieFencing, 'queriedLevels'>) {
+  constructor(
+    context: NodeContext,
+    newEvidence: () => TieEvidence,
+    devices: Pick<TieFencing, 'queriedLevels'>,
+  ) {
     this.#context = context;
-    this.#runIds = runIds;
+    this.#newEvidence = newEvidence;
     this.#devices = devices;
   }
 
@@ -35,7 +37,7 @@ export class SilentPeers implements TimedPart {
       this.#queries.delete(name);
     }
     for (const name of wanted) {
-      const evidence = this.#queries.get(name) ?? new TieEvidence(this.#context, this.#runIds);
+      const evidence = this.#queries.get(name) ?? this.#newEvidence();
       this.#queries.set(name, evidence);
       if (evidence.isPeerDown) {
         membership.reportDown(name, nowMs);
@@ -45,11 +47,6 @@ export class SilentPeers implements TimedPart {
         });
       } else evidence.advance(name, () => this.#devices.queriedLevels(name), false);
     }
-  }
-
-  /** Handles a fence agent's result. Returns false if the run is not one of these queries. */
-  result(result: FenceResult): boolean {
-    return [...this.#queries.values()].some((evidence) => evidence.result(result));
   }
 
   /** Returns the admitted nodes that are silent, and whose tolerance is not about to end anyway. */

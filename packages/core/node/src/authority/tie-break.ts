@@ -1,7 +1,7 @@
 import { refusal, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
-import { breaksTie, type FenceOrder, type FenceOutcome } from '@holdfast/fencing';
-import { type FenceResult, NEVER } from '@holdfast/ports';
+import { breaksTie, type FenceOrder, type FenceOutcome, type FenceService } from '@holdfast/fencing';
+import { NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { PeerFinding } from '../io.ts';
@@ -12,6 +12,7 @@ import { PeerWatcher } from './peer-watcher.ts';
 import { SettledCommits } from './settled-commits.ts';
 import { SilentPeers, toleranceEndingMs } from './silent-peers.ts';
 import { CLAIM_MS, TieClaim } from './tie-claim.ts';
+import { TieEvidence } from './tie-evidence.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { type TiePeer, tieDelayMs } from './tie-precedence.ts';
 import { type FenceRequest, TieRequests } from './tie-requests.ts';
@@ -35,6 +36,7 @@ export class TieBreak {
   readonly silentPeers: SilentPeers;
   readonly #context: NodeContext;
   readonly #fencing: TieFencing;
+  readonly #evidence: TieEvidence;
   readonly #member: LocalMember;
   readonly #claim: TieClaim;
   readonly #requests: TieRequests;
@@ -49,11 +51,21 @@ export class TieBreak {
   /** The witness objects with which this node takes over from a stalled peer. */
   #takenOver: SoleVoterNeeds | undefined;
 
-  constructor(context: NodeContext, { member, runIds }: { member: LocalMember; runIds: RunIds }) {
+  constructor(
+    context: NodeContext,
+    parts: { member: LocalMember; runIds: RunIds; fenceService: FenceService },
+  ) {
+    const { member, runIds, fenceService: service } = parts;
+    const newEvidence = () => new TieEvidence(context, runIds, service.runs);
     this.#context = context;
     this.#member = member;
-    this.#fencing = new TieFencing(context, runIds, member.operations);
-    this.silentPeers = new SilentPeers(context, runIds, this.#fencing);
+    this.#evidence = newEvidence();
+    this.#fencing = new TieFencing(context, {
+      service,
+      evidence: this.#evidence,
+      operations: member.operations,
+    });
+    this.silentPeers = new SilentPeers(context, newEvidence, this.#fencing);
     this.#claim = new TieClaim(context);
     this.#requests = new TieRequests(context);
     this.#watcher = new PeerWatcher(context, (target) => this.#fencing.levelsOf(target));
@@ -76,12 +88,6 @@ export class TieBreak {
     }
     if (this.#jointAuthority) this.#settled.update(this.#context, this.#jointAuthority.peer);
     this.#gatherEvidence();
-    this.#context.timers.follow('fencing', {
-      nextDeadlineMs: () => {
-        const dueMs = this.#isFencing ? this.#fencing.nextDeadlineMs() : NEVER;
-        return dueMs > nowMs ? dueMs : NEVER;
-      },
-    });
     const isClaiming = this.#takeOverFromStalledPeer();
     if (this.#member.startsRefused(nowMs) === null) {
       this.#windDownFencing();
@@ -104,7 +110,7 @@ export class TieBreak {
       this.#jointAuthority !== undefined &&
       this.#isVoterListCurrent(this.#jointAuthority) &&
       this.#ownsObjects();
-    tie.problem = this.#fencing.problem ?? this.#fencing.evidence.problem;
+    tie.problem = this.#fencing.problem ?? this.#evidence.problem;
     const { waitsUntilMs } = this.#fencing;
     tie.holdsBack = waitsUntilMs === NEVER;
     tie.fencesAtMs = waitsUntilMs === undefined || tie.holdsBack ? undefined : wallMs + waitsUntilMs - nowMs;
@@ -115,7 +121,7 @@ export class TieBreak {
       peer,
       wasLeader: this.#jointAuthority?.wasLeader ?? false,
       settledIndex: this.#settled.index,
-      mayHaveBeenSilent: this.#fencing.evidence.mayHaveBeenSilent,
+      mayHaveBeenSilent: this.#evidence.mayHaveBeenSilent,
     };
   }
 
@@ -132,20 +138,20 @@ export class TieBreak {
       joint !== undefined &&
       isSilent(joint.peer) &&
       !this.#fencing.isBusy &&
-      !fenceRuns.isBusy(joint.peer) &&
+      !fenceRuns.runningAgainst(joint.peer) &&
       !this.#isConfirmed(joint) &&
       this.#context.replica.consensus.soleVoterNeeds?.mustFence === true &&
       this.#mayFence(joint) &&
       !this.#requests.first &&
       (this.#watcher.isWatching || this.#fenceOrderFor(joint).delayMs > 0);
-    const { evidence } = this.#fencing;
+    const evidence = this.#evidence;
     if (!isWanted) evidence.reset();
     else
       evidence.advance(joint.peer, () => this.#fencing.queriedLevels(joint.peer), this.#watcher.isWatching);
   }
 
   peerProbed(token: number, finding: PeerFinding): void {
-    this.#fencing.evidence.probed(token, finding);
+    this.#evidence.probed(token, finding);
   }
 
   /**
@@ -267,8 +273,8 @@ export class TieBreak {
     }
     if (!this.#fencing.isInFlight && this.#isConfirmedAlready(joint)) return;
     this.#isFencing = true;
-    const outcomes = this.#fencing.advance(joint.peer, () => this.#fenceOrderFor(joint));
-    for (const outcome of outcomes) this.#handleOutcome(joint, outcome);
+    const outcome = this.#fencing.advance(joint.peer, () => this.#fenceOrderFor(joint));
+    if (outcome) this.#handleOutcome(joint, outcome);
   }
 
   /**
@@ -280,7 +286,7 @@ export class TieBreak {
     const { peer: target } = joint;
     const targetIncarnation = this.#newestIncarnation(joint);
     const known = fenceRuns.confirmationOf(target, targetIncarnation);
-    if (!known?.method || !breaksTie(known.method)) return fenceRuns.isBusy(target);
+    if (!known?.method || !breaksTie(known.method)) return fenceRuns.runningAgainst(target) !== undefined;
     const { method, device } = known;
     this.#confirmed(joint, { target, targetIncarnation, method, device }, known);
     return true;
@@ -312,11 +318,6 @@ export class TieBreak {
 
   #newestIncarnation({ peer, peerIncarnation }: JointAuthority): number {
     return Math.max(peerIncarnation, this.#context.membership.peer(peer)?.incarnation ?? 0);
-  }
-
-  /** Handles a fence agent's result. Returns false if the run was not started by the tiebreaker. */
-  result(result: FenceResult): boolean {
-    return this.silentPeers.result(result) || this.#fencing.result(result);
   }
 
   /** Returns true if `node` is the other of two voters. */

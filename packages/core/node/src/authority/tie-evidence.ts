@@ -1,13 +1,20 @@
 import type { TieProblem } from '@holdfast/cluster-state';
-import { type DeviceLevel, deviceOn, type FenceDevice, targetName } from '@holdfast/fencing';
-import { type FenceResult, NEVER } from '@holdfast/ports';
+import {
+  type AgentRun,
+  type AgentRuns,
+  type DeviceLevel,
+  deviceOn,
+  type FenceDevice,
+  powerQueryCommand,
+  type RunResult,
+} from '@holdfast/fencing';
+import { NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
 
 /** Exit codes of a fence agent's `status` action. */
 const STATUS = { on: 0, off: 2 };
-const QUERY_TIMEOUT_MS = 20_000;
 /** A query that takes longer may have outlasted an interruption of the network. Milliseconds. */
 const SLOW_QUERY_MS = 3000;
 /** The pause between two rounds doubles, because a shared device may allow only one session. Milliseconds. */
@@ -17,7 +24,7 @@ const PAUSE_MS = { first: 1000, longest: 10_000 };
 interface Round {
   readonly startedMs: number;
   readonly levels: readonly DeviceLevel[];
-  readonly queries: Map<number, FenceDevice>;
+  readonly queries: Map<FenceDevice, AgentRun>;
   readonly off: Set<FenceDevice>;
   /** When to probe; undefined until a device has responded. */
   probeAtMs?: number;
@@ -38,6 +45,7 @@ export class TieEvidence {
   problem: TieProblem | undefined;
   readonly #context: NodeContext;
   readonly #runIds: RunIds;
+  readonly #runs: AgentRuns;
   #round: Round | undefined;
   #nextRoundMs = 0;
   #pauseMs = PAUSE_MS.first;
@@ -49,7 +57,8 @@ export class TieEvidence {
   #first: number | PeerFinding | undefined;
   #wasPresent = false;
 
-  constructor(context: NodeContext, runIds: RunIds) {
+  constructor(context: NodeContext, runIds: RunIds, runs: AgentRuns) {
+    this.#runs = runs;
     this.#context = context;
     this.#runIds = runIds;
   }
@@ -101,13 +110,10 @@ export class TieEvidence {
     return token;
   }
 
-  /** Handles a fence agent's result. Returns false if the run is not one of these queries. */
-  result({ runId, rcCode, reason = 'the fence agent failed' }: FenceResult): boolean {
-    const round = this.#round;
-    const device = round?.queries.get(runId);
-    if (!round || !device) return false;
-    const { nowMs, wallMs, timing } = this.#context;
-    round.queries.delete(runId);
+  #responded(round: Round, device: FenceDevice, { rcCode, problem: reason }: RunResult): void {
+    const { nowMs, wallMs, timing, dirtyFlags } = this.#context;
+    dirtyFlags.dirty = true;
+    round.queries.delete(device);
     if (rcCode === STATUS.off) round.off.add(device);
     if (round.levels.some((level) => level.every((each) => round.off.has(each)))) this.#foundDown();
     if ((rcCode === STATUS.on || rcCode === STATUS.off) && round.probeAtMs === undefined) {
@@ -122,7 +128,6 @@ export class TieEvidence {
       this.problem = { reason, atMs: wallMs, failures: (this.problem?.failures ?? 0) + 1, isQuery: true };
     }
     this.#finishIfDone(round);
-    return true;
   }
 
   probed(token: number, finding: PeerFinding): void {
@@ -138,8 +143,7 @@ export class TieEvidence {
 
   /** Forgets everything and cancels the queries, because the peer is back or the devices are needed for fencing. */
   reset(): void {
-    for (const runId of this.#round?.queries.keys() ?? [])
-      this.#context.outbox.emit({ kind: 'cancelFence', runId });
+    for (const query of this.#round?.queries.values() ?? []) query.cancel();
     this.#round = undefined;
     this.#nextRoundMs = 0;
     this.#pauseMs = PAUSE_MS.first;
@@ -152,30 +156,19 @@ export class TieEvidence {
   }
 
   #startRound(peer: string, all: readonly DeviceLevel[]): void {
-    const { nowMs, outbox, options } = this.#context;
+    const { nowMs, options } = this.#context;
     const levels = all.filter((level) => level.length > 0);
     const devices = [...new Set(levels.flat())].filter(({ traits }) => traits.reportsStatus !== false);
     this.#nextRoundMs = NEVER;
     if (devices.length === 0) return;
-    const queries = new Map(devices.map((device) => [this.#runIds.next(), device]));
-    this.#round = { startedMs: nowMs, levels, queries, off: new Set() };
-    for (const [runId, device] of queries) {
-      const own = deviceOn(device, options.name) ?? device;
-      const { id, agent, parameters, questions, targetArgument } = own;
-      const target = {
-        target: targetName(own, peer),
-        nodeName: peer,
-        ...(targetArgument && { targetArgument }),
-      };
-      const run = {
-        runId,
-        agent,
-        device: id,
-        action: questions.status.agentAction,
-        parameters,
-        timeoutMs: questions.status.timeoutMs ?? QUERY_TIMEOUT_MS,
-      };
-      outbox.emit({ kind: 'runFence', run: { ...run, ...target } });
+    const round: Round = { startedMs: nowMs, levels, queries: new Map(), off: new Set() };
+    this.#round = round;
+    for (const device of devices) {
+      const command = powerQueryCommand(deviceOn(device, options.name) ?? device, peer);
+      round.queries.set(
+        device,
+        this.#runs.runHere(command, (result) => this.#responded(round, device, result)),
+      );
     }
   }
 

@@ -1,3 +1,4 @@
+import type { FenceService } from '@holdfast/fencing';
 import type { NewestReport } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { TieBreak } from '../authority/tie-break.ts';
@@ -10,6 +11,7 @@ import { Leadership } from './leadership.ts';
 export interface LeaderRoleParts {
   readonly member: LocalMember;
   readonly leases: LeaseGranter;
+  readonly fenceService: FenceService;
   readonly tieBreak: TieBreak;
   readonly newest: NewestReport;
   readonly createDrains: CreateDrains;
@@ -18,20 +20,12 @@ export interface LeaderRoleParts {
 /** Creates a `Leadership` when this node is elected, and discards it when the node steps down or the term changes. */
 export class LeaderRole {
   readonly #context: NodeContext;
-  readonly #member: LocalMember;
-  readonly #leases: LeaseGranter;
-  readonly #tieBreak: TieBreak;
-  readonly #newest: NewestReport;
-  readonly #createDrains: CreateDrains;
+  readonly #parts: LeaderRoleParts;
   #leadership: Leadership | undefined;
 
   constructor(context: NodeContext, parts: LeaderRoleParts) {
     this.#context = context;
-    this.#newest = parts.newest;
-    this.#createDrains = parts.createDrains;
-    this.#member = parts.member;
-    this.#leases = parts.leases;
-    this.#tieBreak = parts.tieBreak;
+    this.#parts = parts;
   }
 
   get leadership(): Leadership | undefined {
@@ -43,13 +37,14 @@ export class LeaderRole {
     const { replica, dirtyFlags } = this.#context;
     if (this.#leadership && (!replica.isLeader || this.#leadership.term !== replica.consensus.term)) {
       this.#leadership.stepDown();
+      this.#parts.fenceService.stepDown();
       this.#leadership = undefined;
       replica.abandonPending();
       dirtyFlags.dirty = true;
     }
     if (!replica.isLeader || this.#leadership) return;
-    this.#leadership = new Leadership(this.#context, this.#leases, this.#createDrains, this.#newest.report);
-    const confirmation = this.#tieBreak.takeConfirmation();
+    this.#leadership = new Leadership(this.#context, this.#parts, this.#parts.newest.report);
+    const confirmation = this.#parts.tieBreak.takeConfirmation();
     if (confirmation) {
       this.#leadership.planner.unannounced.remember(confirmation.target, confirmation.targetIncarnation);
       this.#leadership.fencing.record(confirmation);
@@ -63,7 +58,7 @@ export class LeaderRole {
     if (!this.#leadership) return;
     const { replica, dirtyFlags } = this.#context;
     const contactMs = replica.consensus.quorumContactMs();
-    if (contactMs !== undefined && this.#member.lease.extend(contactMs)) dirtyFlags.leaseExtended();
+    if (contactMs !== undefined && this.#parts.member.lease.extend(contactMs)) dirtyFlags.leaseExtended();
   }
 
   advance(): void {

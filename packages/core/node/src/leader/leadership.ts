@@ -1,4 +1,5 @@
 import { type ReadOnlyLeader, ReportRegistry, type TimedPart, usesTicket } from '@holdfast/cluster-state';
+import type { FenceService } from '@holdfast/fencing';
 import type { Configuration } from '@holdfast/model';
 import {
   FailoverPreparation,
@@ -9,14 +10,7 @@ import {
 } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
-import type {
-  FenceAnswer,
-  Hello,
-  LeaveWish,
-  LostService,
-  MemberReport,
-  StatusReport,
-} from '@holdfast/protocol';
+import type { Hello, LeaveWish, LostService, MemberReport, StatusReport } from '@holdfast/protocol';
 import {
   DegradedTracker,
   type ForecastSources,
@@ -71,7 +65,6 @@ export class Leadership {
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
   readonly #losses: LossForecaster;
-  readonly #deviceChecks: DeviceHealthChecks;
   readonly #ownership: OwnershipTracker;
   readonly #found: DiscoveredInstances;
   readonly #attributes: AttributeCoordinator;
@@ -87,8 +80,11 @@ export class Leadership {
   /** @param earlier the newest status report that this node has from before this term */
   constructor(
     context: NodeContext,
-    leases: LeaseGranter,
-    createDrains: CreateDrains,
+    {
+      leases,
+      fenceService,
+      createDrains,
+    }: { leases: LeaseGranter; fenceService: FenceService; createDrains: CreateDrains },
     earlier?: StatusReport,
   ) {
     this.#context = context;
@@ -97,7 +93,11 @@ export class Leadership {
     const { boundaries, outbox, timers } = context;
     this.hosts = new FenceHosts(context, reports, new DeviceHealth(earlier?.fencing.unreached));
     const { hosts } = this;
-    this.fencing = new FenceCoordinator(context, { hosts, leases }, earlier?.fencing.history);
+    this.fencing = new FenceCoordinator(
+      context,
+      { hosts, leases, service: fenceService },
+      earlier?.fencing.history,
+    );
     this.current = new ActiveTransitions(context);
     this.schedule = new TransitionSchedule(readOnly(context), this.current as RunningTransitions, outbox.log);
     this.#ownership = new OwnershipTracker(context, reports, this.current);
@@ -143,7 +143,6 @@ export class Leadership {
     };
     const replan = (reason: string) => schedule.invalidateAndRetry(reason, 'request');
     this.drains = createDrains(context, { leader: this.view, forecast, replan });
-    this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
         boundaries
@@ -169,8 +168,8 @@ export class Leadership {
       new RemoteConnectionCleanup(context),
       unsafeAcks,
       // Device checks come before fencing, so that they are cancelled before it starts.
-      followed(timers, 'device check', this.#deviceChecks),
-      followed(timers, 'fencing', fencing),
+      new DeviceHealthChecks(context, { fencing, hosts, planner, runs: fenceService.runs }),
+      fencing,
       ownership,
       guarded(context, DRAINS, followed(timers, 'drain', this.drains)),
       this.planner,
@@ -255,13 +254,6 @@ export class Leadership {
     const { boundaries } = this.#context;
     boundaries.attempt(FORECAST, () => this.#losses.handleResult(token, idle));
     boundaries.attempt(DRAINS, () => this.drains.forecast.handleResult(token, idle));
-  }
-
-  fenceAnswer(answer: FenceAnswer): void {
-    const { term, attempt, ok, problem } = answer;
-    if (term !== this.term) return;
-    if (DeviceHealthChecks.has(attempt)) this.#deviceChecks.handleResult(attempt, ok, problem);
-    else this.fencing.handleResult(attempt, ok, problem);
   }
 
   /** Advances all components as far as possible. Called in every step that may have changed something. */

@@ -1,9 +1,16 @@
 import { type OwnRecords, POWER_ON_LEVEL } from '@holdfast/cluster-state';
-import { canConfirm, deviceOn, targetName } from '@holdfast/fencing';
+import {
+  type AgentCommand,
+  canConfirm,
+  deviceOn,
+  fenceRun,
+  powerOnCommand,
+  type RunResult,
+  resultOf,
+} from '@holdfast/fencing';
 import { ownFenceBans } from '@holdfast/planning';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand, FencingNote } from '@holdfast/protocol';
-import { fenceCommand, fenceRun } from '../fence-setup.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { logFenceRun } from './fence-run-log.ts';
 import type { Reboot, RebootOrder } from './local-fence-runs.ts';
@@ -15,16 +22,16 @@ const LEADERLESS_DETECTIONS = 3;
 const LATEST_POWER_ON_MS = 600_000;
 
 interface Running {
-  /** The leader that ordered the run; undefined if this node runs it of its own accord. */
-  readonly leader: string | undefined;
-  readonly command: FenceCommand;
+  readonly command: AgentCommand;
+  /** The leader's order; undefined if this node runs the agent of its own accord. */
+  readonly order?: { readonly leader: string; readonly term: number; readonly attempt: number };
+  readonly done: (result: FenceResult) => void;
   isCancelled?: true;
 }
 
 /**
- * Runs fence agents on this host for the leader, and only with authority (S8). The node fences itself only if the
- * leader found no other node to do it. Self-fencing is confirmed by the node's next incarnation, not by the agent's
- * result.
+ * Runs fence agents on this host. It obeys a leader only with authority (S8). The node fences itself only if the leader
+ * found no other node to do it. Self-fencing is confirmed by the node's next incarnation, not by the agent's result.
  */
 export class FenceExecutor {
   readonly #context: NodeContext;
@@ -53,8 +60,8 @@ export class FenceExecutor {
   advance(): void {
     const { replica, fenceRuns, nowMs, timers } = this.#context;
     const { leader } = replica.consensus;
-    for (const [runId, { command, leader: requester }] of this.#running)
-      if (command.asksOnly && requester !== leader) this.#cancelCheck(runId);
+    for (const [runId, { command, order }] of this.#running)
+      if (command.asksOnly && order && order.leader !== leader) this.#cancelCheck(runId);
     this.#leftOffSinceMs = fenceRuns.leftOff.length > 0 ? Math.min(this.#leftOffSinceMs, nowMs) : NEVER;
     if (timers.hasPassed('power-on', this.#leaderlessDueMs())) {
       this.#leftOffSinceMs = NEVER;
@@ -126,7 +133,7 @@ export class FenceExecutor {
    * back. This needs no authority, as a node that boots has none (rule 6).
    */
   #switchOnAlone(reboot: Reboot): void {
-    const { fenceRuns, fenceSetup, replica, outbox, options, boundaries } = this.#context;
+    const { fenceRuns, fenceSetup, options, boundaries } = this.#context;
     const { target, targetIncarnation, powerOn } = reboot;
     fenceRuns.finishReboot(reboot);
     const bans = boundaries.attempt('the bans of fence devices', () =>
@@ -134,18 +141,21 @@ export class FenceExecutor {
     );
     const allowed = fenceSetup.devices.filter(({ id }) => !bans?.[id]?.includes(options.name));
     const own = allowed.flatMap((each) => deviceOn(each, options.name) ?? []);
-    for (const device of own.filter((each) => powerOn?.includes(each.id) && canConfirm(each, target))) {
-      const runId = this.#runIds.next();
-      const attempt = { attemptId: -runId, host: options.name, target, targetIncarnation, device };
-      const action = { ...device.actions.on, targetName: targetName(device, target) };
-      const command = fenceCommand({ ...attempt, ...action }, replica.consensus.term);
-      this.#running.set(runId, { leader: undefined, command });
-      outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
-    }
+    for (const device of own.filter((each) => powerOn?.includes(each.id) && canConfirm(each, target)))
+      this.runOwn(powerOnCommand(device, target, targetIncarnation), () => undefined);
+  }
+
+  /** Runs an agent without a leader's order. Returns a function that kills it, after which `done` is not called. */
+  runOwn(command: AgentCommand, done: (result: FenceResult) => void): () => void {
+    const runId = this.#start({ command, done });
+    return () => {
+      this.#running.delete(runId);
+      this.#context.fenceRuns.finished(runId, false, 0);
+      this.#context.outbox.emit({ kind: 'cancelFence', runId });
+    };
   }
 
   accept(leader: string, command: FenceCommand): void {
-    const { outbox, fenceRuns } = this.#context;
     if (command.asksOnly && command.timeoutMs === 0) {
       this.#cancelCheck(this.#runOf(command));
       return;
@@ -153,11 +163,17 @@ export class FenceExecutor {
     if (this.#isDuplicate(leader, command)) return;
     const problem = this.#refusalOf(command);
     if (problem !== null) {
-      this.#respond(leader, command, false, problem);
+      this.#respond(leader, command, { ok: false, problem });
       return;
     }
-    const runId = this.#runIds.next();
-    this.#running.set(runId, { leader, command });
+    const order = { leader, term: command.term, attempt: command.attempt };
+    this.#start({ command, order, done: (result) => this.#respond(leader, command, resultOf(result)) });
+    if (command.proves === 'off') this.#sendNotices();
+  }
+
+  #start(running: Running): number {
+    const { outbox, fenceRuns } = this.#context;
+    const { command } = running;
     const {
       agent,
       action,
@@ -168,12 +184,14 @@ export class FenceExecutor {
       device = agent,
       powerOn,
     } = command;
+    const runId = this.#runIds.next();
+    this.#running.set(runId, running);
     if (targetIncarnation !== undefined && action !== 'on') {
       const note = { target, targetIncarnation, method: proves, device, ...(powerOn && { powerOn }) };
       fenceRuns.started(runId, note, this.#context, timeoutMs);
-      if (proves === 'off') this.#sendNotices();
     }
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
+    return runId;
   }
 
   #refusalOf({ term, powerOn }: FenceCommand): string | null {
@@ -184,24 +202,20 @@ export class FenceExecutor {
     return powerOn && nowMs < this.#targetedUntilMs ? 'this node is being switched off itself' : null;
   }
 
-  /** Handles a fence agent's result (only exit code 0 is success, rule 8). False if no leader ordered the run. */
+  /** Handles a fence agent's result. Returns false if the run is not one of these. */
   result(result: FenceResult): boolean {
     const running = this.#running.get(result.runId);
     if (!running) return false;
     this.#running.delete(result.runId);
-    const ok = result.rcCode === 0 && !result.timedOut;
+    const { ok } = resultOf(result);
     const { command } = running;
     if (!command.asksOnly) logFenceRun(this.#context, { device: command.agent, ...command }, result);
     const ended = ok && command.target !== this.#context.options.name;
     this.#context.fenceRuns.finished(result.runId, ended, result.execTimeMs);
     const { target, targetIncarnation = 0, device = '', proves } = command;
-    if (proves === 'off')
+    if (proves === 'off' && running.order)
       this.#sendNotice({ target, targetIncarnation, device, method: null, done: true, remainingMs: 0 });
-    const problem = result.timedOut
-      ? 'the fence agent timed out'
-      : `the fence agent failed (exit code ${result.rcCode ?? 'unknown'})`;
-    if (running.leader !== undefined)
-      this.#respond(running.leader, command, ok, ok ? '' : (result.reason ?? problem));
+    running.done(result);
     return true;
   }
 
@@ -222,12 +236,12 @@ export class FenceExecutor {
   }
 
   #runOf({ term, attempt }: FenceCommand): number | undefined {
-    for (const [runId, { command }] of this.#running)
-      if (command.term === term && command.attempt === attempt) return runId;
+    for (const [runId, { order }] of this.#running)
+      if (order?.term === term && order.attempt === attempt) return runId;
     return undefined;
   }
 
-  #respond(leader: string, { term, attempt, asksOnly }: FenceCommand, ok: boolean, problem: string): void {
+  #respond(leader: string, { term, attempt, asksOnly }: FenceCommand, { ok, problem }: RunResult): void {
     const answer: FenceAnswer = { kind: 'fenceAnswer', term, attempt, ok, problem };
     if (term > this.#resultsTerm) {
       this.#resultsTerm = term;

@@ -12,6 +12,7 @@ interface Run {
   readonly device: string;
   /** The devices that must be switched on after a successful run. */
   readonly powerOn?: readonly string[];
+  readonly startedMs: number;
   readonly untilMs: number;
   done: boolean;
   /** Duration of the run in milliseconds; 0 until it has finished. */
@@ -57,11 +58,17 @@ export class LocalFenceRuns {
 
   started(
     runId: number,
-    note: Omit<Run, 'untilMs' | 'done' | 'tookMs'>,
+    note: Omit<Run, 'startedMs' | 'untilMs' | 'done' | 'tookMs'>,
     time: Time,
     timeoutMs: number,
   ): void {
-    this.#runs.set(runId, { ...note, untilMs: time.nowMs + timeoutMs, done: false, tookMs: 0 });
+    this.#runs.set(runId, {
+      ...note,
+      startedMs: time.nowMs,
+      untilMs: time.nowMs + timeoutMs,
+      done: false,
+      tookMs: 0,
+    });
     this.noteOrder({ ...note, remainingMs: timeoutMs }, time);
   }
 
@@ -122,14 +129,13 @@ export class LocalFenceRuns {
     if (others.length < this.orders.length) this.#store(others);
   }
 
-  /** Returns true while an agent is running against this target. */
-  isBusy(target: string): boolean {
-    for (const run of this.#runs.values()) if (!run.done && run.target === target) return true;
-    return false;
+  /** Returns the run of an agent that is fencing this target now. */
+  runningAgainst(target: string): Readonly<Run> | undefined {
+    return [...this.#runs.values()].find((run) => !run.done && run.target === target);
   }
 
   list(nowMs: number): FencingNote[] {
-    return [...this.#runs.values()].map(({ untilMs, tookMs: _, ...note }) => ({
+    return [...this.#runs.values()].map(({ untilMs, startedMs: _started, tookMs: _took, ...note }) => ({
       ...note,
       remainingMs: Math.max(0, Math.round(untilMs - nowMs)),
     }));

@@ -1,14 +1,7 @@
 import { ALL_OWNERS_LEVEL, type MemberRecord } from '@holdfast/cluster-state';
 import { type GraphAction, ownershipSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
-import type {
-  Barrier,
-  Command,
-  FenceCommand,
-  FencingNote,
-  LeaseGrant,
-  RecordsOrder,
-} from '@holdfast/protocol';
+import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
@@ -41,10 +34,10 @@ export interface LocalMemberParts {
 export class LocalMember implements MemberFacts {
   readonly operations: OperationExecutor;
   readonly lease: AuthorityLease;
+  readonly fences: FenceExecutor;
   readonly #context: NodeContext;
   readonly #reporter: Reporter;
   readonly #quorumLoss: QuorumLoss;
-  readonly #fences: FenceExecutor;
   readonly #memory: PersistedNodeState;
   readonly #watchdog: WatchdogController;
   readonly #bootSince: number;
@@ -80,7 +73,7 @@ export class LocalMember implements MemberFacts {
       needsStop: () => takeover.needsStop,
     });
     const leaseHolds = () => this.lease.holds(context.nowMs);
-    this.#fences = new FenceExecutor(context, runIds, this.operations, leaseHolds);
+    this.fences = new FenceExecutor(context, runIds, this.operations, leaseHolds);
     this.#watchdog = new WatchdogController(context, memory.watchdog, {
       record: () => this.record,
       admitted: () => this.admitted,
@@ -221,20 +214,12 @@ export class LocalMember implements MemberFacts {
     this.#reporter.acknowledged(term, sequence);
   }
 
-  fence(from: string, command: FenceCommand): void {
-    this.#fences.accept(from, command);
-  }
-
-  rebootNotice(run: FencingNote): void {
-    this.#fences.receiveNotice(run);
-  }
-
   agentResult(result: AgentResult): void {
     this.operations.result(result, this.#context.nowMs, this.#context.wallMs);
   }
 
   fenceResult(result: FenceResult): void {
-    if (this.#fences.result(result)) {
+    if (this.fences.result(result)) {
       // The leader that ordered the run may be gone, so send the result to the current one in a report.
       this.operations.changes.forced = true;
       return;
@@ -264,7 +249,7 @@ export class LocalMember implements MemberFacts {
     this.#outages.observe(nowMs, this.lease.untilMs);
     this.#expectArrivals();
     this.#acknowledgeUnsafeRecovery();
-    this.#fences.advance();
+    this.fences.advance();
     this.#followClaims();
     this.#quorumLoss.advance();
     this.#probeOrphans();

@@ -1,16 +1,17 @@
 import type { TimedPart } from '@holdfast/cluster-state';
-import { deviceOn, type FenceDevice, levelSteps } from '@holdfast/fencing';
+import {
+  type AgentRun,
+  type AgentRuns,
+  checkCommand,
+  deviceOn,
+  type FenceDevice,
+  levelSteps,
+} from '@holdfast/fencing';
 import { redactOutput, secretParameterValues } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
+import { mayCheckDevices } from '../../node-fencing.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
-import {
-  cancelDeviceCheck,
-  type DeviceCheckRequest,
-  mayCheckDevices,
-  RESPONSE_GRACE_MS,
-  startDeviceCheck,
-} from './device-check-request.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 
@@ -20,23 +21,22 @@ const PACE_MS = 1000;
 const COOLDOWN_MS = 10_000;
 /** Maximum number of concurrent checks. Checks overlap only if all but one of them hang. */
 const MAX_CHECKS = 8;
-/** First attempt id of these checks, far above any that fencing reaches in one term. */
-const FIRST_ATTEMPT = 2 ** 40;
 
 /** The leader components that the device health checks use. */
 export interface HealthCheckSources {
   readonly fencing: FenceCoordinator;
   readonly hosts: FenceHosts;
   readonly planner: TransitionPlanner;
+  readonly runs: AgentRuns;
 }
 
-interface RunningCheck extends DeviceCheckRequest {
+interface RunningCheck {
+  readonly run: AgentRun;
+  readonly member: string;
   readonly about: string;
-  readonly beganAtMs: number;
-  readonly deadlineMs: number;
   readonly round: number;
-  /** When the device will be reported as unresponsive; undefined after it has been reported. */
-  overdueAtMs: number | undefined;
+  /** When the device will be reported as unresponsive; Infinity after it has been reported. */
+  overdueAtMs: number;
 }
 
 /**
@@ -48,7 +48,6 @@ export class DeviceHealthChecks implements TimedPart {
   readonly #sources: HealthCheckSources;
   /** Checks in flight, by device id. */
   readonly #running = new Map<string, RunningCheck>();
-  #attempt = FIRST_ATTEMPT;
   #nextScanMs = 0;
   /** Nodes whose fence devices remain to be considered in this round. */
   #targets: string[] = [];
@@ -58,20 +57,28 @@ export class DeviceHealthChecks implements TimedPart {
     this.#sources = sources;
   }
 
-  /** Returns true if the attempt id belongs to a health check rather than to fencing. */
-  static has(attempt: number): boolean {
-    return attempt >= FIRST_ATTEMPT;
-  }
-
   advance(): void {
-    const { nowMs, replica } = this.#context;
-    for (const check of this.#running.values()) this.#checkDeadlines(check);
-    if (this.#running.size > 0 && this.#isFencingNear()) {
-      for (const check of this.#running.values()) this.#cancel(check);
-      this.#nextScanMs = nowMs + COOLDOWN_MS;
+    const { nowMs, replica, timers } = this.#context;
+    const { health } = this.#sources.hosts;
+    const isFencingNear = this.#running.size > 0 && this.#isFencingNear();
+    if (isFencingNear) this.#nextScanMs = nowMs + COOLDOWN_MS;
+    for (const [device, check] of this.#running) {
+      // A check could block fencing on a device that allows only one session.
+      if (isFencingNear || check.round !== health.round) {
+        check.run.cancel();
+        this.#running.delete(device);
+      } else if (timers.hasPassed('device check', check.overdueAtMs)) {
+        check.overdueAtMs = NEVER;
+        health.markUnresponsive(device, check.member, check.about);
+      }
     }
-    if (!this.#mayStart() || nowMs < this.#nextScanMs) return;
-    this.#nextScanMs = nowMs + PACE_MS;
+    if (
+      !this.#sources.fencing.enabled ||
+      !this.#mayStart() ||
+      !timers.hasPassed('device check', this.#nextScanMs)
+    )
+      return;
+    this.#nextScanMs = timers.after('device check', PACE_MS);
     const isQuiet = this.#sources.planner.isAtRest && !this.#isFencingNear();
     if (!mayCheckDevices(this.#context) || !isQuiet) return;
     if (this.#targets.length === 0) this.#targets = [...replica.state.members.keys()];
@@ -82,47 +89,13 @@ export class DeviceHealthChecks implements TimedPart {
     if (this.#targets.length === 0) this.#sources.hosts.health.pruneUnused();
   }
 
-  handleResult(attempt: number, ok: boolean, problem: string): void {
-    const check = [...this.#running.values()].find((each) => each.attempt === attempt);
-    if (!check) return;
-    const { member, device, about, beganAtMs } = check;
-    this.#running.delete(device.id);
-    // A node of a version before 0.10.0 sends the output of the agent as it is.
-    const message = ok
-      ? ''
-      : redactOutput(problem, secretParameterValues(device.parameters)) || 'no reason given';
-    const { nowMs } = this.#context;
-    const answer = { member, device: device.id, problem: message };
-    this.#sources.hosts.health.record(answer, about, { nowMs, tookMs: nowMs - beganAtMs });
-  }
-
-  nextDeadlineMs(): number {
-    const checks = [...this.#running.values()].map(({ overdueAtMs = NEVER, deadlineMs }) =>
-      Math.min(overdueAtMs, deadlineMs),
-    );
-    const isScanning = this.#sources.fencing.enabled && this.#mayStart();
-    return Math.min(isScanning ? this.#nextScanMs : NEVER, ...checks);
-  }
-
   /**
    * Returns true if another check may start. Several devices may be one power switch that allows a single session, so
    * the previous check must have finished or be considered hung.
    */
   #mayStart(): boolean {
     const checks = [...this.#running.values()];
-    return checks.length < MAX_CHECKS && checks.every(({ overdueAtMs }) => overdueAtMs === undefined);
-  }
-
-  #checkDeadlines(check: RunningCheck): void {
-    const { nowMs } = this.#context;
-    const { health } = this.#sources.hosts;
-    const { attempt, member, device, about, deadlineMs, round, overdueAtMs = NEVER } = check;
-    if (deadlineMs <= nowMs) this.handleResult(attempt, false, 'timed out');
-    else if (round !== health.round) this.#cancel(check);
-    else if (overdueAtMs <= nowMs) {
-      check.overdueAtMs = undefined;
-      health.markUnresponsive(device.id, member, about);
-    }
+    return checks.length < MAX_CHECKS && checks.every(({ overdueAtMs }) => overdueAtMs === NEVER);
   }
 
   #isFencingNear(): boolean {
@@ -132,12 +105,6 @@ export class DeviceHealthChecks implements TimedPart {
       if (status !== 'admitted') return status === 'lost' && !witness;
       return name !== replica.consensus.self && membership.stateOf(name) !== 'alive';
     });
-  }
-
-  /** Cancels a check, which could otherwise block fencing on a device that allows only one session. */
-  #cancel(check: RunningCheck): void {
-    this.#running.delete(check.device.id);
-    cancelDeviceCheck(this.#context, check);
   }
 
   /** Starts the first due check of a device that fences this target. Returns whether it started one. */
@@ -160,23 +127,26 @@ export class DeviceHealthChecks implements TimedPart {
   }
 
   #start(device: FenceDevice, member: string, about: string): void {
-    const { timeoutMs } = device.monitor;
-    const { health } = this.#sources.hosts;
-    const { nowMs: beganAtMs } = this.#context;
-    const deadlineMs = beganAtMs + timeoutMs + RESPONSE_GRACE_MS;
-    const overdueAtMs = beganAtMs + health.overdueAfterMs(device.id, member);
-    const { round } = health;
-    const check = {
-      attempt: this.#attempt++,
+    const { hosts, runs } = this.#sources;
+    const { nowMs: beganAtMs, timers } = this.#context;
+    const run = runs.order(
       member,
-      device,
-      about,
-      beganAtMs,
-      deadlineMs,
-      round,
-      overdueAtMs,
-    };
-    this.#running.set(device.id, check);
-    startDeviceCheck(this.#context, check);
+      checkCommand(device, member, device.monitor.timeoutMs),
+      ({ ok, problem }) => {
+        const { nowMs, dirtyFlags } = this.#context;
+        this.#running.delete(device.id);
+        // A node of a version before 0.10.0 sends the output of the agent as it is.
+        const text = ok
+          ? ''
+          : redactOutput(problem, secretParameterValues(device.parameters)) || 'no reason given';
+        hosts.health.record({ member, device: device.id, problem: text }, about, {
+          nowMs,
+          tookMs: nowMs - beganAtMs,
+        });
+        dirtyFlags.dirty = true;
+      },
+    );
+    const overdueAtMs = timers.after('device check', hosts.health.overdueAfterMs(device.id, member));
+    this.#running.set(device.id, { run, member, about, round: hosts.health.round, overdueAtMs });
   }
 }

@@ -4,8 +4,9 @@ import {
   FenceLifecycle,
   type FenceOrder,
   type FenceOutcome,
-  FenceScheduler,
+  type FenceService,
   fenceDevices,
+  type Requester,
 } from '@holdfast/fencing';
 import { type Configuration, type ConfigurationFacts, optionValue } from '@holdfast/model';
 import { notBehindFabric } from '@holdfast/planning';
@@ -13,11 +14,9 @@ import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { mayCheckDevices } from './device-check-request.ts';
-import { FenceCommands } from './fence-commands.ts';
+import { mayCheckDevices } from '../../node-fencing.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 import { PowerOn } from './power-on.ts';
-import { PreRetryChecks } from './pre-retry-checks.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
 import { type FenceDone, WatchdogFencing } from './watchdog-fencing.ts';
@@ -35,16 +34,19 @@ const KEPT_HISTORY = 50;
 /** Lowest feature level at which a fencing confirmation may leave some of the target's ownership records intact. */
 const PARTIAL_CONFIRMATION_LEVEL = 2;
 
-/** Fencing on the leader: accepts orders, has nodes run the fence agents, and commits the confirmation (rule 8). */
+/** Decides on the leader whether an order is carried out, and commits the fencing confirmation (rule 8). */
 export class FenceCoordinator {
-  readonly queue: FenceScheduler;
   readonly hosts: Pick<FenceHosts, 'of' | 'bans'>;
   readonly watchdogs: WatchdogFencing;
   readonly #context: NodeContext;
-  readonly #commands: FenceCommands;
+  readonly #service: FenceService;
+  readonly #requester: Requester = {
+    isTie: false,
+    hostsOf: (step, target) => this.hosts.of(step, target),
+    ended: (outcome) => this.#handleOutcome(outcome),
+  };
   readonly #reportedRuns: ReportedFenceRuns;
   readonly #returning: ReturningMembers;
-  readonly #preRetryChecks: PreRetryChecks;
   readonly #powerOn: PowerOn;
   readonly #work = new Map<string, Work>();
   /** Recent fencing results, newest first. */
@@ -58,7 +60,12 @@ export class FenceCoordinator {
     {
       hosts,
       leases,
-    }: { hosts: Pick<FenceHosts, 'of' | 'bans'>; leases: Pick<LeaseGranter, 'newestGrantMs'> },
+      service,
+    }: {
+      hosts: Pick<FenceHosts, 'of' | 'bans'>;
+      leases: Pick<LeaseGranter, 'newestGrantMs'>;
+      service: FenceService;
+    },
     earlier: readonly FenceReport[] = [],
   ) {
     this.#context = context;
@@ -67,26 +74,25 @@ export class FenceCoordinator {
     this.watchdogs = new WatchdogFencing(context, leases, (order) =>
       this.#addToHistory(this.#report(order, 'done', 'watchdog')),
     );
-    this.#commands = new FenceCommands(context);
-    this.#powerOn = new PowerOn(context, hosts, this.#commands);
+    this.#service = service;
+    this.#powerOn = new PowerOn(context, hosts, service.runs);
     this.#reportedRuns = new ReportedFenceRuns(context);
     this.#returning = new ReturningMembers(context);
-    this.#preRetryChecks = new PreRetryChecks(context);
-    this.queue = new FenceScheduler({
-      random: context.random,
-      hostsOf: (step, target) => this.hosts.of(step, target),
-    });
   }
 
   get enabled(): boolean {
-    this.#configure();
     return this.#context.fenceSetup.enabled;
+  }
+
+  /** The failed attempts per target, and when each may be repeated. */
+  get backOff(): FenceService['queue']['backOff'] {
+    return this.#service.queue.backOff;
   }
 
   /** Returns the devices that would fence a node, by fencing level. Empty if fencing is disabled. */
   levelsAgainst(target: string): readonly DeviceLevel[] {
     if (!this.enabled) return [];
-    return this.#context.fenceSetup.levelsOf(this.queue, target, 'reboot');
+    return this.#context.fenceSetup.levelsOf(target, 'reboot');
   }
 
   enabledBy(configuration: Configuration, facts: ConfigurationFacts): boolean {
@@ -98,7 +104,7 @@ export class FenceCoordinator {
    * not count, because the fence agent dies with the node that runs it.
    */
   isFencing(target: string): boolean {
-    if (this.queue.isSelfFencing(target)) return false;
+    if (this.#service.queue.isSelfFencing(target)) return false;
     return this.#work.has(target) || this.#reportedRuns.busyUntilMs(target) > this.#context.nowMs;
   }
 
@@ -113,7 +119,6 @@ export class FenceCoordinator {
 
   /** Orders a node to be fenced or unfenced. `done` is called exactly once, unless this leader steps down first. */
   order(target: string, action: FenceOrder['action'], who: string, reason: string, done: FenceDone): void {
-    this.#configure();
     const { replica, nowMs, timing } = this.#context;
     const known = this.#work.get(target);
     if (known) {
@@ -144,9 +149,11 @@ export class FenceCoordinator {
     if (action !== 'on' && this.#reportedRuns.busyUntilMs(target) > nowMs) {
       delayed.lifecycle.send('awaitAgent');
       this.#work.set(target, delayed);
-    } else if (isRetry && mayCheckDevices(this.#context) && this.queue.retryAtMs(target) <= nowMs)
-      this.#checkBeforeRetry(work);
-    else this.#start(delayed);
+    } else if (isRetry && mayCheckDevices(this.#context) && this.backOff.retryAtMs(target) <= nowMs) {
+      work.lifecycle.send('probeDevices');
+      this.#work.set(target, work);
+    } else this.#start(delayed);
+    this.#context.dirtyFlags.dirty = true;
   }
 
   /** Leaves an order to the target's watchdog if no device can carry it out. Returns whether the order is handled. */
@@ -199,7 +206,7 @@ export class FenceCoordinator {
   #isRetry(order: Pick<FenceOrder, 'target' | 'action' | 'requestedBy'>): boolean {
     const { target, action, requestedBy } = order;
     const isOwn = requestedBy === this.#context.replica.consensus.self;
-    return isOwn && action !== 'on' && this.queue.backOff.failures(target) > 0;
+    return isOwn && action !== 'on' && this.backOff.failures(target) > 0;
   }
 
   /** Returns true if the cluster itself ordered this fencing, and the lost target is about to be admitted again. */
@@ -214,7 +221,7 @@ export class FenceCoordinator {
 
   /** Returns true if the last attempt to fence a node has failed. */
   hasFailed(target: string): boolean {
-    return this.queue.backOff.failures(target) > 0;
+    return this.backOff.failures(target) > 0;
   }
 
   isOrdered(target: string): boolean {
@@ -224,7 +231,11 @@ export class FenceCoordinator {
   #start(work: Work): void {
     const { order, done, lifecycle } = work;
     const { target } = order;
-    if (!this.#context.fenceSetup.request(this.queue, order, this.#context.nowMs, lifecycle)) {
+    const { facts } = this.#context.replica;
+    this.backOff.maxAttempts = Math.max(1, facts.value('fencing-max-attempts'));
+    this.backOff.recheckMs =
+      facts.value('cluster-recheck-interval') || optionValue('cluster-recheck-interval', undefined);
+    if (!this.#service.order(order, this.#requester, lifecycle)) {
       this.#work.delete(target);
       for (const each of done) each(false, 'a recent attempt failed; waiting before the next one');
       return;
@@ -243,23 +254,10 @@ export class FenceCoordinator {
     });
   }
 
-  /** Sends the attempts that are due, fails those that timed out, and commits confirmations. */
   advance(): void {
-    const { nowMs } = this.#context;
     this.#followTargets();
-    if (this.queue.nextDeadlineMs() <= nowMs) this.queue.tick(nowMs);
-    for (const { attempt, problem } of this.#commands.advance()) this.handleResult(attempt, false, problem);
-    for (const attempt of this.queue.takeAttempts(nowMs)) this.#commands.send(attempt);
-    for (const outcome of this.queue.takeOutcomes()) this.#handleOutcome(outcome);
-    const isCommitting = [...this.#work.values()].some(({ lifecycle }) => lifecycle.state === 'proposed');
-    this.#powerOn.advance(this.queue.isRunning || isCommitting);
-  }
-
-  handleResult(attempt: number, ok: boolean, problem: string): void {
-    if (this.#preRetryChecks.handleResult(attempt, ok) || this.#powerOn.handleResult(attempt, ok, problem))
-      return;
-    this.#commands.answered(attempt);
-    this.queue.handleResult(attempt, ok, problem, this.#context.nowMs);
+    const isBusy = ({ lifecycle }: Work) => ['running', 'proven', 'proposed'].includes(lifecycle.state);
+    this.#powerOn.advance([...this.#work.values()].some(isBusy));
   }
 
   /** Records the fence agent runs that a node reports, including those ordered by an earlier leader. */
@@ -269,37 +267,22 @@ export class FenceCoordinator {
 
   /** Finishes the fencing of a target because an operator has confirmed that it is off. */
   confirmed(target: string): void {
-    this.queue.cancel(target);
     this.#finish(target, true, 'confirmed by an operator');
   }
 
   pendingReports(): FenceReport[] {
     return [
       ...[...this.#work.values()].map(({ order }) => {
-        const error = this.queue.problemOf(order.target);
+        const error = this.#service.queue.problemOf(order.target);
         return { ...this.#report(order, 'pending', null), ...(error && { error }) };
       }),
       ...this.watchdogs.orders.map((order) => this.#report(order, 'pending', 'watchdog')),
     ];
   }
 
-  nextDeadlineMs(): number {
-    let soonestMs = Math.min(
-      this.queue.nextDeadlineMs(),
-      this.#commands.nextDeadlineMs(),
-      this.#preRetryChecks.nextDeadlineMs(),
-      this.#powerOn.nextDeadlineMs(),
-    );
-    for (const [target, { lifecycle }] of this.#work) {
-      if (lifecycle.state === 'awaitingAgent')
-        soonestMs = Math.min(soonestMs, this.#reportedRuns.busyUntilMs(target));
-    }
-    return soonestMs;
-  }
-
   /** Advances waiting orders, cancels those whose target is back, and adopts the results of earlier leaders. */
   #followTargets(): void {
-    const { replica, nowMs } = this.#context;
+    const { replica, timers } = this.#context;
     for (const [target, work] of [...this.#work]) {
       const { order, lifecycle } = work;
       const incarnation = replica.state.members.get(target)?.incarnation ?? 0;
@@ -312,10 +295,12 @@ export class FenceCoordinator {
         this.#isBack(order, isRetry)
       ) {
         this.#withdraw(work, 'targetReachable', 'the node is reachable again');
-      } else if (lifecycle.state === 'probingDevices' && this.#preRetryChecks.mayRetry(target)) {
-        this.#preRetryChecks.cancel(target);
-        this.#start(work);
-      } else if (lifecycle.state === 'awaitingAgent' && this.#reportedRuns.busyUntilMs(target) <= nowMs) {
+      } else if (lifecycle.state === 'probingDevices') {
+        if (timers.hasPassed('fencing', this.#retryAtMs(target))) this.#start(work);
+      } else if (
+        lifecycle.state === 'awaitingAgent' &&
+        timers.hasPassed('fencing', this.#reportedRuns.busyUntilMs(target))
+      ) {
         if (!this.#reportedRuns.confirmationOf(target, order.targetIncarnation)) this.#start(work);
       }
     }
@@ -332,29 +317,14 @@ export class FenceCoordinator {
 
   #withdraw({ order, lifecycle }: Work, event: 'targetRestarted' | 'targetReachable', reason: string): void {
     lifecycle.send(event);
-    this.queue.cancel(order.target);
     this.#finish(order.target, false, reason);
   }
 
-  /**
-   * Checks the devices before a retry. After one failure the retry follows soon. After several failures the network was
-   * probably down, so the retry waits for the links to return.
-   */
-  #checkBeforeRetry(work: Work): void {
-    const { target } = work.order;
+  /** After one failure the retry follows soon. After several, the network was probably down, and its links need time. */
+  #retryAtMs(target: string): number {
     const { detectionMs, linksReturnMs } = this.#context.timing;
-    const devices = [...new Set(this.levelsAgainst(target).flat())].flatMap((device) => {
-      const hosts = this.hosts.of({ device, action: 'reboot' }, target);
-      const member = hosts.find((name) => name !== target);
-      return member === undefined ? [] : [{ device, member }];
-    });
-    work.lifecycle.send('probeDevices');
-    this.#work.set(target, work);
-    this.#preRetryChecks.start(
-      target,
-      devices,
-      this.queue.backOff.failures(target) > 1 ? linksReturnMs : detectionMs,
-    );
+    const graceMs = this.backOff.failures(target) > 1 ? linksReturnMs : detectionMs;
+    return this.#service.retryAtMs(target, this.#requester, this.levelsAgainst(target).flat(), graceMs);
   }
 
   #handleOutcome(outcome: FenceOutcome): void {
@@ -429,17 +399,8 @@ export class FenceCoordinator {
   #finish(target: string, confirmed: boolean, reason: string): void {
     const done = this.#work.get(target)?.done ?? [];
     this.#work.delete(target);
-    this.#preRetryChecks.cancel(target);
+    this.#service.cancel(target, this.#requester);
     for (const each of done) each(confirmed, reason);
-  }
-
-  #configure(): void {
-    const { replica, fenceSetup } = this.#context;
-    const { facts } = replica;
-    fenceSetup.configure(this.queue);
-    this.queue.backOff.maxAttempts = Math.max(1, facts.value('fencing-max-attempts'));
-    this.queue.backOff.recheckMs =
-      facts.value('cluster-recheck-interval') || optionValue('cluster-recheck-interval', undefined);
   }
 
   #addToHistory(report: FenceReport): void {

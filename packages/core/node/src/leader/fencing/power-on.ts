@@ -1,20 +1,17 @@
 import { type FencingConfirmation, POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import {
+  type AgentRun,
+  type AgentRuns,
   canConfirm,
   deviceAgainst,
   deviceOn,
   type FenceDevice,
   HostRotation,
-  targetName,
+  powerOnCommand,
 } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import { RESPONSE_GRACE_MS } from './device-check-request.ts';
-import type { FenceCommands } from './fence-commands.ts';
 import type { FenceHosts } from './fence-hosts.ts';
-
-/** First attempt id of these runs: above any that fencing reaches in a term, below those of device checks. */
-const FIRST_ATTEMPT = 2 ** 38;
 
 /** The progress of switching one node on. */
 interface Job {
@@ -27,7 +24,7 @@ interface Job {
   /** A new leader may not have its lease or the nodes' reports yet, so attempts are spread out. */
   notBeforeMs: number;
   readonly sinceMs: number;
-  running?: { readonly attempt: number; readonly host: string; readonly timeoutAtMs: number } | undefined;
+  running?: AgentRun | undefined;
 }
 
 /**
@@ -37,16 +34,15 @@ interface Job {
 export class PowerOn {
   readonly #context: NodeContext;
   readonly #hosts: Pick<FenceHosts, 'of'>;
-  readonly #commands: FenceCommands;
+  readonly #runs: AgentRuns;
   readonly #jobs = new Map<string, Job>();
   /** Confirmations whose `powerOn` the log cannot record, because of the feature level. */
   readonly #unlogged = new Map<string, FencingConfirmation>();
-  #attempt = FIRST_ATTEMPT;
 
-  constructor(context: NodeContext, hosts: Pick<FenceHosts, 'of'>, commands: FenceCommands) {
+  constructor(context: NodeContext, hosts: Pick<FenceHosts, 'of'>, runs: AgentRuns) {
     this.#context = context;
     this.#hosts = hosts;
-    this.#commands = commands;
+    this.#runs = runs;
   }
 
   /** Returns a fencing confirmation as the log can record it. */
@@ -59,7 +55,7 @@ export class PowerOn {
 
   /** @param isFencing whether a fencing is in progress. It goes first, as a device may allow only one session. */
   advance(isFencing: boolean): void {
-    const { replica, nowMs } = this.#context;
+    const { replica, nowMs, timers } = this.#context;
     const { confirmations, members } = replica.state;
     for (const [target, logged] of confirmations) {
       const own = this.#unlogged.get(target);
@@ -81,38 +77,18 @@ export class PowerOn {
         this.#jobs.set(target, { confirmation, devices: [...confirmation.powerOn], ...fresh });
       }
     }
-    for (const job of this.#jobs.values()) {
-      if (job.running && nowMs >= job.running.timeoutAtMs + RESPONSE_GRACE_MS)
-        this.handleResult(job.running.attempt, false, 'timed out waiting for the fence agent');
-      while (!isFencing && !job.running && job.devices.length > 0 && nowMs >= job.notBeforeMs)
+    for (const job of this.#jobs.values())
+      while (
+        !isFencing &&
+        !job.running &&
+        job.devices.length > 0 &&
+        timers.hasPassed('power-on', job.notBeforeMs)
+      )
         this.#runNext(job);
-    }
-  }
-
-  /** Handles the result of an agent. Returns false if the attempt is not one of these runs. */
-  handleResult(attempt: number, ok: boolean, problem: string): boolean {
-    const job = [...this.#jobs.values()].find(({ running }) => running?.attempt === attempt);
-    if (!job?.running) return false;
-    this.#commands.answered(attempt);
-    const { nowMs, timing } = this.#context;
-    if (nowMs >= job.running.timeoutAtMs) job.rotation.markTimedOut(job.running.host);
-    job.running = undefined;
-    job.problem = problem;
-    if (ok) this.#finishDevice(job);
-    else job.notBeforeMs = nowMs + timing.detectionMs;
-    return true;
-  }
-
-  nextDeadlineMs(): number {
-    const dues = [...this.#jobs.values()].map(({ running, notBeforeMs }) =>
-      running ? running.timeoutAtMs + RESPONSE_GRACE_MS : notBeforeMs,
-    );
-    return Math.min(...dues.filter((dueMs) => dueMs > this.#context.nowMs));
   }
 
   #drop(target: string): void {
-    const running = this.#jobs.get(target)?.running;
-    if (running) this.#commands.answered(running.attempt);
+    this.#jobs.get(target)?.running?.cancel();
     this.#jobs.delete(target);
   }
 
@@ -132,12 +108,21 @@ export class PowerOn {
 
   #send(job: Job, device: FenceDevice, host: string): void {
     const { target, targetIncarnation } = job.confirmation;
-    const { agentAction, timeoutMs } = device.actions.on;
-    const attemptId = this.#attempt++;
+    const timeoutAtMs = this.#context.nowMs + device.actions.on.timeoutMs;
     job.rotation.markStarted(host);
-    job.running = { attempt: attemptId, host, timeoutAtMs: this.#context.nowMs + timeoutMs };
-    const run = { agentAction, timeoutMs, targetName: targetName(device, target) };
-    this.#commands.send({ attemptId, host, target, targetIncarnation, device, ...run });
+    job.running = this.#runs.order(
+      host,
+      powerOnCommand(device, target, targetIncarnation),
+      ({ ok, problem }) => {
+        const { nowMs, timing, dirtyFlags } = this.#context;
+        if (nowMs >= timeoutAtMs) job.rotation.markTimedOut(host);
+        job.running = undefined;
+        job.problem = problem;
+        if (ok) this.#finishDevice(job);
+        else job.notBeforeMs = nowMs + timing.detectionMs;
+        dirtyFlags.dirty = true;
+      },
+    );
   }
 
   /** Goes on to the next device, even after an error, because one power supply is enough to start a host. */

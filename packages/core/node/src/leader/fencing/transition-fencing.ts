@@ -69,7 +69,7 @@ export class TransitionFencing {
       oneWayPeers.problem(target, nowMs) ?? [],
     ].flat();
     const reason = wanted === 'on' ? 'the node requires unfencing' : causes.join('; ');
-    const retryAtMs = this.#fencing.queue.retryAtMs(target);
+    const retryAtMs = this.#fencing.backOff.retryAtMs(target);
     this.#fencing.order(target, wanted, replica.consensus.self, reason, (ok, why) => {
       if (ok && wanted === 'on') this.#noteUnfenced(target, action);
       complete(ok);

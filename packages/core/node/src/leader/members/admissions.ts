@@ -365,7 +365,7 @@ export class Admissions {
     const waits = unconfirmedNodes(replica, maintenanceScope).some(
       ({ name, status, watchdogMs }) =>
         (status !== 'admitted' && status !== 'left' && watchdogMs !== null) ||
-        (status === 'lost' && this.#fencing.enabled && this.#fencing.queue.backOff.failures(name) === 0),
+        (status === 'lost' && this.#fencing.enabled && !this.#fencing.hasFailed(name)),
     );
     if (waits) this.#context.timers.after('release of a node', timing.heartbeatMs);
     return waits;

@@ -5,7 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { ConfigurationFacts } from '../../../../../shared/model/src/configuration/configuration-facts.ts';
 import { FenceSetup } from '../../../src/fence-setup.ts';
 import { FenceCoordinator } from '../../../src/leader/fencing/fence-coordinator.ts';
+import type { FenceExecutor } from '../../../src/member/fence-executor.ts';
 import type { NodeContext } from '../../../src/node-context.ts';
+import { createFenceService } from '../../../src/node-fencing.ts';
 
 function coordinator(): FenceCoordinator {
   const configuration = { ...EMPTY_CONFIGURATION, resources: [fenceDevice()] };
@@ -14,8 +16,19 @@ function coordinator(): FenceCoordinator {
   const outbox = { log: () => undefined };
   const fenceAgents = { version: 0, traitsOf: traitsByName };
   const fenceSetup = new FenceSetup(replica as unknown as NodeContext['replica'], fenceAgents);
-  const context = { replica, nowMs: 0, wallMs: 0, random: () => 0, outbox, fenceAgents, fenceSetup };
-  return new FenceCoordinator(context as unknown as NodeContext, {
+  const context = {
+    replica,
+    nowMs: 0,
+    wallMs: 0,
+    random: () => 0,
+    outbox,
+    fenceAgents,
+    fenceSetup,
+    dirtyFlags: {},
+    options: { name: 'n1' },
+  } as unknown as NodeContext;
+  return new FenceCoordinator(context, {
+    service: createFenceService(context, {} as FenceExecutor),
     hosts: { of: () => ['n1'], bans: {} },
     leases: { newestGrantMs: () => 0 },
   });
