@@ -18,7 +18,7 @@ import { PosixLocks } from '../../packages/core/dlm/src/posix-locks.ts';
 import { FenceScheduler } from '../../packages/core/fencing/src/fence-scheduler.ts';
 import { RollbackDetector } from '../../packages/core/node/src/incarnations/rollback-detector.ts';
 import { LeaderPlacement } from '../../packages/core/node/src/leader/leader-placement.ts';
-import { RebootLoops } from '../../packages/core/node/src/leader/members/reboot-loops.ts';
+import { Flapping } from '../../packages/core/node/src/leader/members/flapping.ts';
 import { MigrationTargets } from '../../packages/core/node/src/leader/ownership/migration-targets.ts';
 import { OwnershipTracker } from '../../packages/core/node/src/leader/ownership/ownership-tracker.ts';
 import { StagedChangeExpiry } from '../../packages/core/node/src/leader/staged-change-expiry.ts';
@@ -232,7 +232,7 @@ describe('the checkers catch a slow recovery', () => {
   });
 
   it('L9: every loss soon after a node has rejoined counts as a reboot loop', () => {
-    replace(RebootLoops.prototype, 'isLooping', RebootLoops.prototype.isSettling);
+    replace(Flapping.prototype, 'isLooping', Flapping.prototype.isSettling);
     expect(findings()[0]).toMatch(/^L9-recovery-time: failure 2, .* fenced after/);
   });
 });

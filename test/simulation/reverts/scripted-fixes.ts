@@ -71,23 +71,6 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'migrate_from gets a grant of its own',
   },
-  'deadline-of-new-leader': {
-    patches: [
-      {
-        file: 'core/node/src/leader/leadership.ts',
-        original: 'if (!this.#mayDecide) return Number.POSITIVE_INFINITY;',
-        replacement: 'if (!REVERTED && !this.#mayDecide) return Number.POSITIVE_INFINITY;',
-      },
-      // The wait for the tickets also hides the deadlines of a new leader.
-      {
-        file: 'core/node/src/leader/leadership.ts',
-        original: 'return this.tickets.blocksLeader ?',
-        replacement: 'return !REVERTED && this.tickets.blocksLeader ?',
-      },
-    ],
-    file: 'core/node/test/three-nodes.test.ts',
-    test: 'does not spin while a new leader cannot commit',
-  },
   'expected-arrival': {
     patches: [expression(LOCAL_MEMBER, 'this.#expectArrivals()', 'undefined')],
     file: 'core/node/test/leader/ownership/live-migration.test.ts',

@@ -22,7 +22,7 @@ export interface ReadOnlyLeader {
     readonly health: { readonly version: number; unreached(): UnreachedDevice[] };
     canRun(step: FenceStep, target: string, name: string): boolean;
   };
-  readonly admissions: { readonly resets: { isFlapping(name: string): boolean } };
+  readonly admissions: { readonly flapping: { isFlapping(name: string): boolean } };
   readonly arrivals: {
     read(member: string, entry: ReportedState, history: ResourceHistory): ResourceHistory;
   };

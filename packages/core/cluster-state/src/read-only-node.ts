@@ -3,7 +3,7 @@ import type { FenceDevice } from '@holdfast/fencing';
 import type { Membership } from '@holdfast/membership';
 import type { ClockReading, ConfigurationFacts, ResourceHistory, RuleTime } from '@holdfast/model';
 import type { LogLevel } from '@holdfast/ports';
-import type { FieldsOf, StatusWarning } from '@holdfast/protocol';
+import type { FieldsOf, StatusWarning, WaitReport } from '@holdfast/protocol';
 import type { ReplicatedState } from './replicated/replicated-state.ts';
 import type { TieState } from './tie-state.ts';
 
@@ -75,6 +75,7 @@ export interface ReadOnlyNode extends NodeClock {
     attempt<T>(part: string, work: () => T): T | undefined;
     warnings(): StatusWarning[];
   };
+  readonly waits: { reports(): WaitReport[] };
   readonly tie: Readonly<TieState>;
   readonly availability: { readonly isLocal: boolean };
 }

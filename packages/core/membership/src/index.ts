@@ -3,4 +3,4 @@ export { Membership, type PeerDefinition } from './membership.ts';
 export type * from './message.ts';
 export { isMembershipMessage } from './message-check.ts';
 export type { MembershipOptions } from './options.ts';
-export type { MembershipEvent } from './outputs.ts';
+export type { MembershipEvent, PeerState } from './outputs.ts';

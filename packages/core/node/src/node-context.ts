@@ -18,12 +18,14 @@ import type { Replica } from './replicated/replica.ts';
 import type { StalledReports } from './stalled-reports.ts';
 import type { Timers } from './timers.ts';
 import type { Timing } from './timing.ts';
+import type { Waits } from './waits.ts';
 
 /** State shared by the components of a running node. The clock values are those of the current input. */
 export interface NodeContext {
   readonly options: NodeOptions;
   readonly timing: Timing;
   readonly timers: Timers;
+  readonly waits: Waits;
   readonly outbox: Outbox;
   readonly replica: Replica;
   readonly membership: Membership;

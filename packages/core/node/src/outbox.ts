@@ -10,6 +10,7 @@ interface Draft {
   readonly message: Envelope & { readonly parts: PeerMessage[] };
 }
 
+const ORDERS: ReadonlySet<PeerMessage['kind']> = new Set(['command', 'barrier', 'records', 'fence', 'lease']);
 const NOTHING: readonly NodeOutput[] = [];
 
 /** Collects the outputs of one step. Messages to the same peer on the same link share one envelope. */
@@ -30,12 +31,21 @@ export class Outbox {
   /** The `exit` output, which comes after all others, including the envelopes. */
   last: NodeOutput | undefined;
 
+  /** Sees every output first, and throws if it breaks an invariant. */
+  invariants: { output(output: NodeOutput): void } | undefined;
+  /**
+   * Whether this node may give orders (S6). Raft can depose a leader in the middle of a step, before its parts are
+   * discarded. An order that they sent then would carry the term of its successor.
+   */
+  isLeader: () => boolean = () => false;
+
   constructor(self: string, cluster: string) {
     this.#self = self;
     this.#cluster = cluster;
   }
 
   emit(output: NodeOutput): void {
+    this.invariants?.output(output);
     this.#outputs.push(output);
   }
 
@@ -46,6 +56,7 @@ export class Outbox {
 
   /** Sends a message on the given link, or on the best one. A message to this node is delivered within the step. */
   send(to: string, part: PeerMessage, link?: number): void {
+    if (ORDERS.has(part.kind) && !this.isLeader()) return;
     if (to === this.#self) {
       this.loopback.push(part);
       return;

@@ -60,10 +60,12 @@ import { Replica } from './replicated/replica.ts';
 import type { ClientRequests, RequestHandlers } from './request-handlers.ts';
 import { ShutdownController } from './shutdown-controller.ts';
 import { StalledReports } from './stalled-reports.ts';
+import { StepInvariants } from './step-invariants.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
 import { followed, Timers } from './timers.ts';
 import { deriveTiming } from './timing.ts';
 import { TimingFollower } from './timing-follower.ts';
+import { Waits } from './waits.ts';
 
 export interface RunningNodeInit {
   readonly options: NodeOptions;
@@ -105,6 +107,7 @@ export class RunningNode {
   readonly #shutdown: ShutdownController;
   readonly #statusPublisher: StatusPublisher;
   readonly #tieBreak: TieBreak;
+  readonly #invariants: StepInvariants;
   /** Components that are advanced on every input. They cost almost nothing when idle. */
   readonly #watches: readonly TimedPart[];
   /** Components that are advanced, in this order, when something has changed or is due. */
@@ -149,10 +152,12 @@ export class RunningNode {
         return context.nowMs;
       },
     });
+    const waits: Waits = new Waits(() => context);
     const base = {
       options,
       timing,
       timers,
+      waits,
       outbox,
       replica,
       membership,
@@ -274,6 +279,9 @@ export class RunningNode {
     this.#member = member;
     this.#failover = failover;
     this.#tieBreak = tieBreak;
+    this.#invariants = new StepInvariants(context, member, tieBreak);
+    outbox.invariants = this.#invariants;
+    outbox.isLeader = () => replica.isLeader;
     this.#leaderRole = leaderRole;
     this.#requests = requests;
     this.#statusPublisher = statusPublisher;
@@ -298,7 +306,7 @@ export class RunningNode {
       new ObjectStoreMonitor(context, member.operations.attributes),
       leaderRole,
       // After those who order fencing, so that they can withdraw an order before it is carried out.
-      followed(timers, 'fencing', fenceService),
+      followed(timers, 'fence agents', fenceService),
       followed(timers, 'client requests', requests),
       followed(timers, 'status', statusPublisher),
       lifecycleDriver,
@@ -404,6 +412,7 @@ export class RunningNode {
         this.#shutdown.watchOwnRecord();
         this.#rollback.watchOwnRecord();
         for (const role of this.#roles) role.advance();
+        if (context.waits.endRound()) this.#statusPublisher.markChanged();
       }
       while (outbox.loopback.length > 0) {
         this.#messages.receivePart(context.options.name, 0, outbox.loopback.shift() as PeerMessage);
@@ -411,7 +420,10 @@ export class RunningNode {
       if (!dirtyFlags.dirty && !replica.busy && !context.membership.hasOutputs()) break;
     }
     if (round === MAX_ROUNDS)
-      outbox.log('error', 'unsettled', `internal error: the node has not settled after ${round} rounds`, {});
+      outbox.log('error', 'unsettled', `internal error: the node has not settled after ${round} rounds`, {
+        timer: timers.soonest ?? null,
+      });
+    this.#invariants.state();
     // A heartbeat extends the lease without advancing the roles, so its end is no timer of theirs.
     const { untilMs } = this.#member.lease;
     this.#dueMs = Math.min(timers.dueMs, untilMs > nowMs ? untilMs : NEVER);

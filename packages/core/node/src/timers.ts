@@ -4,6 +4,7 @@ import { NEVER } from '@holdfast/ports';
 /** Every timer of a node's roles. Raft, the failure detector and the rollback check run before the roles. */
 export type TimerName =
   // Any node.
+  | 'end of a wait'
   | 'second step of a timing change'
   | 'request for the member list'
   | 'retry of a failed part'
@@ -26,7 +27,7 @@ export type TimerName =
   | 'watchdog feeding'
   | 'end of maintenance'
   // Fencing and ties.
-  | 'fencing'
+  | 'fence agents'
   | 'device check'
   | 'power-on'
   | 'reboot notice'
@@ -38,7 +39,6 @@ export type TimerName =
   | 'admission'
   | 'node loss'
   | 'release of a node'
-  | 'watchdog fencing'
   | 'voter list'
   | 'missing report'
   | 'full report'

@@ -16,6 +16,7 @@ export class TimingFollower implements TimedPart {
   readonly #member: LocalMember;
   #inForce: MemberTiming;
   #toleranceMs = 0;
+  #hasS3Tiebreaker = false;
   #secondStepMs = NEVER;
 
   constructor(context: NodeContext, member: LocalMember) {
@@ -28,10 +29,14 @@ export class TimingFollower implements TimedPart {
     const { replica, timing, membership, options, outbox, nowMs, dirtyFlags } = this.#context;
     const next = this.#nextStep();
     const toleranceMs = toleranceOf(replica);
-    if (toleranceMs === this.#toleranceMs && isSameTiming(next, this.#inForce)) return;
+    const hasS3Tiebreaker =
+      Boolean(replica.facts.option('witness-object')) && !replica.facts.value('unsafe-recovery');
+    const isSame = toleranceMs === this.#toleranceMs && hasS3Tiebreaker === this.#hasS3Tiebreaker;
+    if (isSame && isSameTiming(next, this.#inForce)) return;
+    this.#hasS3Tiebreaker = hasS3Tiebreaker;
     this.#toleranceMs = toleranceMs;
     this.#inForce = next;
-    Object.assign(timing, deriveTiming(next, toleranceMs));
+    Object.assign(timing, deriveTiming(next, toleranceMs, hasS3Tiebreaker));
     const { heartbeatMs, detectionMs, toleratedMs, leaseMs } = timing;
     membership.retime({ intervalMs: heartbeatMs, timeoutMs: detectionMs, toleranceMs: toleratedMs }, nowMs);
     replica.consensus.reconfigure(consensusOptions(options.name, timing));

@@ -9,6 +9,14 @@ export const RECORDED_TIMING_LEVEL = 8;
 /** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
 export const ELECTION_DETECTIONS = 3;
 
+/** The number of times that a watchdog is fed within its timeout. */
+export const WATCHDOG_FEEDINGS = 8;
+
+/** The time that the preferred node gets to claim the S3 tiebreaker before its peer tries, in milliseconds. */
+export const CLAIM_TURN_MS = 1000;
+/** The time for one turn and for the four requests of a claim, of 1 s each. */
+export const CLAIM_MS = CLAIM_TURN_MS + 4 * 1000;
+
 /**
  * Timeouts and grace periods, all in milliseconds. T is the detection timeout. A wait for the protocol is a multiple of
  * T. A wait for hardware, such as a boot or a switch port, does not shrink with T. docs/reference/timing.md lists
@@ -30,6 +38,17 @@ export interface Timing {
    * fewer needless losses of authority; a shorter one leaves more time to stop.
    */
   readonly leaseMs: number;
+  /**
+   * How long a node keeps its services after its lease has ended: the default of `no-quorum-delay`. It is the one budget
+   * for a silence, and covers the detection, the tolerance and a claim of the S3 tiebreaker. A node that wins the
+   * claim therefore never stops its services first.
+   */
+  readonly holdMs: number;
+  /**
+   * The shortest watchdog timeout, in whole seconds, that outlasts a budget longer than T and the election that follows
+   * it; otherwise 0. The device itself needs that timeout, because a paused or restarting daemon does not feed it.
+   */
+  readonly shortestWatchdogMs: number;
   /** Resend interval for unacknowledged reports, commands and hellos: 2 x heartbeat, at most 500. */
   readonly repeatMs: number;
   /**
@@ -83,13 +102,21 @@ export interface Timing {
 }
 
 /** Derives a node's timeouts. The tolerance has passed when `bootGraceMs` begins, and replaces as much of it. */
-export function deriveTiming(settings: MemberTiming, toleranceMs = 0): Timing {
+export function deriveTiming(settings: MemberTiming, toleranceMs = 0, hasS3Tiebreaker = false): Timing {
   const { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs } = settings;
+  const toleratedMs = toleranceMs > 0 ? toleranceMs + 2 * heartbeatMs + 400 : 0;
+  const leaseMs = leaseFor(detectionMs);
+  // A claim begins after the detection timeout at the earliest.
+  const budgetMs = Math.max(toleratedMs, hasS3Tiebreaker ? detectionMs + CLAIM_MS - leaseMs : 0);
+  const unfedMs =
+    budgetMs === 0 ? 0 : ((budgetMs + detectionMs) * WATCHDOG_FEEDINGS) / (WATCHDOG_FEEDINGS - 1);
   return {
     heartbeatMs,
     detectionMs,
-    toleratedMs: toleranceMs > 0 ? toleranceMs + 2 * heartbeatMs + 400 : 0,
-    leaseMs: leaseFor(detectionMs),
+    toleratedMs,
+    leaseMs,
+    holdMs: Math.max(detectionMs, budgetMs),
+    shortestWatchdogMs: 1000 * Math.ceil(unfedMs / 1000),
     repeatMs: Math.min(500, heartbeatMs * 2),
     requestMs: Math.max(20_000, 4 * detectionMs),
     startGraceMs: Math.max(20_000, 4 * detectionMs),

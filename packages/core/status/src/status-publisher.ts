@@ -168,8 +168,12 @@ export class StatusPublisher {
     // The leadership moves away from a one-way path, so the leader does not know of it.
     const paths = warningsOf(own).filter(({ code }) => code === 'ONE_WAY_LINK');
     paths.push(...stalledStatusWarnings(context, ageMs));
+    const { waits: ofLeader = [], ...rest } = received;
+    const waits = [...(own.leader === null ? [] : ofLeader), ...(own.waits ?? [])];
     return {
-      ...received,
+      ...rest,
+      // A leader that has not computed its first transition reads its own report here.
+      ...(waits.length > 0 && { waits: own.leader === own.answeredBy ? (own.waits ?? []) : waits }),
       ...(paths.length > 0 ? warningFields([...warningsOf(received), ...paths]) : {}),
       answeredBy: context.options.name,
       leader: own.leader,

@@ -76,6 +76,7 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
   const isHere = (name: string) => isVotePresent(context, name);
+  const waits = context.waits.reports();
   return {
     cluster: {
       name: options.clusterName,
@@ -110,6 +111,7 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
     },
     failures: [],
     transition: null,
+    ...(waits.length > 0 && { waits }),
     ...warningFields([]),
   };
 }
@@ -360,7 +362,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         'and the status of nodes and resources may be stale.',
     );
   for (const { name, status } of state.members.values()) {
-    if (status !== 'admitted' && leadership?.admissions.resets.isFlapping(name))
+    if (status !== 'admitted' && leadership?.admissions.flapping.isFlapping(name))
       warn(
         'REPEATED_RESETS',
         `${name} was reset repeatedly: it may rejoin once it has been reachable for 45 s without interruption.`,

@@ -58,6 +58,8 @@ export interface StatusReport {
     readonly pending: number;
     readonly done: number;
   } | null;
+  /** What the leader and the responding node are waiting for; absent if nothing, and before version 0.12.0. */
+  readonly waits?: readonly WaitReport[];
   /** Warnings for the operator, such as missing fencing or blocked resources. Empty if all is well. */
   readonly warnings: readonly string[];
   /** The code, level and subjects of each warning. Version 0.9.0 omits it, so read it through `warningsOf`. */
@@ -70,6 +72,20 @@ export interface StatusReport {
   readonly incidents?: readonly Incident[];
   /** The links of the responding node to the peers with which it exchanges heartbeats. Version 0.10.0 omits it. */
   readonly linkQuality?: readonly LinkQuality[];
+}
+
+/** A wait that delays the recovery from a fault, or a change of the nodes. */
+export interface WaitReport {
+  /** The kind of wait, such as `tolerance` or `watchdog`. */
+  readonly name: string;
+  /** The node that the wait concerns. */
+  readonly node: string;
+  /** What is awaited, as a phrase. */
+  readonly awaited: string;
+  /** Why, as a clause. */
+  readonly reason: string;
+  /** When the wait ends at the latest, in epoch milliseconds; absent if only an event ends it. */
+  readonly untilMs?: number;
 }
 
 /** A node's measurements of one link to one peer. The counts start with the node's daemon. */

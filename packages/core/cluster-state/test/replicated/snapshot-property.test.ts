@@ -4,7 +4,7 @@ import { Session } from 'node:inspector';
 import { runToCompletion } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { ConfigurationFacts } from '../../../../shared/model/src/configuration/configuration-facts.ts';
-import { rivalsOf } from '../../../node/src/replicated/start-gate.ts';
+import { rivalsOf } from '../../../node/src/permissions/may-start.ts';
 import { ReplicatedState } from '../../src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../src/replicated/snapshot-data.ts';
 import { INSTANCES, NODES, RandomLog } from './random-log.ts';

@@ -14,6 +14,7 @@ import type { LeaderRole } from '../leader/leader-role.ts';
 import type { ResourceSlot } from '../member/resource-slot.ts';
 import type { ResourceSlots } from '../member/resource-slots.ts';
 import type { NodeContext } from '../node-context.ts';
+import { WAITS } from '../waits.ts';
 
 /** How long a resource waits for a stalled node before that node yields. It outlasts a multipath failover. */
 const PATIENCE_MS = 30_000;
@@ -67,7 +68,7 @@ export class StallResponse implements TimedPart {
   }
 
   advance(): void {
-    const { nowMs, timing, outbox, timers } = this.#context;
+    const { nowMs, timing, outbox, timers, waits, options } = this.#context;
     const isWaiting = this.#isAnythingWaiting();
     // No event announces that a wait has become a stall, or that one has ended.
     if (isWaiting) timers.after('stall check', timing.detectionMs);
@@ -79,7 +80,7 @@ export class StallResponse implements TimedPart {
     this.#blockedBy = isWaiting ? this.#findBlocker() : undefined;
     const reason = isWaiting && !this.yields ? this.#whyYield() : undefined;
     this.#yieldsAtMs = reason === undefined ? NEVER : Math.min(this.#yieldsAtMs, nowMs + PATIENCE_MS);
-    if (nowMs < this.#yieldsAtMs) return;
+    if (reason === undefined || waits.lasts(WAITS.progress, options.name, this.#yieldsAtMs)) return;
     this.#yieldsUntilMs = nowMs + YIELD_MS;
     outbox.log('error', 'yielding', `this node asks to be fenced: ${reason}`, {});
   }

@@ -1,6 +1,6 @@
 import { refusal, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import { findVoter, type SoleVoterFacts, type SoleVoterNeeds } from '@holdfast/consensus';
-import { breaksTie, type FenceOrder, type FenceOutcome, type FenceService } from '@holdfast/fencing';
+import { breaksTie, type FenceOutcome, type FenceService } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
@@ -8,22 +8,21 @@ import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
+import {
+  isVoterListCurrent,
+  type JointAuthority,
+  nextJointAuthority,
+  whyNotAlone,
+} from '../permissions/may-continue-alone.ts';
+import { CLAIM_MS } from '../timing.ts';
 import { PeerWatcher } from './peer-watcher.ts';
 import { SettledCommits } from './settled-commits.ts';
 import { SilentPeers, toleranceEndingMs } from './silent-peers.ts';
-import { CLAIM_MS, TieClaim } from './tie-claim.ts';
+import { TieClaim } from './tie-claim.ts';
 import { TieEvidence } from './tie-evidence.ts';
-import { TieFencing } from './tie-fencing.ts';
-import { type TiePeer, tieDelayMs } from './tie-precedence.ts';
+import { TieFencing, type TieOrder } from './tie-fencing.ts';
+import { type TiePeer, tieDelay } from './tie-precedence.ts';
 import { type FenceRequest, TieRequests } from './tie-requests.ts';
-
-/** The state at the last time that this node and the other of two voters had authority together (rule 9 i). */
-interface JointAuthority {
-  readonly membersIndex: number;
-  readonly peer: string;
-  readonly peerIncarnation: number;
-  readonly wasLeader: boolean;
-}
 
 type Confirmation = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
 
@@ -77,6 +76,17 @@ export class TieBreak {
     return this.#takenOver !== undefined;
   }
 
+  /** Whether this node has ordered the fencing of its peer, without a lease (rule 9). */
+  get isOrdering(): boolean {
+    return this.#fencing.isInFlight;
+  }
+
+  /** Whether this node would continue alone if its peer were fenced (rule 9). Only then does it order that. */
+  get #mayFencePeer(): boolean {
+    const joint = this.#jointAuthority;
+    return joint !== undefined && isVoterListCurrent(joint, this.#context.replica.consensus);
+  }
+
   /** Checks whether there is a tie and takes the next step to break it. */
   advance(): void {
     const { tie, wallMs, nowMs, autonomy } = this.#context;
@@ -93,7 +103,7 @@ export class TieBreak {
       this.#windDownFencing();
       if (!this.#isFencing) this.#requests.tieEnded();
       if (!isClaiming) this.#claim.abandon();
-      this.#recordJointAuthority();
+      this.#jointAuthority = nextJointAuthority(this.#jointAuthority, this.#context.replica);
       this.#watcher.update(this.#jointAuthority);
       const none = {
         sinceMs: undefined,
@@ -106,10 +116,7 @@ export class TieBreak {
     }
     if (!isClaiming) this.#seekConfirmation();
     tie.sinceMs ??= wallMs;
-    tie.mayGoOn =
-      this.#jointAuthority !== undefined &&
-      this.#isVoterListCurrent(this.#jointAuthority) &&
-      this.#ownsObjects();
+    tie.mayGoOn = this.#mayFencePeer && this.#ownsObjects();
     tie.problem = this.#fencing.problem ?? this.#evidence.problem;
     const { waitsUntilMs } = this.#fencing;
     tie.holdsBack = waitsUntilMs === NEVER;
@@ -292,25 +299,30 @@ export class TieBreak {
     return true;
   }
 
-  #fenceOrderFor(joint: JointAuthority): FenceOrder {
+  #fenceOrderFor(joint: JointAuthority): TieOrder {
     const { fenceSetup, options } = this.#context;
     const { peer: target } = joint;
     const order = { id: `tie-${target}`, target, targetIncarnation: this.#newestIncarnation(joint) };
     const request = this.#requests.first;
     if (request) {
       const { action, origin: requestedBy } = request;
-      return { ...order, action, delayMs: 0, requestedBy, reason: 'requested by an operator' };
+      return {
+        ...order,
+        action,
+        delayMs: 0,
+        delayReason: '',
+        requestedBy,
+        reason: 'requested by an operator',
+      };
     }
     const attributes = this.#member.operations.attributes.toRecord();
+    const ownLevels = this.#fencing.levelsOf(options.name);
+    const { delayMs, reason } = tieDelay(this.#context, this.#tiePeer(target), ownLevels, attributes);
     return {
       ...order,
       action: fenceSetup.action,
-      delayMs: tieDelayMs(
-        this.#context,
-        this.#tiePeer(target),
-        this.#fencing.levelsOf(options.name),
-        attributes,
-      ),
+      delayMs,
+      delayReason: reason,
       requestedBy: options.name,
       reason: 'the other voter of a two-node cluster is lost',
     };
@@ -344,8 +356,8 @@ export class TieBreak {
     // The status reports the loss of quorum when the lease ends, which is before the leader is given up.
     if (leader !== undefined && (!joint || this.#member.startsRefused(nowMs) === null)) return false;
     const refuse = (response: ApiResponse) => outbox.emit({ kind: 'answer', requestId, response });
-    if (joint?.peer !== node || !this.#isVoterListCurrent(joint) || !autonomy.mayBreakTie)
-      refuse(refusal('GO_ON_REFUSED', { node, self: options.name, problem: this.#newerDataText(node) }));
+    const problem = whyNotAlone(autonomy.mayBreakTie ? joint : undefined, node, replica.consensus);
+    if (problem !== undefined) refuse(refusal('GO_ON_REFUSED', { node, self: options.name, problem }));
     else if (!fenceSetup.enabled || !this.#fencing.hasPowerDevice(node))
       refuse(refusal('FENCING_FAILED', { node, problem: 'no enabled fence device can switch it off' }));
     else {
@@ -355,19 +367,16 @@ export class TieBreak {
     return true;
   }
 
-  #newerDataText(node: string): string {
-    return `${node} may have continued alone after ${this.#context.options.name} stopped, and may have newer data`;
-  }
-
   /**
    * Applies rule 9 with an operator's confirmation that the peer is off. Returns the reason if that is not allowed.
    * Otherwise this node becomes the sole voter, and records the confirmation once it is the leader.
    */
   confirmByOperator(node: string, operator: string): string | undefined {
     const joint = this.#jointAuthority;
-    const { outbox } = this.#context;
-    if (joint?.peer !== node || !this.#isVoterListCurrent(joint)) return this.#newerDataText(node);
-    if (this.#context.replica.consensus.isDiskHung) return 'the disk of this node accepts no writes';
+    const { outbox, replica } = this.#context;
+    const obstacle = whyNotAlone(joint, node, replica.consensus);
+    if (!joint || obstacle !== undefined) return obstacle;
+    if (replica.consensus.isDiskHung) return 'the disk of this node accepts no writes';
     if (!this.#ownsObjects()) {
       return `${node} may have won the S3 tiebreaker and continued alone, and may have newer data`;
     }
@@ -402,52 +411,6 @@ export class TieBreak {
     return confirmation;
   }
 
-  #recordJointAuthority(): void {
-    const { replica, options } = this.#context;
-    const { voters } = replica.consensus.members.members;
-    const { committedMembers, members } = replica.consensus;
-    const other = voters.find(({ name }) => name !== options.name);
-    const two = voters.length === 2 && findVoter(members.members, options.name) !== undefined;
-    if (!two || !other || committedMembers.index !== members.index) {
-      // An appended voter list that this node cannot commit alone still lets it continue after fencing, so keep the
-      // record.
-      if (!this.#jointAuthority || !this.#isVoterListCurrent(this.#jointAuthority))
-        this.#jointAuthority = undefined;
-      return;
-    }
-    const record = replica.state.members.get(other.name);
-    if (record?.status !== 'admitted') return;
-    const wasLeader = replica.isLeader;
-    const known = this.#jointAuthority;
-    if (
-      known?.membersIndex === members.index &&
-      known.peerIncarnation === record.incarnation &&
-      known.wasLeader === wasLeader
-    ) {
-      return;
-    }
-    this.#jointAuthority = {
-      membersIndex: members.index,
-      peer: other.name,
-      peerIncarnation: record.incarnation,
-      wasLeader,
-    };
-  }
-
-  /**
-   * Returns true if the remembered voter list is still the committed one and no later entry removes this node. If an
-   * entry does remove it, this node yields, because the peer may have committed that entry and continued (rule 13).
-   */
-  #isVoterListCurrent({ membersIndex }: JointAuthority): boolean {
-    const { consensus } = this.#context.replica;
-    const { committedMembers, members } = consensus;
-    if (committedMembers.index !== membersIndex) return false;
-    if (findVoter(members.members, consensus.self)?.witness !== false) return false;
-    return members.members.voters.every(
-      ({ name }) => findVoter(committedMembers.members, name) !== undefined,
-    );
-  }
-
   /** Returns true if this node has exactly half the votes and the peer is silent on all links and can be fenced. */
   #isTied(joint: JointAuthority): boolean {
     const { leader } = this.#context.replica.consensus;
@@ -461,12 +424,7 @@ export class TieBreak {
     // A fencing that has already succeeded counts in maintenance too. An operator has asked a leader for it.
     const isRequested = this.#requests.first || this.#isConfirmed(joint);
     const isAllowed = isRequested ? autonomy.mayBreakTie : autonomy.mayFenceInTie;
-    return (
-      isAllowed &&
-      fenceSetup.enabled &&
-      this.#isVoterListCurrent(joint) &&
-      this.#fencing.hasPowerDevice(joint.peer)
-    );
+    return isAllowed && fenceSetup.enabled && this.#mayFencePeer && this.#fencing.hasPowerDevice(joint.peer);
   }
 
   #isConfirmed(joint: JointAuthority): boolean {

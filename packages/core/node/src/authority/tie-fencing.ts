@@ -11,6 +11,7 @@ import {
 import { type FenceBans, ownFenceBans } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import { type NodeContext, readOnly } from '../node-context.ts';
+import { WAITS } from '../waits.ts';
 import type { TieEvidence } from './tie-evidence.ts';
 import { detectionSkewMs } from './tie-precedence.ts';
 
@@ -18,6 +19,11 @@ import { detectionSkewMs } from './tie-precedence.ts';
 const LATE_EXECUTION_MS = 20_000;
 /** Usual duration of a fencing that has never been measured, capped by the device timeout. Milliseconds. */
 const ASSUMED_FENCING_MS = 20_000;
+
+export interface TieOrder extends FenceOrder {
+  /** Why this node waits for `delayMs`. */
+  readonly delayReason: string;
+}
 
 /** Decides when one of two voters orders the fencing of the other: in its turn, or as soon as the peer is down. */
 export class TieFencing {
@@ -91,7 +97,7 @@ export class TieFencing {
   }
 
   /** Starts or continues fencing the target. Returns the outcome of an order, once. */
-  advance(target: string, makeOrder: () => FenceOrder): FenceOutcome | undefined {
+  advance(target: string, makeOrder: () => TieOrder): FenceOutcome | undefined {
     const outcome = this.#outcome;
     this.#target = target;
     this.#outcome = undefined;
@@ -147,18 +153,18 @@ export class TieFencing {
   }
 
   #isDue(target: string): boolean {
-    const { timers, timing } = this.#context;
+    const { waits, timing } = this.#context;
     if (this.#mustCheck) {
       const devices = this.levelsOf(target).flat().filter(isPowerDevice);
       const atMs = this.#service.retryAtMs(target, this.#requester, devices, timing.linksReturnMs);
-      this.#mustCheck = !timers.hasPassed('fencing', atMs);
+      this.#mustCheck = waits.lasts(WAITS.retry, target, atMs);
     }
-    return !this.#mustCheck && timers.hasPassed('tie', this.#notBeforeMs);
+    return !this.#mustCheck && !waits.lasts(WAITS.lateExecution, target, this.#notBeforeMs);
   }
 
   /** Starts the wait for this node's turn, and returns true once it is over. */
-  #hasTurn({ target, delayMs }: FenceOrder): boolean {
-    const { nowMs, outbox, oneWayPeers, membership, timers } = this.#context;
+  #hasTurn({ target, delayMs, delayReason }: TieOrder): boolean {
+    const { nowMs, outbox, oneWayPeers, membership, waits } = this.#context;
     const evidence = this.#evidence;
     const isDown = evidence.isPeerDown || membership.peer(target)?.isReportedDown === true;
     if (evidence.isProbing && !isDown) return false;
@@ -176,7 +182,8 @@ export class TieFencing {
       else outbox.log('warn', 'tie', `fencing ${target} to break the tie${why}`, { target, delayMs });
     }
     if (isDown) return true;
-    return timers.hasPassed('tie', this.waitsUntilMs) && !evidence.isUnknownSince(this.waitsUntilMs);
+    const wait = { name: 'turn', awaited: 'the turn to fence NODE', reason: delayReason };
+    return !waits.lasts(wait, target, this.waitsUntilMs) && !evidence.isUnknownSince(this.waitsUntilMs);
   }
 
   /** Returns when a device that has received the running agent's order will have carried it out. */

@@ -36,24 +36,25 @@ type Attributes = Readonly<Record<string, string>>;
  *
  * @param ownLevels the levels that fence this node; empty if there is none, so the peer cannot go first
  */
-export function tieDelayMs(
+export function tieDelay(
   context: NodeContext,
   peer: TiePeer,
   ownLevels: readonly DeviceLevel[],
   ownAttributes: Attributes,
-): number {
+): { readonly delayMs: number; readonly reason: string } {
   if (context.replica.state.ownershipRecords.mayHold(peer.peer) && !canTakeOver(context, ownAttributes))
-    return NEVER;
+    return { delayMs: NEVER, reason: 'this node could not take over, and fences only a peer that is down' };
   const operatorsMs = Math.max(
     context.replica.facts.value('priority-fencing-delay'),
     headStartMs(context.fenceSetup.devices, peer.peer),
   );
   const turnMs = Math.max(operatorsMs, longestFencingMs(context, ownLevels));
-  return tieTurn(context, peer, ownAttributes) * turnMs;
+  const { turn, reason } = tieTurn(context, peer, ownAttributes);
+  return { delayMs: turn * turnMs, reason };
 }
 
 /**
- * Returns the number of turns that this node waits before it acts in a tie, from 0 (first) to 5.
+ * Returns the number of turns that this node waits before it acts in a tie, from 0 (first) to 5, and why.
  *
  * The nodes must choose different turns even if one log is slightly shorter. The leader learns of every commit first,
  * so its view decides: a follower that may lack one takes turn 1, and the leader goes either before or after that.
@@ -62,22 +63,25 @@ export function tieTurn(
   context: NodeContext,
   { peer, wasLeader, settledIndex, mayHaveBeenSilent }: TiePeer,
   ownAttributes: Attributes,
-): number {
+): { readonly turn: number; readonly reason: string } {
   const { replica, autonomy, membership } = context;
   const { lastIndex, commitIndex } = replica.consensus;
-  const isFirst = comparePrecedence(context, peer, wasLeader) > 0;
+  const preference = whyPeerIsPreferred(context, peer, wasLeader);
+  const isFirst = preference === undefined;
   // An older leader takes turn 1 whenever it is not first.
   const mayBeOlder = replica.state.featureLevel < ALL_OWNERS_LEVEL;
   let turn = isFirst ? 0 : 1;
   if (!wasLeader && lastIndex > commitIndex) turn = mayBeOlder ? 2 : 1;
   if (wasLeader && !isFirst && lastIndex > settledIndex && !mayBeOlder) turn = 2;
   // The peer may not know that this node yields, so the penalty must exceed every turn that the peer can choose.
-  const yields =
-    autonomy.yieldsInTie ||
-    mayHaveBeenSilent ||
-    membership.ownHealth === 'isolated' ||
-    isCutOffFromClients(context, ownAttributes);
-  return turn + (yields ? 3 : 0);
+  const yielding = [
+    autonomy.yieldsInTie && 'this node is shutting down',
+    mayHaveBeenSilent && 'this node may have been the silent one',
+    membership.ownHealth === 'isolated' && 'this node has lost the non-voters too',
+    isCutOffFromClients(context, ownAttributes) && 'this node does not reach its clients',
+  ].find(Boolean);
+  if (yielding) return { turn: turn + 3, reason: yielding };
+  return { turn, reason: preference ? `${peer} ${preference}` : 'this node may lack the last commit' };
 }
 
 /** Returns the difference between the times at which two partitioned nodes notice the partition, at most. */
@@ -128,8 +132,8 @@ function isBeingVacated(context: NodeContext, name: string): boolean {
   );
 }
 
-/** Returns a positive number if this node goes first. Given the same log, the peer gets the opposite sign. */
-function comparePrecedence(context: NodeContext, peer: string, wasLeader: boolean): number {
+/** Returns the criterion by which the peer goes first, if it does. Given the same log, exactly one node goes first. */
+function whyPeerIsPreferred(context: NodeContext, peer: string, wasLeader: boolean): string | undefined {
   const { replica, options, fenceSetup } = context;
   const { state, facts } = replica;
   const { holders, ownershipRecords, members } = state;
@@ -152,22 +156,20 @@ function comparePrecedence(context: NodeContext, peer: string, wasLeader: boolea
       weight.count++;
     }
   }
-  const own = weights.get(options.name)!;
-  const other = weights.get(peer)!;
-  const { devices } = fenceSetup;
-  const leaves = (name: string) => Number(members.get(name)?.leaving === true);
-  const isVacated = (name: string) => Number(!mayBeOlder && isBeingVacated(context, name));
-  const serves = (name: string) => Number(!mayBeOlder && ownershipRecords.mayHold(name));
-  return (
-    leaves(peer) - leaves(options.name) ||
-    isVacated(peer) - isVacated(options.name) ||
-    serves(options.name) - serves(peer) ||
-    own.importance - other.importance ||
-    Math.min(1, own.count) - Math.min(1, other.count) ||
-    headStartMs(devices, options.name) - headStartMs(devices, peer) ||
-    own.count - other.count ||
-    (wasLeader ? 1 : -1)
-  );
+  const countOf = (name: string) => weights.get(name)?.count ?? 0;
+  // The first criterion that differs decides, and the higher value goes first.
+  const criteria: readonly (readonly [string, (name: string) => number | boolean])[] = [
+    ['is not shutting down', (name) => members.get(name)?.leaving !== true],
+    ['is not in standby', (name) => mayBeOlder || !isBeingVacated(context, name)],
+    ['runs resources', (name) => !mayBeOlder && ownershipRecords.mayHold(name)],
+    ['runs resources of a higher priority', (name) => weights.get(name)?.importance ?? 0],
+    ['runs exclusive resources', (name) => countOf(name) > 0],
+    ['has the longer pcmk_delay_base', (name) => headStartMs(fenceSetup.devices, name)],
+    ['runs more resources', countOf],
+    ['was the leader', (name) => wasLeader === (name !== peer)],
+  ];
+  const [text, measure] = criteria.find(([, each]) => each(peer) !== each(options.name)) ?? [];
+  return measure && measure(peer) > measure(options.name) ? text : undefined;
 }
 
 /**

@@ -129,6 +129,11 @@ export class LocalFenceRuns {
     if (others.length < this.orders.length) this.#store(others);
   }
 
+  /** Returns true if a run may switch a host off or cut it off, as opposed to a query or a power-on. */
+  isFencing(runId: number): boolean {
+    return this.#runs.has(runId);
+  }
+
   /** Returns the run of an agent that is fencing this target now. */
   runningAgainst(target: string): Readonly<Run> | undefined {
     return [...this.#runs.values()].find((run) => !run.done && run.target === target);

@@ -1,4 +1,4 @@
-import { ALL_OWNERS_LEVEL, type MemberRecord } from '@holdfast/cluster-state';
+import type { MemberRecord } from '@holdfast/cluster-state';
 import { type GraphAction, ownershipSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
@@ -6,7 +6,7 @@ import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
-import { requiredOwnership } from '../replicated/start-gate.ts';
+import { isAdmitted, whyNoAuthority, whyNotGranted } from '../permissions/may-start.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { withAgentMeta } from './agent-meta.ts';
@@ -113,6 +113,10 @@ export class LocalMember implements MemberFacts {
     return replica.facts.prefersAvailability(instance) || this.startsRefused(nowMs) === null;
   }
 
+  prefersAvailability(instance: string): boolean {
+    return this.#context.replica.facts.prefersAvailability(instance);
+  }
+
   isConfigured(instance: string): boolean {
     return this.#context.replica.facts.definitionOf(ownershipSubject(instance).resource) !== undefined;
   }
@@ -132,18 +136,7 @@ export class LocalMember implements MemberFacts {
 
   notGranted(action: GraphAction): string | null {
     const { facts, state } = this.#context.replica;
-    const { operation, attributes } = action;
-    const instance = requiredOwnership(action);
-    if (instance === undefined) return null;
-    // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.
-    const isCloned = facts.primitives.get(ownershipSubject(instance).resource)?.exclusive === false;
-    const isAssigned = facts.isExclusive(instance) && state.holders.has(instance);
-    if (state.featureLevel < ALL_OWNERS_LEVEL && isCloned && !isAssigned) return null;
-    const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
-    const granted = (state.holders.get(instance) ?? []).some(
-      ({ node, incarnation }) => node === owner && (owner !== this.name || incarnation === this.incarnation),
-    );
-    return granted ? null : `the replicated log does not assign the resource to ${owner}`;
+    return whyNotGranted(state, facts, this, action);
   }
 
   mayHold(resource: string): boolean {
@@ -157,15 +150,12 @@ export class LocalMember implements MemberFacts {
 
   /** Whether a leader has admitted the current incarnation (rule 6). */
   get admitted(): boolean {
-    const { record } = this;
-    return record?.status === 'admitted' && record.incarnation === this.#context.incarnation;
+    return isAdmitted(this.record, this.incarnation);
   }
 
   /** Returns why this node may not start resources now, or null (rules 5 and 6). */
   startsRefused(nowMs: number): string | null {
-    if (!this.admitted) return 'the leader has not admitted this incarnation of the node';
-    if (!this.record?.probed) return 'the probes of this incarnation are not recorded yet';
-    return this.lease.holds(nowMs) ? null : 'the lease of this node has expired';
+    return whyNoAuthority(this.record, this.incarnation, this.lease.holds(nowMs));
   }
 
   /** Applies a lease grant and returns whether it extended the lease. */

@@ -15,6 +15,8 @@ export interface MemberFacts {
   ownStopTimeoutMs(instance: string): number | undefined;
   /** Returns true if this node may put back the deleted address of an instance that runs here. */
   mayRestore(instance: string, nowMs: number): boolean;
+  /** Returns true if this node may start an instance without a leader's command (rule 30). */
+  prefersAvailability(instance: string): boolean;
   /** Returns false for an instance of a resource that was deleted or renamed. */
   isConfigured(instance: string): boolean;
   /** Returns true if a failed migration of this instance is followed by a probe. It needs an ownership record. */

@@ -267,6 +267,7 @@ export class OperationExecutor {
         continue;
       }
       const { token, action } = job;
+      if (!token && STARTING.has(job.operation) && !this.#facts.prefersAvailability(slot.id)) continue;
       const refusal = token ? this.intake.refusalAfterWait({ token, action }, nowMs) : null;
       if (refusal === null) this.#start(slot, job, wallMs);
       else {

@@ -3,6 +3,7 @@ import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
 import { overdueTicket, ticketTimeMs, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
+import { WAITS } from '../waits.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
@@ -52,7 +53,7 @@ export class QuorumLoss {
 
   /** Refuses queued starts at once. After the delay, stops or demotes the instances, newest first. */
   advance(): void {
-    const { nowMs, wallMs, outbox, replica, autonomy, tie, timers } = this.#context;
+    const { nowMs, wallMs, outbox, replica, autonomy, tie, timers, waits, options } = this.#context;
     const { mustStopAll } = autonomy;
     if (this.#lease.holds(nowMs) && !mustStopAll) {
       this.#lapsed = false;
@@ -72,8 +73,12 @@ export class QuorumLoss {
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     tie.resourceAction = this.#resourceAction(policy);
     if (replica.state.siteTickets.list.length > 0) timers.after('ticket expiry', TICKET_POLL_MS);
-    if ((!timers.hasPassed('stop without quorum', this.#stopAtMs()) && !mustStopAll) || policy === 'leave')
-      return;
+    const stopAtMs = mustStopAll ? nowMs : this.#stopAtMs();
+    const isWaiting = !timers.hasPassed('stop without quorum', stopAtMs);
+    const mustStop = (id: string) => replica.facts.isExclusive(id) && !replica.facts.prefersAvailability(id);
+    if (isWaiting && tie.resourceAction !== 'keep' && slots.possiblyActive().some(mustStop))
+      waits.lasts(WAITS.quorum, options.name, stopAtMs);
+    if (isWaiting || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
     // If other nodes recover without fencing, this stop replaces fencing, so it includes unmanaged resources too.
     const sparesUnmanaged = !this.#takeover.withoutConfirmation();
@@ -141,7 +146,7 @@ export class QuorumLoss {
   #stopAtMs(): number {
     const { replica, timing } = this.#context;
     const unsafe = replica.facts.value('unsafe-recovery');
-    const usualMs = unsafe ? 0 : Math.max(timing.detectionMs, timing.toleratedMs);
+    const usualMs = unsafe ? 0 : timing.holdMs;
     const delayMs = replica.facts.value('no-quorum-delay') ?? usualMs;
     const contactUntilMs = unsafe
       ? Number.NEGATIVE_INFINITY

@@ -1,11 +1,8 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import { ELECTION_DETECTIONS, toleranceOf } from '../timing.ts';
+import { ELECTION_DETECTIONS, toleranceOf, WATCHDOG_FEEDINGS } from '../timing.ts';
 import type { ArmedWatchdogRecord } from './armed-watchdog-record.ts';
-
-/** The number of times that the device is fed within its timeout. */
-const FEEDINGS = 8;
 
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
@@ -114,13 +111,13 @@ export class WatchdogController {
   }
 
   #reconcile(): void {
-    const { replica, outbox, autonomy, maintenanceScope, timers, wallMs } = this.#context;
+    const { replica, outbox, autonomy, maintenanceScope, timers, timing, wallMs } = this.#context;
     const configuredMs = replica.facts.value('fencing-watchdog-timeout');
     // The tolerance delays the stops and the tiebreaker, for which the operator has chosen the timeout.
     // Rule 21: in maintenance the watchdog is disarmed, with the same steps as when the option is switched off.
     const wantedMs =
       configuredMs > 0 && autonomy.maySelfFence
-        ? Math.max(configuredMs + toleranceOf(replica), this.#tolerantMs())
+        ? Math.max(configuredMs + toleranceOf(replica), timing.shortestWatchdogMs)
         : 0;
     if (configuredMs > 0) timers.after('end of maintenance', maintenanceScope.changesAtMs - wallMs);
     if (this.#device === 'idle') {
@@ -156,17 +153,7 @@ export class WatchdogController {
     const { replica, timing } = this.#context;
     const others = [...replica.state.members.values()].map(({ detectionMs = 0 }) => detectionMs);
     const electionMs = ELECTION_DETECTIONS * Math.max(timing.detectionMs, ...others);
-    return Math.max(this.#armedMs, electionMs, this.#tolerantMs());
-  }
-
-  /**
-   * Returns the shortest timeout, in whole seconds, that outlasts a tolerated silence and the election that follows
-   * it. The device itself needs that timeout, because a paused or restarting daemon does not feed it.
-   */
-  #tolerantMs(): number {
-    const { toleratedMs, detectionMs } = this.#context.timing;
-    const unfedMs = toleratedMs === 0 ? 0 : toleratedMs + detectionMs;
-    return 1000 * Math.ceil((unfedMs * FEEDINGS) / (FEEDINGS - 1) / 1000);
+    return Math.max(this.#armedMs, electionMs, timing.shortestWatchdogMs);
   }
 
   #announce(watchdogMs: number | null): void {
@@ -183,7 +170,8 @@ export class WatchdogController {
     const { nowMs, outbox, timers } = this.#context;
     const isDue = timers.hasPassed('watchdog feeding', this.#petAtMs);
     if (!isDue && !(this.#isOverdue && this.isArmed)) return;
-    if (isDue) this.#petAtMs = timers.after('watchdog feeding', Math.floor(this.#armedMs / FEEDINGS));
+    if (isDue)
+      this.#petAtMs = timers.after('watchdog feeding', Math.floor(this.#armedMs / WATCHDOG_FEEDINGS));
     const graceMs = Math.max(0, this.#promisedMs - this.#armedMs);
     const mayStay = nowMs - graceMs < this.#hooks.mayRunUntilMs() || !this.mayHost;
     this.#isOverdue = this.isResetting || this.#hooks.selfFence() || !mayStay;

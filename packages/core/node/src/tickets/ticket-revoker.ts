@@ -11,6 +11,7 @@ import { NEVER } from '@holdfast/ports';
 import type { Hello, MemberReport } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { NodeContext } from '../node-context.ts';
+import { WAITS } from '../waits.ts';
 import { ticketTimeMs } from './lost-tickets.ts';
 
 export interface RevokerParts {
@@ -117,9 +118,12 @@ export class TicketRevoker {
   }
 
   #isAwaited({ name }: MemberRecord): boolean {
-    const { nowMs, timing, membership } = this.#context;
+    const { timing, membership, waits } = this.#context;
     const detections = membership.stateOf(name) === 'alive' ? REACHABLE_DETECTIONS : 1;
-    return !this.#responded.has(name) && nowMs < this.#electedMs + detections * timing.detectionMs;
+    return (
+      !this.#responded.has(name) &&
+      waits.lasts(WAITS.tickets, name, this.#electedMs + detections * timing.detectionMs)
+    );
   }
 
   #revoke(tickets: readonly TicketState[], lapse: TicketLapse): void {

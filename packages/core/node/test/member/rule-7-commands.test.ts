@@ -43,6 +43,7 @@ class ExecutorHarness {
       checksMigration: () => false,
       mayRestore: () => false,
       isConfigured: () => true,
+      prefersAvailability: () => false,
       ownStopTimeoutMs: () => undefined,
       mayHold: () => false,
       notGranted: () => null,

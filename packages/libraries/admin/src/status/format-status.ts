@@ -50,12 +50,20 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
     ...section('Tickets:', (status.tickets ?? []).map(formatTicket), format),
     ...section(`Links of ${status.answeredBy}:`, formatLinks(status.linkQuality ?? [], format.paint), format),
     ...section('Fencing:', formatFencing(status, format), format),
+    ...section('Waiting:', formatWaits(status, format), format),
     ...section(
       'Warnings:',
       status.warnings.map((each) => `  ${format.paint.warn('!')} ${each}`),
       format,
     ),
   ];
+}
+
+function formatWaits({ waits = [] }: StatusReport, { nowMs }: StatusFormat): string[] {
+  return waits.map(({ awaited, reason, untilMs }) => {
+    const limit = untilMs === undefined ? '' : `up to ${formatAge(untilMs - nowMs)} `;
+    return `  * ${limit}for ${awaited}, because ${reason}`;
+  });
 }
 
 function formatTicket(ticket: TicketReport): string {

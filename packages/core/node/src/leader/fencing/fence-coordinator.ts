@@ -15,6 +15,7 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { mayCheckDevices } from '../../node-fencing.ts';
+import { WAITS } from '../../waits.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 import { PowerOn } from './power-on.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
@@ -282,7 +283,9 @@ export class FenceCoordinator {
 
   /** Advances waiting orders, cancels those whose target is back, and adopts the results of earlier leaders. */
   #followTargets(): void {
-    const { replica, timers } = this.#context;
+    const { replica, waits } = this.#context;
+    for (const { name, status } of replica.state.members.values())
+      if (status === 'lost') waits.lasts(WAITS.retry, name, this.backOff.retryAtMs(name));
     for (const [target, work] of [...this.#work]) {
       const { order, lifecycle } = work;
       const incarnation = replica.state.members.get(target)?.incarnation ?? 0;
@@ -296,10 +299,10 @@ export class FenceCoordinator {
       ) {
         this.#withdraw(work, 'targetReachable', 'the node is reachable again');
       } else if (lifecycle.state === 'probingDevices') {
-        if (timers.hasPassed('fencing', this.#retryAtMs(target))) this.#start(work);
+        if (!waits.lasts(WAITS.retry, target, this.#retryAtMs(target))) this.#start(work);
       } else if (
         lifecycle.state === 'awaitingAgent' &&
-        timers.hasPassed('fencing', this.#reportedRuns.busyUntilMs(target))
+        !waits.lasts(WAITS.earlierFencing, target, this.#reportedRuns.busyUntilMs(target))
       ) {
         if (!this.#reportedRuns.confirmationOf(target, order.targetIncarnation)) this.#start(work);
       }

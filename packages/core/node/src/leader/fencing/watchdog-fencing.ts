@@ -6,7 +6,8 @@ import { NEVER } from '@holdfast/ports';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { leaseOf } from '../../timing.ts';
+import { stoppedByWatchdogMs } from '../../permissions/may-release.ts';
+import { WAITS } from '../../waits.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
 
 /** Lowest feature level at which a node can be ordered to reset itself. */
@@ -120,9 +121,9 @@ export class WatchdogFencing {
     if (wait && replica.state.members.get(node)?.incarnation === incarnation) wait.acknowledgedMs ??= nowMs;
   }
 
-  /** Returns the log entry that is due for a node, or else the time at which to ask again. */
-  next(record: MemberRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | number {
-    const { replica, nowMs, wallMs, timing } = this.#context;
+  /** Returns the log entry that is due for a node, if one is. */
+  next(record: MemberRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | undefined {
+    const { replica, nowMs, wallMs, timing, waits } = this.#context;
     const { name, status, incarnation, watchdogMs } = record;
     if (this.withheld.has(name) && !this.obstacle(name)) this.withheld.delete(name);
     const request = this.#requests.get(name);
@@ -140,14 +141,18 @@ export class WatchdogFencing {
     const isListKnown = this.#waits.has(name) || index === this.#list.index;
     if (watchdogMs === null || !isInDoubt || !isListKnown || !this.#isDispensable(name)) {
       this.#waits.delete(name);
-      return NEVER;
+      return undefined;
     }
     const wait = this.#waits.get(name) ?? { sinceMs: this.#waitStartMs(name) };
     this.#waits.set(name, wait);
-    const leaseEndMs = wait.sinceMs + leaseOf(replica.state, name, timing);
-    // A node that has acknowledged the order stops feeding whatever its lease.
-    const dueMs = (wait.acknowledgedMs ?? leaseEndMs) + 2 * watchdogMs;
-    if (nowMs < dueMs) return dueMs;
+    if (
+      waits.lasts(
+        WAITS.watchdog,
+        name,
+        stoppedByWatchdogMs(replica.state, { name, watchdogMs }, timing, wait),
+      )
+    )
+      return undefined;
     const confirmation = { target: name, targetIncarnation: incarnation, device: 'watchdog', atMs: wallMs };
     return {
       kind: 'proof',

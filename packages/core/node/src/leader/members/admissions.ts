@@ -16,9 +16,10 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
+import { WAITS } from '../../waits.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
-import { RepeatedResets } from '../fencing/repeated-resets.ts';
 import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
+import { Flapping } from './flapping.ts';
 import { NodeLossPolicy } from './node-loss-policy.ts';
 import { lockCommands } from './shutdown-locks.ts';
 import { isPresent, VoterReconciler } from './voter-reconciler.ts';
@@ -43,7 +44,7 @@ const STOP_ALL_FENCING_MS = 45_000;
 export class Admissions {
   readonly losses: NodeLossPolicy;
   readonly voters: VoterReconciler;
-  readonly resets: RepeatedResets;
+  readonly flapping: Flapping;
   /** The number of `stopAll` entries in flight. An admission that follows one in the log must not undo it. */
   stopAllProposals = 0;
   readonly #context: NodeContext;
@@ -71,9 +72,12 @@ export class Admissions {
     this.#fencing = fencing;
     this.#schedule = schedule;
     this.#parts = { reports, current, planner };
-    this.losses = new NodeLossPolicy(context, fencing, leases, current);
+    this.flapping = new Flapping(context, {
+      isBusy: (name) => current.isBusy(name),
+      history: fencing.history,
+    });
+    this.losses = new NodeLossPolicy(context, leases, this.flapping);
     this.voters = new VoterReconciler(context);
-    this.resets = new RepeatedResets(context, fencing);
   }
 
   hello(from: string, hello: Hello): void {
@@ -115,7 +119,7 @@ export class Admissions {
     const { state } = this.#context.replica;
     for (const record of [...state.members.values()]) {
       if (this.#busy.has(record.name)) continue;
-      if (record.status !== 'admitted') this.losses.observeAbsent(record.name);
+      if (record.status !== 'admitted') this.flapping.observeAbsent(record.name);
       if (this.#considerWatchdog(record)) continue;
       this.#considerHello(record);
       if (record.status === 'admitted') this.#considerLoss(record);
@@ -156,26 +160,28 @@ export class Admissions {
       this.#hellos.delete(record.name);
       return;
     }
-    // Fencing in progress finishes first, and a node that came back during it must show that it was not reset. A lost
-    // incarnation is readmitted only once its links are healthy again.
-    if (
-      (awaitsReset(record) && this.#fencing.watchdogs.isWaitingFor(record.name)) ||
-      this.#fencing.isFencing(record.name) ||
-      this.#fencing.mayHaveReset(record.name, incarnation)
-    ) {
-      this.#context.timers.after('admission', this.#context.timing.heartbeatMs);
-      return;
-    }
-    const { self } = this.#context.replica.consensus;
-    const alive = record.name === self || this.#context.membership.stateOf(record.name) === 'alive';
-    // A node that is admitted after the entry that releases all others would be left without a leader.
-    const mayBeReleasingAll = this.#isStoppingAll && this.#busy.has(self);
-    if (this.resets.mustWait(record.name, alive) || !alive || mayBeReleasingAll) {
+    if (this.#mustWait(record, incarnation)) {
       this.#context.timers.after('admission', this.#context.timing.heartbeatMs);
       return;
     }
     this.#hellos.delete(record.name);
     this.#admit(record, hello);
+  }
+
+  #mustWait(record: MemberRecord, incarnation: number): boolean {
+    const { name } = record;
+    const { replica, membership, waits } = this.#context;
+    const { self } = replica.consensus;
+    const fencing = this.#fencing;
+    const isResetting = awaitsReset(record) && fencing.watchdogs.isWaitingFor(name);
+    // A node that came back during its fencing must show that it was not reset.
+    if (isResetting || fencing.isFencing(name) || fencing.mayHaveReset(name, incarnation))
+      return waits.lasts(WAITS.fencingFirst, name);
+    const isAlive = name === self || membership.stateOf(name) === 'alive';
+    if (waits.lasts(WAITS.flapping, name, this.flapping.admissionAtMs(name, isAlive))) return true;
+    if (!isAlive) return waits.lasts(WAITS.unstableLinks, name);
+    // A node that is admitted after the entry that releases all others would be left without a leader.
+    return this.#isStoppingAll && this.#busy.has(self);
   }
 
   #admit(record: MemberRecord, hello: Hello): void {
@@ -240,8 +246,7 @@ export class Admissions {
       this.#release([{ record, keeps: [] }]);
       return;
     }
-    const dueMs = this.losses.lossDueMs(record, membership.stateOf(name));
-    if (!this.#context.timers.hasPassed('node loss', dueMs)) return;
+    if (!this.losses.isLost(record)) return;
     this.losses.declared(name);
     const unsafe = this.losses.releasesWithoutConfirmation(record);
     const receivedMs = membership.peer(name)?.lastHeardMs;
@@ -277,10 +282,7 @@ export class Admissions {
     const { replica, outbox } = this.#context;
     const { name: target, incarnation: targetIncarnation } = record;
     const next = this.#fencing.watchdogs.next(record);
-    if (typeof next === 'number') {
-      this.#context.timers.set('watchdog fencing', next);
-      return false;
-    }
+    if (!next) return false;
     this.#commit(target, [next], () => {
       if (replica.state.members.get(target)?.status !== (next.kind === 'reset' ? 'lost' : 'fenced')) return;
       const fields = { target, targetIncarnation };
@@ -307,7 +309,10 @@ export class Admissions {
 
   #considerRelease(record: MemberRecord): void {
     const keeps = instancesLeftRunning(record, this.#context, this.#parts);
-    if (!keeps) return;
+    if (!keeps) {
+      if (record.status === 'admitted') this.#context.waits.lasts(WAITS.leaving, record.name);
+      return;
+    }
     const { replica, nowMs, timing } = this.#context;
     const { name } = record;
     const { members } = replica.consensus.members;

@@ -3,10 +3,9 @@ import { NEVER } from '@holdfast/ports';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import { majoritySinceMs } from '../../authority/majority-contact.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { detectionTimeouts, leaseOf } from '../../timing.ts';
-import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
-import type { ActiveTransitions } from '../transitions/active-transitions.ts';
-import { RebootLoops } from './reboot-loops.ts';
+import { stoppedWithoutFencingMs } from '../../permissions/may-release.ts';
+import type { Flapping } from './flapping.ts';
+import { type AbsentPeer, type Grace, graceOf } from './grace-periods.ts';
 
 /** A period in which a node is unreachable, with the facts as of its start. */
 interface Silence {
@@ -24,107 +23,93 @@ interface Silence {
 /** Decides when an unreachable node may be declared lost, and whether its lease may be extended (rules 11, 17). */
 export class NodeLossPolicy {
   readonly #context: NodeContext;
-  readonly #fencing: FenceCoordinator;
   readonly #leases: LeaseGranter;
   readonly #silences = new Map<string, Silence>();
-  readonly #evaluated = new Set<string>();
-  /** Nodes whose links have been unhealthy ever since this leader became able to decide. */
-  readonly #inherited = new Set<string>();
+  /** Per node, whether its links have been unhealthy ever since this leader became able to decide. */
+  readonly #inherited = new Map<string, boolean>();
   readonly #sinceMs: number;
   /** Since when this node has been listening for all of its peers. */
   readonly #listensSinceMs: number;
   /** Whether the whole cluster has just booted. A node not seen yet is then probably still booting, not lost. */
   readonly #haveAllBooted: boolean;
-  readonly #loops: RebootLoops;
+  readonly #flapping: Flapping;
 
-  constructor(
-    context: NodeContext,
-    fencing: FenceCoordinator,
-    leases: LeaseGranter,
-    current: ActiveTransitions,
-  ) {
+  constructor(context: NodeContext, leases: LeaseGranter, flapping: Flapping) {
     this.#context = context;
-    this.#fencing = fencing;
     this.#leases = leases;
     this.#sinceMs = context.nowMs;
     this.#listensSinceMs = context.tie.listensSinceMs ?? context.nowMs;
     this.#haveAllBooted = haveAllBooted(context);
-    this.#loops = new RebootLoops(context, current);
+    this.#flapping = flapping;
   }
 
-  /** Returns the time from which the node may be declared lost. */
-  lossDueMs(record: MemberRecord, state: string | undefined): number {
-    // The tolerance also covers a daemon that has announced its exit or is restarting, and a broken path.
-    return Math.max(this.#dueMs(record, state), this.#context.membership.toleratedUntilMs(record.name));
-  }
-
-  #dueMs(record: MemberRecord, state: string | undefined): number {
+  /** Returns true if an admitted node may be declared lost now. */
+  isLost(record: MemberRecord): boolean {
     const { name } = record;
-    const { nowMs, timing } = this.#context;
-    if (!this.#evaluated.has(name)) {
-      this.#evaluated.add(name);
-      this.#inherited.add(name);
-    }
+    const { membership, nowMs, timing, timers, waits } = this.#context;
+    const state = membership.stateOf(name);
+    if (!this.#inherited.has(name)) this.#inherited.set(name, true);
     if (state === 'alive' || state === 'suspected') {
-      this.#inherited.delete(name);
+      this.#inherited.set(name, false);
       this.#silences.delete(name);
-      return NEVER;
+      return false;
     }
-    if (state === 'silent') return NEVER;
-    if (!this.#hasMajority()) {
-      // The leader itself is cut off, so it waits: a `lost` entry appended now would be committed if it were
-      // re-elected.
-      this.#inherited.add(name);
-      return nowMs + timing.heartbeatMs;
-    }
-    const isUnseen = this.#context.membership.peer(name)?.incarnation === undefined;
-    if (state === 'waiting' || state === undefined || (this.#haveAllBooted && isUnseen))
-      return this.#listensSinceMs + timing.startGraceMs;
-    // A leader that has only just got its vote may still be connecting to the non-voters.
-    const connectedMs = this.#context.mesh.addedAtMs(name) + timing.startGraceMs;
-    if (this.#inherited.has(name) && nowMs < connectedMs) return connectedMs;
     const silence = this.#silences.get(name) ?? this.#silenceOf(record);
-    this.#silences.set(name, silence);
-    if (this.#inherited.has(name) && this.#isBack(name, silence)) {
-      // Once the node has responded, any further silence counts as a new one.
-      const { consensus } = this.#context.replica;
-      if (!silence.isDeclared && consensus.isActiveFollower(name)) this.#silences.delete(name);
-      return this.#recheckAtMs(name);
-    }
-    if (this.#hasNothingToRecover(record) && this.#isReceivingFrom(name)) {
-      // The node's messages arrive, but it receives none. Wait, since fencing would reset it repeatedly and gain
-      // nothing. Once it receives again, it gets the usual grace period for its links to become healthy.
+    const grace = graceOf(this.#observe(record, silence));
+    this.#remember(name, silence, grace);
+    if (!grace) return true;
+    // No event announces that a node has stopped responding. The last heartbeat of a dead leader may be slightly less
+    // than a detection timeout old when its successor takes over, and that must not cost a whole heartbeat interval.
+    const heardForMs = this.#receivingUntilMs(name) - nowMs;
+    if (state !== 'silent')
+      timers.after('node loss', Math.min(timing.heartbeatMs, heardForMs > 0 ? heardForMs : NEVER));
+    return !waits.lasts(grace, name, grace.untilMs);
+  }
+
+  #observe(record: MemberRecord, silence: Silence): AbsentPeer {
+    const { name } = record;
+    const { membership, replica, mesh, nowMs, timing } = this.#context;
+    const state = membership.stateOf(name);
+    const isUnseen = this.#isUnseen(name);
+    const isInherited = this.#inherited.get(name) === true;
+    // A node that has never been seen gets the grace period of a cluster start instead of the others.
+    return {
+      nowMs,
+      timing,
+      state,
+      toleratedUntilMs: membership.toleratedUntilMs(name),
+      leaderHasMajority: nowMs - (replica.consensus.quorumContactMs() ?? -NEVER) < timing.leaseMs,
+      unseenSinceMs: isUnseen ? this.#listensSinceMs : undefined,
+      dialledSinceMs: isInherited && !isUnseen ? mesh.addedAtMs(name) : undefined,
+      isBack: !isUnseen && (isInherited || silence.returnsUntilMs > nowMs) && this.#isBack(name, silence),
+      isHeard: !isUnseen && this.#isReceivingFrom(name),
+      isFollowing: replica.consensus.isActiveFollower(name),
+      hasNothingToRecover: this.#hasNothingToRecover(record),
+      sinceMs: silence.sinceMs,
+      isBooting: !isUnseen && silence.hasGrace,
+      linksReturnUntilMs: isUnseen ? -NEVER : silence.returnsUntilMs,
+      stoppedByMs: this.isUnsafe() ? this.#unsafeDueMs(name) : -NEVER,
+    };
+  }
+
+  #isUnseen(name: string): boolean {
+    const { state = 'waiting', incarnation } = this.#context.membership.peer(name) ?? {};
+    return state === 'waiting' || (this.#haveAllBooted && incarnation === undefined);
+  }
+
+  /** Keeps what the next verdict on a node needs to know of this one. */
+  #remember(name: string, silence: Silence, grace: Grace | undefined): void {
+    const { replica, nowMs } = this.#context;
+    if (grace?.name === 'isolated-leader') this.#inherited.set(name, true);
+    if (grace?.precedesAbsence) return;
+    if (silence.returnsUntilMs > nowMs) this.#inherited.set(name, true);
+    // Once the node has responded, any further silence counts as a new one.
+    if (grace?.name === 'returning' && !silence.isDeclared && replica.consensus.isActiveFollower(name))
+      this.#silences.delete(name);
+    // Once it receives again, it gets the usual grace period for its links to become healthy.
+    else if (grace?.name === 'nothing-to-recover')
       this.#silences.set(name, { ...silence, sinceMs: nowMs, hasGrace: true });
-      return nowMs + timing.heartbeatMs;
-    }
-    const dueMs = Math.max(this.#graceEndMs(name, state, silence), silence.returnsUntilMs);
-    return this.isUnsafe() ? Math.max(dueMs, this.#unsafeDueMs(name)) : dueMs;
-  }
-
-  /** Returns when the grace period of a silent node ends, or an earlier time at which it must be computed again. */
-  #graceEndMs(name: string, state: string, { sinceMs, hasGrace }: Silence): number {
-    const { replica, nowMs, timing } = this.#context;
-    if (!hasGrace && state !== 'unreachable') return sinceMs;
-    const endMs = sinceMs + (hasGrace ? timing.bootGraceMs : timing.unreachableGraceMs);
-    if (!replica.consensus.isActiveFollower(name)) return endMs;
-    // The extension ends when the node stops responding, and no event announces that.
-    return Math.max(endMs, Math.min(sinceMs + timing.followingGraceMs, nowMs + timing.heartbeatMs));
-  }
-
-  /**
-   * Returns when to check again whether a node is back. The last heartbeat of a dead leader may be slightly less than
-   * a detection timeout old when its successor takes over, and that must not cost a whole heartbeat interval.
-   */
-  #recheckAtMs(name: string): number {
-    const { nowMs, timing } = this.#context;
-    const untilMs = this.#receivingUntilMs(name);
-    return Math.min(nowMs + timing.heartbeatMs, untilMs > nowMs ? untilMs : NEVER);
-  }
-
-  /** Returns true if a majority has responded to this leader within the duration of its lease. */
-  #hasMajority(): boolean {
-    const { replica, nowMs, timing } = this.#context;
-    return nowMs - (replica.consensus.quorumContactMs() ?? Number.NEGATIVE_INFINITY) < timing.leaseMs;
+    else this.#silences.set(name, silence);
   }
 
   declared(name: string): void {
@@ -132,12 +117,7 @@ export class NodeLossPolicy {
     // A `lost` entry that was not committed is proposed again, but it is the same loss.
     if (silence?.isDeclared) return;
     if (silence) silence.isDeclared = true;
-    this.#loops.declared(name, silence?.isEarly === true);
-  }
-
-  /** Collects evidence about a node that is not admitted, for the decision about its next silence. */
-  observeAbsent(name: string): void {
-    this.#loops.observe(name);
+    this.#flapping.declared(name, silence?.isEarly === true);
   }
 
   /**
@@ -148,10 +128,9 @@ export class NodeLossPolicy {
   #silenceOf(record: MemberRecord): Silence {
     const { name } = record;
     const { nowMs } = this.#context;
-    const isEarly = this.#loops.isSettling(record);
-    const hasGrace = this.#hasNothingToRecover(record) || this.#loops.isLooping(record);
+    const isEarly = this.#flapping.isSettling(record);
+    const hasGrace = this.#hasNothingToRecover(record) || this.#flapping.isLooping(record);
     const returnsUntilMs = this.#returnsUntilMs(name);
-    if (returnsUntilMs > nowMs) this.#inherited.add(name);
     return { sinceMs: nowMs, isEarly, hasGrace, returnsUntilMs, isDeclared: false };
   }
 
@@ -196,7 +175,7 @@ export class NodeLossPolicy {
 
   /** Returns true if `unsafe-recovery` (rule 17) applies. It never does while fencing is enabled. */
   isUnsafe(): boolean {
-    return !this.#fencing.enabled && this.#context.replica.facts.value('unsafe-recovery');
+    return !this.#context.fenceSetup.enabled && this.#context.replica.facts.value('unsafe-recovery');
   }
 
   /**
@@ -209,26 +188,14 @@ export class NodeLossPolicy {
     return this.isUnsafe() && facts.unsafeRecoverySettings !== null && state.unsafeKnown && probed;
   }
 
-  /**
-   * Returns when a node may be declared lost without fencing: after its lease has expired and its services have had
-   * time to stop. Leases granted by an earlier leader count too. This leader stops extending the lease once the node is
-   * unreachable.
-   */
+  /** This leader stops extending the lease once the node is unreachable. */
   #unsafeDueMs(name: string): number {
     const { timing, replica } = this.#context;
-    const delayMs = replica.facts.value('no-quorum-delay') ?? 0;
-    const allowanceMs = delayMs + replica.facts.value('unsafe-stop-allowance');
-    // No node votes for a new leader until 0.9 detection timeouts after the contact that the old leases are based on.
-    // Subtracting only 0.7 leaves room for 10% drift of the voter's clock and of the lease holder's.
-    const shortestMs = Math.min(...detectionTimeouts(replica.state, timing));
-    // A voter that has just restarted uses the timeout of its settings until it has applied the cluster's.
-    const isUnknown = replica.consensus.electedEarly || replica.state.timing.detection !== undefined;
-    const earlierMs = this.#sinceMs - (isUnknown ? 0 : 0.7 * shortestMs);
-    return (
-      Math.max(earlierMs, this.#leases.newestGrantMs(name)) +
-      leaseOf(replica.state, name, timing) +
-      allowanceMs
-    );
+    const term = { sinceMs: this.#sinceMs, isEarly: replica.consensus.electedEarly };
+    return stoppedWithoutFencingMs(replica, name, timing, {
+      ...term,
+      newestGrantMs: this.#leases.newestGrantMs(name),
+    });
   }
 
   /**
@@ -241,7 +208,7 @@ export class NodeLossPolicy {
     if (!record || (record.watchdogMs === null && !this.isUnsafe())) return true;
     const silence = this.#silences.get(name);
     if (record.status !== 'admitted' || silence?.isDeclared) return false;
-    const isBack = this.#inherited.has(name) && this.#isBack(name, silence);
+    const isBack = this.#inherited.get(name) === true && this.#isBack(name, silence);
     return this.#context.membership.stateOf(name) !== 'lost' || silence?.hasGrace === true || isBack;
   }
 }

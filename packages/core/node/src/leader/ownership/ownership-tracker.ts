@@ -14,7 +14,8 @@ import {
 import { type GraphAction, ownershipSubject, type ResourceHistory } from '@holdfast/model';
 import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { NodeContext } from '../../node-context.ts';
-import { requiredOwnership, rivalsOf } from '../../replicated/start-gate.ts';
+import { assessReportedStop } from '../../permissions/may-release.ts';
+import { requiredOwnership, rivalsOf } from '../../permissions/may-start.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { MigrationTargets, ownershipRecordName } from './migration-targets.ts';
 import { PreviousOwners } from './previous-owners.ts';
@@ -299,17 +300,15 @@ export class OwnershipTracker {
 
   /** Whether no earlier start can still take effect on the node. Requests a barrier if a start may be in transit. */
   #isSettled(ownershipRecord: OwnershipRecord, entry: ReportedState): boolean {
-    const { resource, promotedRole } = ownershipSubject(ownershipRecord.instance);
-    const prefix = promotedRole ? resource : ownershipRecord.instance;
-    if (entry.inFlight.some((key) => key.startsWith(`${prefix}_`) || key.startsWith(`${prefix}:`)))
-      return false;
     const transition = this.#dispatched.get(ownershipRecordName(ownershipRecord));
-    if (transition === undefined) return true;
-    const { obeyed } = entry;
     const { term } = this.#context.replica.consensus;
-    if (obeyed.term === term && obeyed.transition > transition) return true;
-    this.#awaitingBarrier.add(ownershipRecord.node);
-    return false;
+    const stop = assessReportedStop(
+      entry,
+      ownershipRecord.instance,
+      transition === undefined ? undefined : { term, transition },
+    );
+    if (stop === 'unordered') this.#awaitingBarrier.add(ownershipRecord.node);
+    return stop === 'final';
   }
 }
 

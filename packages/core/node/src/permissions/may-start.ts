@@ -1,6 +1,8 @@
 import {
+  ALL_OWNERS_LEVEL,
   instanceLimit,
   isAbsent,
+  type MemberRecord,
   mayBeRenamedTo,
   type ReplicatedState,
   serviceKeys,
@@ -12,6 +14,49 @@ import {
   promotedOwnership,
 } from '@holdfast/model';
 import type { OwnershipRecord } from '@holdfast/protocol/log';
+
+/** One incarnation of a node. */
+interface Self {
+  readonly name: string;
+  readonly incarnation: number;
+}
+
+/** Returns whether a leader has admitted this very incarnation (rule 6). */
+export function isAdmitted(record: MemberRecord | undefined, incarnation: number): boolean {
+  return record?.status === 'admitted' && record.incarnation === incarnation;
+}
+
+/** Returns why an incarnation may start nothing, or null (rules 5 and 6). */
+export function whyNoAuthority(
+  record: MemberRecord | undefined,
+  incarnation: number,
+  hasLease: boolean,
+): string | null {
+  if (!isAdmitted(record, incarnation)) return 'the leader has not admitted this incarnation of the node';
+  if (!record?.probed) return 'the probes of this incarnation are not recorded yet';
+  return hasLease ? null : 'the lease of this node has expired';
+}
+
+/** Returns why a node's own log does not let it start, promote or migrate an instance, or null (S2). */
+export function whyNotGranted(
+  state: Pick<ReplicatedState, 'holders' | 'featureLevel'>,
+  facts: ConfigurationFacts,
+  self: Self,
+  action: GraphAction,
+): string | null {
+  const { operation, attributes } = action;
+  const instance = requiredOwnership(action);
+  if (instance === undefined) return null;
+  // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.
+  const isCloned = facts.primitives.get(ownershipSubject(instance).resource)?.exclusive === false;
+  const isAssigned = facts.isExclusive(instance) && state.holders.has(instance);
+  if (state.featureLevel < ALL_OWNERS_LEVEL && isCloned && !isAssigned) return null;
+  const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? self.name) : self.name;
+  const granted = (state.holders.get(instance) ?? []).some(
+    ({ node, incarnation }) => node === owner && (owner !== self.name || incarnation === self.incarnation),
+  );
+  return granted ? null : `the replicated log does not assign the resource to ${owner}`;
+}
 
 /** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */
 export function requiredOwnership({ operation, resource }: GraphAction): string | undefined {
