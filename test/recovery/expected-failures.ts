@@ -15,36 +15,12 @@ export interface Cause {
   readonly only?: Readonly<Partial<Record<Driver, readonly string[]>>>;
 }
 
-const THREE = 'three-devices,three-watchdogs';
-
 /** Delete a cause when it is fixed, and its entry in docs/known-issues.md. */
 export const CAUSES: Readonly<Record<string, Cause>> = {
-  'old-guarantee': {
+  'removed-node': {
     description:
-      'A node that has not learned that a resource became exclusive starts a second instance when it has no leader.',
-    cells: [
-      '*/off/*/new-guarantee twice stopped',
-      '*/removed/*/new-guarantee twice',
-      'two-devices/one-way-path/leader,idle/new-guarantee twice',
-      'two-s3/one-way-path/active/new-guarantee twice',
-    ],
-  },
-  'address-taken-beside-leader': {
-    description:
-      'A node that does not hear the holder of a failed address takes it over although there is a leader, which then stops it again.',
-    cells: [`two-witness,${THREE},five/one-way-path/*/restart,reboot,new-guarantee address-stopped?`],
-  },
-  'takeover-undone': {
-    description:
-      'A node takes over the address of a crashed follower before the leader counts that one as silent. The leader sees two instances, and stops the new one.',
-    cells: [],
-    only: {
-      real: [
-        `${THREE},five/*/leader,idle/peer-loss address-stopped?`,
-        `${THREE},five/*/active/own-loss address-stopped?`,
-        `${THREE},five/removed/active/* address-stopped?`,
-      ],
-    },
+      'A removed node that boots with its store and without a network starts a resource that has since become exclusive.',
+    cells: ['*/removed/*/new-guarantee twice'],
   },
 };
 

@@ -44,6 +44,7 @@ export type TimerName =
   | 'full report'
   | 'attribute dampening'
   | 'staged change'
+  | 'stored change'
   | 'transition'
   | 'command'
   | 'reprobe of a migration target'

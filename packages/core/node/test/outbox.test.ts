@@ -18,6 +18,22 @@ function sent(outbox: Outbox): unknown[] {
 }
 
 describe('outbox', () => {
+  test('drops the orders of a node that Raft has deposed, and nothing else', () => {
+    const outbox = new Outbox('n1', 'uuid');
+    const barrier = { kind: 'barrier', term: 2, transition: 7 } as const;
+    outbox.isLeader = () => true;
+    outbox.send('n2', barrier);
+    outbox.isLeader = () => false;
+    outbox.send('n3', barrier);
+    outbox.send('n1', barrier);
+    outbox.send('n4', part(1));
+    expect(sent(outbox)).toEqual([
+      ['n2', undefined],
+      ['n4', 1],
+    ]);
+    expect(outbox.loopback).toEqual([]);
+  });
+
   test('a piggybacked message waits for the next message to the same node and precedes it', () => {
     const outbox = new Outbox('n1', 'uuid');
     outbox.piggyback('n2', part(1));

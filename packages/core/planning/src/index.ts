@@ -20,6 +20,7 @@ export {
   availableFamilies,
   type FloatingService,
   type LocalPlan,
+  type LocalSituation,
   planLocally,
 } from './local-plans.ts';
 export { MigrationHolds } from './migration-holds.ts';

@@ -9,6 +9,7 @@ import {
   ownershipSubject,
   primitivesOf,
   type Resource,
+  type Rule,
   resourceParts,
 } from '@holdfast/model';
 import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
@@ -20,6 +21,17 @@ import { ResourceFamilies } from './graph/independent-part.ts';
 // What the policy engine would do with the resources that prefer availability if this node were alone (rule 30).
 
 const ANY = '*';
+
+/** The agents that maintain a node attribute, with its name. */
+const ATTRIBUTE_AGENTS = new Map<
+  string,
+  (params: ReadonlyMap<string, string>, id: string) => string | undefined
+>([
+  ['ping', (params) => params.get('name') ?? 'pingd'],
+  ['ethmonitor', (params) => params.get('name') ?? `ethmonitor-${params.get('interface')}`],
+  ['attribute', (params, id) => params.get('name') ?? `opa-${id}`],
+  ['tracker', (params) => params.get('attribute')],
+]);
 
 /** Resources that are not cloned and depend on each other, so that one node runs all of them. */
 export interface FloatingService {
@@ -35,6 +47,14 @@ export interface AvailableFamily {
   readonly constraints: readonly Constraint[];
   readonly primitives: readonly string[];
   readonly services: readonly FloatingService[];
+}
+
+/** What else a node that plans by itself knows of the cluster. */
+export interface LocalSituation {
+  /** Whether no other node that could run a resource is in contact. A drain then has nowhere to move anything. */
+  readonly isLast: boolean;
+  /** Whether a leader can start exclusive resources on this node. */
+  readonly hasAuthority: boolean;
 }
 
 /** How well this node suits a service. */
@@ -104,12 +124,21 @@ function primitiveIds(resources: readonly Resource[]): string[] {
 }
 
 /** @param records this node's attributes, and its histories of the family */
-export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: AvailableFamily): LocalPlan {
+export function planLocally(
+  context: ReadOnlyNode,
+  records: OwnRecords,
+  family: AvailableFamily,
+  { isLast, hasAuthority }: LocalSituation,
+): LocalPlan {
   const { replica, options, lifecycle } = context;
   const { state } = replica;
   const { name } = options;
   const definitions = state.configuration.configuration;
-  const { resources, constraints } = family;
+  const { resources } = family;
+  const missing = hasAuthority
+    ? []
+    : exclusiveAttributes(replica.facts).filter((each) => records.attributes.get(each) === undefined);
+  const constraints = family.constraints.flatMap((each) => withoutRulesOn(each, missing));
   const nodes = definitions.nodes.filter((each) => each.name === name);
   const configuration = { ...definitions, resources, constraints, nodes };
   const leaving = lifecycle.isShuttingDown;
@@ -121,7 +150,10 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
     stopAll: false,
     ...{ holders, ownershipRecords, retired, siteTickets },
   };
-  const input = ownView(context, records, alone, { fencing: false, drained: state.drain.standbyNode });
+  const input = ownView(context, records, alone, {
+    fencing: false,
+    drained: isLast ? undefined : state.drain.standbyNode,
+  });
   const result = computeTransition(input, { explain: true, scores: false, definitions });
   const barred = barredByFailure(result);
   const broken = barred.map(({ id }) => id);
@@ -139,6 +171,32 @@ export function planLocally(context: ReadOnlyNode, records: OwnRecords, family: 
       return firstActions(graph);
     },
   };
+}
+
+/** Returns the node attributes that exclusive resources maintain. Nothing sets them on a node without a leader. */
+function exclusiveAttributes(facts: ConfigurationFacts): string[] {
+  return [...facts.primitives].flatMap(([id, { primitive }]) => {
+    const nameOf = ATTRIBUTE_AGENTS.get(primitive.type ?? '');
+    if (!nameOf || facts.prefersAvailability(id)) return [];
+    const params = facts.resolved.params(id);
+    return nameOf(params, id) ?? [];
+  });
+}
+
+/** Drops the rules of a location that test one of these attributes. */
+function withoutRulesOn(constraint: Constraint, attributes: readonly string[]): Constraint[] {
+  if (constraint.kind !== 'location' || constraint.rules.length === 0 || attributes.length === 0)
+    return [constraint];
+  const rules = constraint.rules.filter((rule) => !testsAny(rule, attributes));
+  return rules.length > 0 ? [{ ...constraint, rules }] : [];
+}
+
+function testsAny({ scoreAttribute = '', expressions }: Rule, attributes: readonly string[]): boolean {
+  const isTest = (each: Rule['expressions'][number]) =>
+    each.kind === 'rule'
+      ? testsAny(each, attributes)
+      : each.kind === 'attribute' && attributes.includes(each.attribute);
+  return attributes.includes(scoreAttribute) || expressions.some(isTest);
 }
 
 function suitability(service: FloatingService, result: PolicyResult, broken: readonly string[]): Suitability {

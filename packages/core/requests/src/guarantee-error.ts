@@ -21,13 +21,13 @@ export function guaranteeError(
   request: ApiRequest | ReadIndexRequest,
 ): HoldfastError | undefined {
   if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
-  const { configuration, staged } = context.replica.state;
+  const { configuration, staged, withdrawn } = context.replica.state;
   // Decoding a large change blocks the leader, so a cluster that does not use the attribute is spared it.
   const isNamed =
     request.kind === 'change'
       ? JSON.stringify(request.change ?? null).includes(`"${GUARANTEE}"`)
       : staged.includes(request.id, `"${GUARANTEE}"`);
-  if (!isNamed && !mentionsGuarantee(configuration.configuration)) return undefined;
+  if (!isNamed && !withdrawn && !mentionsGuarantee(configuration.configuration)) return undefined;
   const operations = decodedOperations(staged, request);
   return operations instanceof HoldfastError ? operations : errorOf(context, operations);
 }
@@ -53,8 +53,8 @@ function errorOf(context: NodeContext, operations: readonly ChangeOperation[]): 
   const absent = absentHosts(context).join(', ');
   if (absent === '') return undefined;
   return unsupported(
-    withdrawnAvailability(facts, next),
-    `guarantee=availability can be removed only while all nodes are online, because ${absent} may run the resource, ` +
+    withdrawnAvailability(facts, next, state.withdrawn?.services),
+    `guarantee=availability can be removed only while all nodes are online, also by adding the resource again, because ${absent} may run the resource, ` +
       'or start it after booting alone; start the daemon there, or use holdfast cluster remove',
   );
 }

@@ -84,6 +84,18 @@ describe('the leader', () => {
     cluster.run(8000);
     expect(propose(cluster, service('vip'))).toBe('ok');
   });
+
+  test('refuses a deleted resource as an exclusive one until every node has stored its deletion', () => {
+    const cluster = new CrmCluster(`${FENCING}\n${VIP}`);
+    cluster.stopDaemon('n3');
+    cluster.edit((draft) => draft.delete(['vip']));
+    cluster.restartFromSnapshot(['n1', 'n2']);
+    expect(propose(cluster, service('vip'))).toContain('because n3 may run the resource');
+    cluster.boot('n3');
+    cluster.run(8000);
+    cluster.stopDaemon('n3');
+    expect(propose(cluster, service('vip'))).toBe('ok');
+  });
 });
 
 describe('the status of a cluster without fencing', () => {

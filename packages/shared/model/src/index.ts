@@ -16,7 +16,11 @@ export { parseInSlices, readConfigurationInSlices } from './change/read-in-slice
 export * from './change/revisioned-configuration.ts';
 export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export { StreamableConfiguration } from './change/streamable-configuration.ts';
-export { withdrawnAvailability } from './change/withdrawn-availability.ts';
+export {
+  type WithdrawnService,
+  withdrawnAvailability,
+  withdrawnServices,
+} from './change/withdrawn-availability.ts';
 export * from './clock-skew.ts';
 export { addressParameters } from './configuration/address-agents.ts';
 export * from './configuration/alerts.ts';

@@ -4,6 +4,8 @@ import {
   ConfigurationFacts,
   changeFromJson,
   HoldfastError,
+  mentionsGuarantee,
+  withdrawnServices,
 } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
@@ -12,6 +14,9 @@ import { failed } from './command-outcome.ts';
 import { ALL_OWNERS_LEVEL } from './possibly-active.ts';
 import type { StateFields } from './state-fields.ts';
 import { guardUnrecordedInstances } from './unrecorded-instances.ts';
+
+/** Lowest feature level at which the state remembers the services that have lost `guarantee=availability`. */
+const WITHDRAWN_LEVEL = 9;
 
 /** Applies a change, which may have been prepared in slices. */
 export function configure(
@@ -75,6 +80,7 @@ function configured(state: StateFields, index: number, next: ReturnType<typeof a
   if (next instanceof HoldfastError) return failed(next);
   if (state.featureLevel < ALL_OWNERS_LEVEL) guardUnrecordedInstances(state, index, next.configuration);
   trackUnsafeRecoverySettings(state, index, next.configuration);
+  if (state.featureLevel >= WITHDRAWN_LEVEL) trackWithdrawnServices(state, index, next.configuration);
   state.retired.update(state.configuration.configuration, next.configuration, state);
   state.configuration = next;
   state.configIndex = index;
@@ -91,4 +97,20 @@ function trackUnsafeRecoverySettings(state: StateFields, index: number, configur
     return;
   state.unsafeSince = index;
   state.unsafeKnown = false;
+}
+
+function trackWithdrawnServices(state: StateFields, index: number, after: Configuration): void {
+  const before = state.configuration.configuration;
+  if (
+    (before.resources === after.resources && before.templates === after.templates) ||
+    !mentionsGuarantee(before)
+  )
+    return;
+  const facts = new ConfigurationFacts(before);
+  const services = withdrawnServices(facts, new ConfigurationFacts(after, facts));
+  if (services.length === 0) return;
+  const all = new Map(
+    [...(state.withdrawn?.services ?? []), ...services].map((each) => [JSON.stringify(each), each]),
+  );
+  state.withdrawn = { index, services: [...all.values()] };
 }

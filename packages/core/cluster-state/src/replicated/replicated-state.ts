@@ -69,6 +69,7 @@ export class ReplicatedState extends StateFields {
       ...(attributes === undefined ? {} : { attributes }),
       ...(this.timing === NO_CLUSTER_TIMING ? {} : { timing: this.timing }),
       ...(this.stopFencings.size > 0 && { stopFencings: [...this.stopFencings.values()] }),
+      ...(this.withdrawn && { withdrawn: this.withdrawn }),
       hash: this.hash,
     };
     const staged = this.staged.size > 0 ? `,"staged":${this.staged.text()}` : '';
@@ -111,6 +112,7 @@ export class ReplicatedState extends StateFields {
     this.unsafeSince = data.unsafeSince ?? 0;
     this.unsafeKnown = data.unsafeKnown ?? true;
     this.timing = data.timing ?? NO_CLUSTER_TIMING;
+    this.withdrawn = data.withdrawn;
     this.hash = data.hash;
     this.memberVersion++;
     this.listVersion++;
@@ -198,6 +200,9 @@ export class ReplicatedState extends StateFields {
         return DONE;
       case 'unsafeKnown':
         if (command.index === this.unsafeSince) this.unsafeKnown = true;
+        return DONE;
+      case 'withdrawalStored':
+        if (command.index === this.withdrawn?.index) this.withdrawn = undefined;
         return DONE;
       case 'outdated':
         return markOutdated(this, command);

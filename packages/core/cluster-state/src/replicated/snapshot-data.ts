@@ -14,6 +14,7 @@ import type { FencingConfirmation, Invitation, MemberRecord } from './member-rec
 import type { ReplacedIdentity } from './replaced-identities.ts';
 import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
+import type { StateFields } from './state-fields.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
 export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot {
@@ -55,6 +56,8 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot
   readonly timing?: ClusterTiming;
   /** Absent when there are none. From level 9. */
   readonly stopFencings?: readonly StopFencingRecord[];
+  /** Absent when there are none. From level 9. */
+  readonly withdrawn?: StateFields['withdrawn'];
   readonly hash: string;
 }
 

@@ -1,5 +1,9 @@
 import { ReplicatedDlm } from '@holdfast/dlm';
-import { EMPTY_REVISIONED_CONFIGURATION, type RevisionedConfiguration } from '@holdfast/model';
+import {
+  EMPTY_REVISIONED_CONFIGURATION,
+  type RevisionedConfiguration,
+  type WithdrawnService,
+} from '@holdfast/model';
 import { AuditTrail, DashboardCredentials, DrainLock } from '@holdfast/operator-state';
 import type { RecoveryReport } from '@holdfast/protocol';
 import type { Holder, StopFencingRecord } from '@holdfast/protocol/log';
@@ -37,6 +41,8 @@ export class StateFields {
   configuration: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   /** Resources that were deleted and may still be active. */
   readonly retired = new RetiredResources();
+  /** The services that have lost `guarantee=availability`, until every node has stored the change at `index`. */
+  withdrawn: { readonly index: number; readonly services: readonly WithdrawnService[] } | undefined;
   /** Large changes whose parts have not all arrived yet. */
   readonly staged = new StagedChanges();
   /** Log index of the last change of the configuration. */

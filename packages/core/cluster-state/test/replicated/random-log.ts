@@ -93,6 +93,7 @@ export class RandomLog {
       leaving: () => ({ ...member, demote: flag }),
       shutdownLocks: () => ({ node, resources: [id], ...(flag && { sinceSeconds: 1 }) }),
       stopFencing: () => ({ resource: id, ...member }),
+      withdrawalStored: () => ({ index: state.withdrawn?.index ?? 0 }),
       stopFencingEnd: () => ({ resource: id }),
       addresses: () => ({ node, addresses: [id], ...author }),
       vote: () => ({ node, voter: flag, ...author }),
@@ -169,6 +170,7 @@ export class RandomLog {
     const clone = this.#pick(['promotable=true', 'globally-unique=true', 'clone-max=1']);
     const edit = this.#pick([
       load(primitive),
+      load(`${primitive} meta guarantee=availability`),
       load(`${primitive}\ngroup ${id}-top ${id}`),
       load(`${primitive}\nclone ${id}-top ${id} meta ${clone}`),
       load(`rsc_template base ocf:test:Dummy\nprimitive ${id} @base`),

@@ -1,8 +1,11 @@
 import { isMerelyExpired, type MemberRecord, type ReplicatedState } from '@holdfast/cluster-state';
+import type { PeerState } from '@holdfast/membership';
 import type { NodeContext } from '../node-context.ts';
 
 /** How long before a peer counts as absent this node prepares to take over: enough to plan and to probe an address. */
 const LEAD_MS = 300;
+
+const ABSENT: ReadonlySet<PeerState> = new Set(['waiting', 'silent', 'lost', 'left']);
 
 /** The peers that may run a resource without a leader's knowledge. */
 export interface Absence {
@@ -18,26 +21,25 @@ export function leadMs({ timing }: NodeContext): number {
 /**
  * Returns the peers that have been silent for the detection timeout. The tolerance for longer silences does not apply,
  * because it only avoids needless fencing.
+ * @param triedAtMs when this daemon has tried for long enough to reach a peer that it has never heard
  * @param hasAuthority whether the log is current; if not, a node that it shows as down may have booted since
  */
-export function findAbsent(context: NodeContext, bootMs: number, hasAuthority: boolean): Absence {
+export function findAbsent(context: NodeContext, triedAtMs: number, hasAuthority: boolean): Absence {
   const { replica, membership, timing, nowMs, timers } = context;
   const absent: string[] = [];
   let isImminent = false;
   for (const member of replica.state.members.values()) {
     const { name, witness, status } = member;
     if (name === context.options.name || witness || status === 'new') continue;
-    if (hasAuthority && isDown(replica.state, member)) continue;
+    // A node that has booted again may have started resources before it reached the others.
+    const hasBooted = (membership.peer(name)?.incarnation ?? 0) > member.incarnation;
+    if (hasAuthority && isDown(replica.state, member) && !hasBooted) continue;
     const state = membership.stateOf(name);
-    // Half of the timeout counts as spent on starting this daemon.
-    const endMs = Math.max(membership.contactMs(name), bootMs - timing.detectionMs / 2) + timing.detectionMs;
-    const isSilent =
-      state === 'waiting'
-        ? nowMs >= endMs
-        : state === 'silent' ||
-          state === 'lost' ||
-          state === 'left' ||
-          (state === 'unreachable' && !hasAuthority);
+    const contactMs = membership.contactMs(name);
+    const isUntried = contactMs === Number.NEGATIVE_INFINITY && nowMs < triedAtMs;
+    const endMs = isUntried ? triedAtMs : contactMs + timing.detectionMs;
+    const isOutOfContact = state === 'unreachable' ? !hasAuthority : state !== undefined && ABSENT.has(state);
+    const isSilent = isOutOfContact && !isUntried;
     if (isSilent || (hasAuthority && status !== 'admitted')) absent.push(name);
     else if (state !== undefined) {
       const [fromMs, toMs] = [endMs - leadMs(context), endMs + leadMs(context)];

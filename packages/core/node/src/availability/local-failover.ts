@@ -1,6 +1,6 @@
 import { isCutOff, type TimedPart } from '@holdfast/cluster-state';
 import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
-import { availableFamilies, type FloatingService } from '@holdfast/planning';
+import { availableFamilies, type FloatingService, type LocalSituation } from '@holdfast/planning';
 import { type AgentResult, NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
 import { isProbe } from '@holdfast/transition';
@@ -14,6 +14,8 @@ import { type Candidate, elect, PINNED_SCORE } from './election.ts';
 import { LocalFamily } from './local-family.ts';
 import { PeerStandings } from './peer-standings.ts';
 
+/** Lowest feature level at which every leader, even a witness, tells the others when to act. */
+const LEADER_DECIDES_LEVEL = 9;
 /** The number of runs of the policy engine in one step, so that many services cannot delay a heartbeat. */
 const PLANS_PER_STEP = 4;
 
@@ -26,7 +28,11 @@ export class LocalFailover implements TimedPart {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
   readonly #probes: AddressProbes;
-  readonly #bootMs: number;
+  /**
+   * Until when a new daemon tries to reach its peers, which takes name lookups, handshakes and perhaps a second dial. Its
+   * configuration may be outdated, so it does nothing by itself before that.
+   */
+  readonly #triedAtMs: number;
   #families: readonly LocalFamily[] = [];
   #configIndex = -1;
   #leaderConfigIndex = 0;
@@ -43,7 +49,7 @@ export class LocalFailover implements TimedPart {
     this.#member = parts.member;
     this.peers = new PeerStandings(context);
     this.#probes = new AddressProbes(context, parts.runIds);
-    this.#bootMs = context.nowMs;
+    this.#triedAtMs = context.nowMs + context.timing.linksReturnMs;
   }
 
   agentResult(result: AgentResult): void {
@@ -80,7 +86,7 @@ export class LocalFailover implements TimedPart {
   #manage(): void {
     const { nowMs } = this.#context;
     const hasAuthority = this.#member.admitted && this.#member.lease.holds(nowMs);
-    const { absent, isImminent } = findAbsent(this.#context, this.#bootMs, hasAuthority);
+    const { absent, isImminent } = findAbsent(this.#context, this.#triedAtMs, hasAuthority);
     const peers = this.peers.current();
     const isAsked = [...peers.values()].some(({ message }) => message.mode !== 'idle');
     const isLeaderless = this.#isLeaderless(hasAuthority);
@@ -97,18 +103,31 @@ export class LocalFailover implements TimedPart {
       ({ message, services }) =>
         message.mode === 'acting' && [...held].some(({ id }) => services.get(id)?.holds),
     );
+    // A leader would stop what a follower has taken over beside it. Its node therefore decides for those that have a
+    // lease, and joins those that have none.
+    const { isLeader, state, consensus } = this.#context.replica;
+    const isCoordinated = state.featureLevel >= LEADER_DECIDES_LEVEL;
+    const defers = isCoordinated && hasAuthority && !isLeader;
+    const joins =
+      isCoordinated &&
+      isLeader &&
+      [...peers.values()].some(({ message }) => message.mode === 'acting' && !message.isDelegated);
     // The extra timeout lets returning nodes settle their overlaps before a leader sees them and chooses differently.
-    if (absent.length > 0 || isLeaderless || hasRival)
+    if ((absent.length > 0 && !defers) || isLeaderless || hasRival || joins)
       this.#actsUntilMs = nowMs + this.#context.timing.detectionMs;
-    const isDelegated = peers.get(this.#context.replica.consensus.leader ?? '')?.message.mode === 'acting';
-    this.#mode = nowMs < this.#actsUntilMs || isDelegated ? 'acting' : isImminent ? 'preparing' : 'idle';
+    const isDelegated =
+      nowMs >= this.#actsUntilMs && peers.get(consensus.leader ?? '')?.message.mode === 'acting';
+    const isExpected = isImminent || absent.length > 0;
+    this.#mode = nowMs < this.#actsUntilMs || isDelegated ? 'acting' : isExpected ? 'preparing' : 'idle';
+    const more = isCoordinated && (isLeader ? { holders: this.peers.holders() } : { isDelegated });
     if (wasIdle) this.#askedMs = nowMs;
     if (this.#member.record?.witness !== false) {
-      if (this.#mode !== 'idle')
-        this.#context.timers.after('failover without a leader', this.#context.timing.heartbeatMs);
+      // A witness runs nothing, but as the leader it tells the others when to act.
+      const services = this.#services().map(({ id }) => ({ id, holds: false, score: null }));
+      this.peers.send({ mode: this.#mode, services, ...more }, []);
       return;
     }
-    const planned = this.#mode === 'idle' ? [] : this.#plan();
+    const planned = this.#mode === 'idle' ? [] : this.#plan({ isLast: this.#isLast(), hasAuthority });
     const standings = new Map(
       this.#families.flatMap((family) =>
         family.definition.services.map(
@@ -118,7 +137,10 @@ export class LocalFailover implements TimedPart {
     );
     // A node that has not planned everything yet would understate its scores.
     const isPlanned = this.#families.every(({ plan }) => plan);
-    this.peers.send(isPlanned ? this.#mode : 'idle', [...standings.values()], absent);
+    this.peers.send(
+      { mode: isPlanned ? this.#mode : 'idle', services: [...standings.values()], ...more },
+      absent,
+    );
     // Without a leader, a move to a preferred node would ignore `move-back-after` and whatever else only a leader knows.
     const preempts = hasAuthority && absent.length > 0;
     for (const family of planned) this.#run(family, standings, preempts);
@@ -129,7 +151,10 @@ export class LocalFailover implements TimedPart {
     const { nowMs, timing, replica, timers } = this.#context;
     this.#unauthorizedSinceMs = hasAuthority ? undefined : (this.#unauthorizedSinceMs ?? nowMs);
     const atMs = Math.min(
-      (this.#unauthorizedSinceMs ?? NEVER) + ELECTION_DETECTIONS * timing.detectionMs,
+      Math.max(
+        this.#triedAtMs,
+        (this.#unauthorizedSinceMs ?? NEVER) + ELECTION_DETECTIONS * timing.detectionMs,
+      ),
       (replica.consensus.commitStalledSinceMs ?? NEVER) + timing.detectionMs,
     );
     const hosts = replica.isLeader
@@ -141,16 +166,26 @@ export class LocalFailover implements TimedPart {
     );
   }
 
+  /** Returns true if this node is in contact with no other that could run a resource. */
+  #isLast(): boolean {
+    const { replica, membership, mesh, options } = this.#context;
+    const isInContact = (name: string) =>
+      !mesh.monitors(name) || /^(alive|suspected)$/.test(membership.stateOf(name) ?? '');
+    return [...replica.state.members.values()].every(
+      ({ name, witness }) => witness || name === options.name || !isInContact(name),
+    );
+  }
+
   #services(): FloatingService[] {
     return this.#families.flatMap(({ definition }) => definition.services);
   }
 
   /** Returns the families whose plans are up to date. The others follow in the next steps. */
-  #plan(): LocalFamily[] {
+  #plan(situation: LocalSituation): LocalFamily[] {
     let runs = 0;
     const planned = this.#families.filter((family) => {
       if (runs === PLANS_PER_STEP) return false;
-      if (family.update()) runs++;
+      if (family.update(situation)) runs++;
       return true;
     });
     if (planned.length < this.#families.length) this.#context.timers.after('failover without a leader', 1);
@@ -182,18 +217,16 @@ export class LocalFailover implements TimedPart {
   #run(family: LocalFamily, standings: ReadonlyMap<string, ServiceStanding>, preempts: boolean): void {
     const { options, replica } = this.#context;
     const { services } = family.definition;
-    const peers = [...this.peers.current()];
     const isAwaiting = this.peers.isAwaiting(this.#askedMs);
     let isVacant = services.length === 0;
     const forbidden = services.filter((service) => {
       const own = { node: options.name, holds: false, score: null, ...standings.get(service.id) };
-      const others = peers.flatMap(([node, each]) => {
-        const standing = each.services.get(service.id);
-        // A node that is returning has no say until it has stated its scores and a leader could use it.
-        const isReady =
-          !preempts || standing?.holds || replica.state.members.get(node)?.status === 'admitted';
-        return standing && isReady ? [{ node, ...standing }] : [];
-      });
+      // A node that is returning has no say until it has stated its scores and a leader could use it.
+      const others = this.peers
+        .candidates(service.id)
+        .filter(
+          ({ node, holds }) => !preempts || holds || replica.state.members.get(node)?.status === 'admitted',
+        );
       const winner = elect([own, ...others], preempts);
       isVacant ||= !others.some(({ holds }) => holds);
       if (!own.holds || family.plan?.services.get(service.id)?.isActive)

@@ -1,5 +1,11 @@
 import { type GraphAction, parseDurationMs } from '@holdfast/model';
-import { type AvailableFamily, type FloatingService, type LocalPlan, planLocally } from '@holdfast/planning';
+import {
+  type AvailableFamily,
+  type FloatingService,
+  type LocalPlan,
+  type LocalSituation,
+  planLocally,
+} from '@holdfast/planning';
 import { withAgentMeta } from '../member/agent-meta.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
@@ -37,7 +43,7 @@ export class LocalFamily {
   }
 
   /** Computes the plan if anything that it depends on has changed. Returns whether it did. */
-  update(): boolean {
+  update(situation: LocalSituation): boolean {
     if (this.plan && this.isBusy) return false;
     const { nowMs, lifecycle } = this.#context;
     const { attributes } = this.#operations;
@@ -47,12 +53,13 @@ export class LocalFamily {
       histories,
       attributes.version,
       lifecycle.state,
+      situation,
       Math.floor(nowMs / REPLAN_MS),
     ]);
     if (basis === this.#plannedFor) return false;
     this.#plannedFor = basis;
     const records = { attributes, slots: { all: () => slots, possiblyActive: () => [] } };
-    this.plan = planLocally(readOnly(this.#context), records, this.definition);
+    this.plan = planLocally(readOnly(this.#context), records, this.definition, situation);
     return true;
   }
 

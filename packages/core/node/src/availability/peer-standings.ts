@@ -3,9 +3,12 @@ import { NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { leadMs } from './absent-peers.ts';
+import type { Candidate } from './election.ts';
 
 /** How often a holder calls an absent peer, which bounds the time with two holders after a partition. */
 const CALL_INTERVAL_MS = 50;
+
+type Content = Omit<Standings, 'kind' | 'incarnation' | 'sequence'>;
 
 interface Received {
   readonly message: Standings;
@@ -27,7 +30,8 @@ export class PeerStandings {
   readonly #context: NodeContext;
   readonly #received = new Map<string, Received>();
   #sequence = 0;
-  #own: Pick<Standings, 'mode' | 'services'> | undefined;
+  #own: Content | undefined;
+  #leader: string | undefined;
   #called: readonly string[] = [];
   #repeatAtMs = NEVER;
   #callAtMs = NEVER;
@@ -51,6 +55,27 @@ export class PeerStandings {
     return new Map([...this.#received].filter(([, each]) => this.#isCurrent(each)));
   }
 
+  /** Returns the peers' standings for a service. The leader knows of the holders that this node does not hear. */
+  candidates(id: string): Candidate[] {
+    const { replica, options } = this.#context;
+    const current = this.current();
+    const heard = [...current].flatMap(([node, { services }]) => {
+      const standing = services.get(id);
+      return standing ? [{ node, ...standing }] : [];
+    });
+    const relayed = (current.get(replica.consensus.leader ?? '')?.message.holders ?? []).filter(
+      (each) => each.id === id && each.node !== options.name && !current.has(each.node),
+    );
+    return [...heard, ...relayed.map((each) => ({ ...each, holds: true }))];
+  }
+
+  /** Returns the services that the peers hold. */
+  holders(): NonNullable<Standings['holders']> {
+    return [...this.current()].flatMap(([node, { message }]) =>
+      message.services.flatMap(({ id, holds, score }) => (holds ? [{ node, id, score }] : [])),
+    );
+  }
+
   /** Returns true if a peer in contact has not stated its standings, and it is too early to give up on it. */
   isAwaiting(askedMs: number): boolean {
     const { membership, nowMs, timing } = this.#context;
@@ -64,16 +89,22 @@ export class PeerStandings {
   }
 
   /** Sends this node's standings when they have changed, and repeats them until `stop`. */
-  send(mode: Standings['mode'], services: readonly ServiceStanding[], absent: readonly string[]): void {
-    const { nowMs, timing, timers } = this.#context;
-    const isNew = !this.#own || !isSame(this.#own, { mode, services });
-    this.#own = { mode, services };
-    this.#called = services.some(({ holds }) => holds) ? absent : [];
+  send(content: Content, absent: readonly string[]): void {
+    const { nowMs, timing, timers, replica } = this.#context;
+    const { leader, self } = replica.consensus;
+    // A new leader must know who acts before its first transition.
+    const isNew = !this.#own || !isSame(this.#own, content) || leader !== this.#leader;
+    this.#leader = leader;
+    this.#own = content;
+    this.#called = content.services.some(({ holds }) => holds) ? absent : [];
     this.#callAtMs = this.#called.length > 0 ? Math.min(this.#callAtMs, nowMs + CALL_INTERVAL_MS) : NEVER;
     if (!isNew && !timers.hasPassed('standings', this.#repeatAtMs)) return;
     // This timer also drives everything else that a node does without a leader.
     this.#repeatAtMs = timers.after('standings', timing.detectionMs / 5);
-    this.#sendTo(this.#peers());
+    // The leader may be a witness.
+    this.#sendTo([
+      ...new Set([...this.#peers(), ...(leader === undefined || leader === self ? [] : [leader])]),
+    ]);
   }
 
   stop(): void {
@@ -101,6 +132,8 @@ export class PeerStandings {
   }
 }
 
-function isSame(...[a, b]: readonly Pick<Standings, 'mode' | 'services'>[]): boolean {
-  return a?.mode === b?.mode && JSON.stringify(a?.services) === JSON.stringify(b?.services);
+function isSame(one: Content, other: Content): boolean {
+  const textOf = ({ mode, services, isDelegated, holders }: Content) =>
+    JSON.stringify([mode, services, isDelegated, holders]);
+  return textOf(one) === textOf(other);
 }

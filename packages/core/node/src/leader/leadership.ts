@@ -37,6 +37,7 @@ import { FeatureLevels } from './members/feature-levels.ts';
 import { RebootedDlmMembers } from './members/rebooted-dlm-members.ts';
 import { ReportResync } from './members/report-resync.ts';
 import { UnsafeRecoveryAcks } from './members/unsafe-recovery-acks.ts';
+import { WithdrawalAcks } from './members/withdrawal-acks.ts';
 import { WitnessObjectRotation } from './members/witness-object-rotation.ts';
 import { ClaimExpiry } from './ownership/claim-expiry.ts';
 import { DiscoveredInstances } from './ownership/discovered-instances.ts';
@@ -167,6 +168,7 @@ export class Leadership {
       new MaintenanceExpiry(context),
       new RemoteConnectionCleanup(context),
       unsafeAcks,
+      new WithdrawalAcks(context),
       // Device checks come before fencing, so that they are cancelled before it starts.
       new DeviceHealthChecks(context, { fencing, hosts, planner, runs: fenceService.runs }),
       fencing,

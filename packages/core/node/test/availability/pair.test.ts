@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { service } from '@holdfast/in-memory-cluster';
+import { forecastLoss, service } from '@holdfast/in-memory-cluster';
 import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { AVAILABLE, FLOATING, FloatingCluster, PAIR, PREFERS_N1, VIP, WEB } from './floating-cluster.ts';
@@ -156,12 +156,14 @@ describe('a pair without fencing', () => {
   test.each([
     ['a power loss', (cluster: FloatingCluster) => PAIR.map((name) => cluster.kill(name, true))],
     ['clean shutdowns', (cluster: FloatingCluster) => ['n2', 'n1'].map((name) => cluster.stopDaemon(name))],
-  ])('starts on a node that boots alone after %s', (_, stop) => {
+  ])('starts on a node that boots alone after %s, once it has tried to reach its peer', (_, stop) => {
     const cluster = new FloatingCluster(`${FLOATING}\n${service('db')}`);
     stop(cluster);
     cluster.takeChanges();
     cluster.boot('n2');
-    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(800);
+    cluster.run(4900);
+    expect(cluster.takeChanges()).toEqual([]);
+    expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(400);
     cluster.run(10_000);
     expect(cluster.takeChanges()).toEqual(['n2 start web', 'n2 start vip']);
     const reports = cluster.host('n2').node?.status()?.resources ?? [];
@@ -175,6 +177,7 @@ describe('a pair without fencing', () => {
   test('adopts what it runs when its daemon restarts alone from a snapshot', () => {
     const cluster = new FloatingCluster(FLOATING);
     cluster.restartFromSnapshot(['n1'], () => cluster.kill('n2', true));
+    cluster.run(5000);
     expect(cluster.takeChanges()).toEqual([]);
     cluster.host('n1').active.delete('vip');
     expect(cluster.timeUntil('vip', ['n1'])).toBeLessThan(2000);
@@ -287,4 +290,52 @@ describe('a node without contact', () => {
     cluster.run(20_000);
     expect(cluster.takeChanges()).toEqual([]);
   });
+});
+
+describe('the last node', () => {
+  test('serves although it is drained, and hands the address over when its peer returns', () => {
+    const cluster = new FloatingCluster(FLOATING, PAIR, forecastLoss);
+    for (let round = 0; round < 10; round++) {
+      cluster.request('n1', {
+        kind: 'drain',
+        step: 'acquire',
+        id: 'one',
+        timeoutMs: 600_000,
+        origin: 'test',
+      });
+      cluster.run(500);
+    }
+    expect(cluster.where('vip')).toEqual(['n2']);
+    cluster.kill('n2', true);
+    expect(cluster.timeUntil('vip', ['n1'])).toBeLessThan(2000);
+    cluster.boot('n2');
+    expect(cluster.timeUntil('vip', ['n2'], 30_000)).toBeLessThan(30_000);
+  });
+
+  test.each([
+    ['ignores a rule on the attribute of an exclusive clone', 'pingd', ['n2']],
+    ['obeys a rule on any other missing attribute', 'frontend', []],
+  ])('%s when it boots alone', (_, attribute, holders) => {
+    const cluster = new FloatingCluster(`${VIP} ${AVAILABLE}
+primitive ping ocf:pacemaker:ping params host_list=192.0.2.1
+clone pings ping
+location connected vip rule -inf: not_defined ${attribute} or ${attribute} lte 0`);
+    for (const name of PAIR) cluster.kill(name, true);
+    cluster.boot('n2');
+    cluster.run(10_000);
+    expect(cluster.where('vip')).toEqual(holders);
+  });
+});
+
+test('a node that needs seconds to connect does not start a resource that was deleted meanwhile', () => {
+  const cluster = new FloatingCluster(`${WEB} ${AVAILABLE}`);
+  cluster.stopDaemon('n2');
+  cluster.edit((draft) => draft.delete(['web']));
+  cluster.takeChanges();
+  cluster.isolate('n2');
+  cluster.boot('n2');
+  cluster.run(3000);
+  cluster.heal();
+  cluster.run(10_000);
+  expect(cluster.takeChanges()).toEqual([]);
 });

@@ -1,23 +1,45 @@
 import type { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 
+/** A service that no longer has `guarantee=availability`. A node with the old configuration may still start it. */
+export interface WithdrawnService {
+  readonly id: string;
+  /** What identifies it under another id: its agent with its parameters, and its IP addresses. */
+  readonly identities: readonly string[];
+}
+
+/** Returns the services that lose `guarantee=availability` in a change, also by being deleted or redefined. */
+export function withdrawnServices(before: ConfigurationFacts, after: ConfigurationFacts): WithdrawnService[] {
+  return [...before.primitives.keys()].flatMap((id) => {
+    if (!before.prefersAvailability(id)) return [];
+    const kept = after.prefersAvailability(id) ? identitiesOf(after, id) : [];
+    const identities = identitiesOf(before, id).filter((each) => !kept.includes(each));
+    return identities.length > 0 ? [{ id, identities }] : [];
+  });
+}
+
 /**
- * Returns a resource that loses `guarantee=availability` but stays configured, under its own id or under another one
- * with the same agent and parameters, or with the same IP address.
+ * Returns a service with `guarantee=availability` that a change configures as exclusive: under its own id, or under
+ * another one with the same agent and parameters, or with the same IP address.
+ *
+ * @param earlier the services that earlier changes have withdrawn
  */
 export function withdrawnAvailability(
   before: ConfigurationFacts,
   after: ConfigurationFacts,
+  earlier: readonly WithdrawnService[] = [],
 ): string | undefined {
-  const lost = [...before.primitives.keys()].filter(
-    (id) => before.prefersAvailability(id) && !after.prefersAvailability(id),
+  const withdrawn = [...withdrawnServices(before, after), ...earlier];
+  if (withdrawn.length === 0) return undefined;
+  const byKey = new Map(
+    withdrawn.flatMap(({ id, identities }) => [id, ...identities].map((key) => [key, id])),
   );
-  const kept = lost.find((id) => after.primitives.has(id));
-  if (kept !== undefined || lost.length === 0) return kept;
-  const deleted = new Map(lost.flatMap((id) => identitiesOf(before, id).map((key) => [key, id])));
+  const exclusiveKeys = (facts: ConfigurationFacts, id: string) =>
+    facts.primitives.has(id) && !facts.prefersAvailability(id) ? [id, ...identitiesOf(facts, id)] : [];
   for (const id of after.primitives.keys()) {
-    if (after.prefersAvailability(id)) continue;
-    const key = identitiesOf(after, id).find((each) => deleted.has(each));
-    if (key !== undefined && !identitiesOf(before, id).includes(key)) return deleted.get(key);
+    const key = exclusiveKeys(after, id).find(
+      (each) => byKey.has(each) && !exclusiveKeys(before, id).includes(each),
+    );
+    if (key !== undefined) return byKey.get(key);
   }
   return undefined;
 }

@@ -248,6 +248,8 @@ export type ReplicatedCommand =
   | ({ readonly kind: 'stopFencing' } & StopFencingRecord)
   /** Removes that record, after a cleanup or the deletion of the resource. From level 9. */
   | { readonly kind: 'stopFencingEnd'; readonly resource: string }
+  /** Every node has stored the change at `index`, which took `guarantee=availability` from a service. From level 9. */
+  | { readonly kind: 'withdrawalStored'; readonly index: number }
   /** Records that a node has stopped its resources and left. */
   | {
       readonly kind: 'left';

@@ -288,6 +288,10 @@ export interface Standings {
   /** An `idle` node only replies. A node that is `preparing` expects a peer to be absent soon. */
   readonly mode: 'idle' | 'preparing' | 'acting';
   readonly services: readonly ServiceStanding[];
+  /** Set if the node acts only because the leader's node does. From level 9. */
+  readonly isDelegated?: boolean;
+  /** From the leader: the services that its peers hold, for nodes that do not hear each other. From level 9. */
+  readonly holders?: readonly { readonly node: string; readonly id: string; readonly score: number | null }[];
 }
 
 /** Any message between nodes. */

@@ -214,6 +214,8 @@ const VALIDATORS: Validators = {
     sequence: count,
     mode: oneOf('idle', 'preparing', 'acting'),
     services: list(shape({ id: name, holds: flag, score: nullable(number) })),
+    isDelegated: optional(flag),
+    holders: optional(list(shape({ node: name, id: name, score: nullable(number) }))),
   }),
   outdated: shape({ peerId: name, problem: text }),
 };
