@@ -23,9 +23,8 @@ export class FloatingCluster extends CrmCluster {
   /** The exit code of every probe of an address, if the hosts cannot ask. */
   probeError: number | undefined;
 
-  constructor(text: string, nodes: readonly string[] = PAIR, forecaster?: CrmCluster['forecaster']) {
+  constructor(text: string, nodes: readonly string[] = PAIR) {
     super(text, nodes);
-    this.forecaster = forecaster;
     this.onRun = (host, { operation, resource }) => {
       if (operation === 'announce') this.announced.push(host);
       if (operation !== 'probe-address') return;

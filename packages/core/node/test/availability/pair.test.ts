@@ -294,7 +294,10 @@ describe('a node without contact', () => {
 
 describe('the last node', () => {
   test('serves although it is drained, and hands the address over when its peer returns', () => {
-    const cluster = new FloatingCluster(FLOATING, PAIR, forecastLoss);
+    const cluster = new FloatingCluster(FLOATING);
+    // The drain needs a forecast, which is computed after the next change.
+    cluster.forecaster = forecastLoss;
+    cluster.load('location second vip 1: n2', 5000);
     for (let round = 0; round < 10; round++) {
       cluster.request('n1', {
         kind: 'drain',
