@@ -6,9 +6,12 @@ import { type DatagramListeners, DatagramSender } from './datagram-sockets.ts';
 const PLAIN = 0;
 const ASKING = 1;
 const NOTHING = new Uint8Array();
-/** The peer is greeted at each of the first checks, and then only at every `RARE_GREETING`th. */
-const FIRST_GREETINGS = 10;
-const RARE_GREETING = 30;
+/** The peer gets an empty datagram at every such check, so that it need not ask for one. */
+const GREET_EVERY = 10;
+/** After this many checks without a datagram, the peer is asked for one at each check. A new link begins here. */
+const ASK_AFTER = 20;
+/** After this many, the port counts as closed, and the peer is asked only at every such check. */
+const BLOCKED_AFTER = 30;
 
 /** What a `DatagramChannel` needs from its link. */
 export interface DatagramChannelOwner {
@@ -17,19 +20,27 @@ export interface DatagramChannelOwner {
   readonly source: string | undefined;
   readonly isBusy: () => boolean;
   readonly onPayload: (payload: Uint8Array) => void;
-  /** Called once per key if the peer offers datagrams but none arrives. */
+  /** Called when the peer offers datagrams, but they do not arrive or have stopped arriving. */
   readonly onBlocked: () => void;
 }
 
-/** The datagrams of one link to one peer. Its keys outlive the connection whose hello exchanged them. */
+/**
+ * The datagrams of one link to one peer. Each connection brings new keys, which outlive it. A hello names the key in
+ * use and its successor, and the sender changes only when it knows that the hello has arrived. A handshake that gets
+ * stuck halfway thus interrupts no datagrams, which are needed most at that time.
+ */
 export class DatagramChannel {
   readonly #owner: DatagramChannelOwner;
-  readonly #sealer = new DatagramSealer();
-  #peerKey: string | undefined;
-  #unsubscribe: (() => void) | undefined;
+  #sealer = new DatagramSealer();
+  #successor = new DatagramSealer();
+  /** The successor that the hello of the current connection has named, if the peer understands that. */
+  #announcedKey: string | undefined;
+  /** The peer's valid keys, each with the function that revokes it. */
+  readonly #peerKeys = new Map<string, () => void>();
   #sender: DatagramSender | undefined;
   #checks = 0;
-  /** When the last datagram arrived; undefined if none has under the peer's current key. */
+  #quietChecks = ASK_AFTER;
+  /** When the last datagram arrived; undefined if none has from the peer's current process. */
   receivedMs: number | undefined;
   /** When the peer last asked for copies. */
   askedMs = Number.NEGATIVE_INFINITY;
@@ -38,32 +49,45 @@ export class DatagramChannel {
     this.#owner = owner;
   }
 
-  get offer(): DatagramOffer {
-    return this.#sealer.offer;
+  offer(): DatagramOffer {
+    return { ...this.#sealer.offer, nextKey: this.#successor.offer.key };
   }
 
   /** Whether the peer's version understands datagrams and tolerates copies. */
   get isOffered(): boolean {
-    return this.#peerKey !== undefined;
+    return this.#peerKeys.size > 0;
   }
 
   get isBlocked(): boolean {
-    return this.isOffered && this.receivedMs === undefined && this.#checks >= FIRST_GREETINGS;
+    return this.isOffered && this.#quietChecks >= BLOCKED_AFTER;
   }
 
-  /** Adopts the offer in a hello, which revokes any other key. Returns whether the key was known already. */
-  adopt(offer: DatagramOffer | undefined): boolean {
-    if (offer && offer.key === this.#peerKey) return true;
-    this.close();
-    if (!offer) return false;
-    const opener = new DatagramOpener(offer);
-    const { listeners, link } = this.#owner;
-    this.#peerKey = offer.key;
-    this.#unsubscribe = listeners.subscribe(link, opener.keyId, (datagram) => {
-      const text = opener.open(datagram);
-      if (text) this.#receive(text);
-    });
-    return false;
+  /**
+   * Adopts the offer in the hello of a new connection, which revokes any other key. Returns whether one of its keys
+   * was known already, so that the peer is the same process.
+   * @param own the offer that this side has sent on that connection
+   */
+  adopt(offer: DatagramOffer | undefined, own: DatagramOffer | undefined): boolean {
+    const offers = offer ? [offer, ...(offer.nextKey ? [{ key: offer.nextKey, next: 0 }] : [])] : [];
+    const isKnown = offers.some(({ key }) => this.#peerKeys.has(key));
+    if (!isKnown) this.close();
+    for (const known of this.#peerKeys.keys())
+      if (!offers.some(({ key }) => key === known)) this.#revoke(known);
+    // A late hello must not revive a key that its successor has replaced.
+    const newest = offers.findLastIndex(({ key }) => this.#peerKeys.has(key));
+    for (const each of offers.slice(newest + 1)) this.#accept(each);
+    this.#announcedKey = offer?.nextKey && own?.nextKey;
+    return isKnown;
+  }
+
+  /** Called for each frame of the current connection. The peer sends none before it has read this side's hello. */
+  confirm(): void {
+    if (this.#announcedKey === undefined) return;
+    if (this.#announcedKey === this.#successor.offer.key) {
+      this.#sealer = this.#successor;
+      this.#successor = new DatagramSealer();
+    }
+    this.#announcedKey = undefined;
   }
 
   sendTo(address: string | undefined): void {
@@ -85,25 +109,44 @@ export class DatagramChannel {
     this.send(NOTHING, true);
   }
 
-  /** Greets the peer until a datagram has arrived, so that a closed port shows before it matters. */
+  /** Keeps testing the path, so that a closed port shows before it matters. Version 0.11.0 must be asked each time. */
   check(): void {
-    if (!this.isOffered || this.receivedMs !== undefined) return;
-    if (++this.#checks === FIRST_GREETINGS) this.#owner.onBlocked();
-    if (this.#checks < FIRST_GREETINGS || this.#checks % RARE_GREETING === 0) this.ask();
+    if (!this.isOffered) return;
+    const quiet = ++this.#quietChecks;
+    if (quiet === BLOCKED_AFTER) this.#owner.onBlocked();
+    if (quiet > ASK_AFTER && (quiet < BLOCKED_AFTER || quiet % BLOCKED_AFTER === 0)) this.ask();
+    if (++this.#checks % GREET_EVERY === 0) this.send(NOTHING, false);
   }
 
   close(): void {
-    this.#unsubscribe?.();
+    for (const key of this.#peerKeys.keys()) this.#revoke(key);
     this.#sender?.close();
-    this.#unsubscribe = undefined;
     this.#sender = undefined;
-    this.#peerKey = undefined;
     this.receivedMs = undefined;
-    this.#checks = 0;
+    this.#quietChecks = ASK_AFTER;
+  }
+
+  #accept(offer: DatagramOffer): void {
+    const { listeners, link } = this.#owner;
+    const opener = new DatagramOpener(offer);
+    const predecessors = [...this.#peerKeys.keys()];
+    const unsubscribe = listeners.subscribe(link, opener.keyId, (datagram) => {
+      const text = opener.open(datagram);
+      if (!text) return;
+      for (const key of predecessors.splice(0)) this.#revoke(key);
+      this.#receive(text);
+    });
+    this.#peerKeys.set(offer.key, unsubscribe);
+  }
+
+  #revoke(key: string): void {
+    this.#peerKeys.get(key)?.();
+    this.#peerKeys.delete(key);
   }
 
   #receive(text: Buffer): void {
     this.receivedMs = performance.now();
+    this.#quietChecks = 0;
     // Only an explicit request counts. If every datagram did, the two sides would never stop sending copies.
     // The peers of a busy node all find it late, so it waits until one has reason to send copies itself.
     if (text[0] === ASKING && (text.length > 1 || !this.#owner.isBusy())) this.askedMs = this.receivedMs;

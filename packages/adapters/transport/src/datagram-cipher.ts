@@ -26,13 +26,19 @@ export interface DatagramOffer {
   readonly key: string;
   /** The counter of the next datagram. Earlier ones were meant for an earlier process of the receiver. */
   readonly next: number;
+  /** The unused key to which the sender changes once this hello has arrived. Version 0.11.0 keeps one key. */
+  readonly nextKey?: string;
 }
 
 /** Returns the offer in a hello, or undefined if there is no valid one. Versions up to 0.10.0 send none. */
 export function readOffer(value: unknown): DatagramOffer | undefined {
-  const { key, next } = (value ?? {}) as Partial<Record<keyof DatagramOffer, unknown>>;
-  if (typeof key !== 'string' || Buffer.from(key, 'base64').length !== KEY_BYTES) return undefined;
-  return typeof next === 'number' && Number.isSafeInteger(next) && next >= 0 ? { key, next } : undefined;
+  const { key, next, nextKey } = (value ?? {}) as Partial<Record<keyof DatagramOffer, unknown>>;
+  if (!isKey(key) || typeof next !== 'number' || !Number.isSafeInteger(next) || next < 0) return undefined;
+  return isKey(nextKey) ? { key, next, nextKey } : { key, next };
+}
+
+function isKey(value: unknown): value is string {
+  return typeof value === 'string' && Buffer.from(value, 'base64').length === KEY_BYTES;
 }
 
 /** Returns the id of the key that a datagram claims to be sealed with. */

@@ -19,8 +19,9 @@ export interface LinkConnectionEvents {
 /** An authenticated connection that serves one link over a long-lived stream. Each side first sends a hello. */
 export class LinkConnection {
   readonly connection: Connection;
-  /** What the peer's hello said about its datagrams. */
+  /** What the peer's hello and this side's said about their datagrams. */
   peerOffer: DatagramOffer | undefined;
+  ownOffer: DatagramOffer | undefined;
   readonly #stream: Stream;
   readonly #ping: () => Promise<unknown>;
   readonly #anyReceivedMs: () => number;
@@ -65,6 +66,7 @@ export class LinkConnection {
   }
 
   sendHello(link: number, datagrams: DatagramOffer): void {
+    this.ownOffer = datagrams;
     this.#write(Buffer.from(JSON.stringify({ version: 1, link, datagrams })));
   }
 

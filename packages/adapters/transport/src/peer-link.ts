@@ -149,7 +149,7 @@ export class PeerLink {
 
   /** Adopts an inbound connection whose hello named this link. */
   accept(connection: LinkConnection): void {
-    connection.sendHello(this.link, this.datagrams.offer);
+    connection.sendHello(this.link, this.datagrams.offer());
     this.#use(connection);
   }
 
@@ -163,6 +163,7 @@ export class PeerLink {
   /** Passes on a frame from one of this link's connections. */
   receive(payload: Uint8Array): void {
     this.#expectFrame();
+    this.datagrams.confirm();
     this.#owner.onFrame(this, payload);
   }
 
@@ -277,7 +278,7 @@ export class PeerLink {
     this.#connectedMs = performance.now();
     this.#expectFrame();
     if (!this.#owner.dials(this.peer)) this.#dialling?.abort();
-    const isSameProcess = this.datagrams.adopt(connection.peerOffer);
+    const isSameProcess = this.datagrams.adopt(connection.peerOffer, connection.ownOffer);
     this.datagrams.sendTo(this.peer.addresses[this.link]);
     // A new connection passes small frames even on a path that has just swallowed a large one.
     if (isSameProcess) this.#penalize(this.#connectedMs);
@@ -403,7 +404,7 @@ export class PeerLink {
         };
         new LinkConnection(connection, stream, this.#owner.limits, events).sendHello(
           this.link,
-          this.datagrams.offer,
+          this.datagrams.offer(),
         );
         signal.addEventListener('abort', () => reject(new Error('link handshake timed out')), { once: true });
       });

@@ -34,7 +34,7 @@ export interface LinkState {
   readonly reconnections?: number;
   /** Time since the last datagram was received; absent if none was. Milliseconds. */
   readonly datagramSilentMs?: number;
-  /** Set if the peer sends datagrams, but none has ever arrived. */
+  /** Set if the peer sends datagrams, but they do not arrive. */
   readonly areDatagramsBlocked?: true;
 }
 
