@@ -6,6 +6,7 @@ import { syncDirectory } from './files/index.ts';
 import { StoreDamage } from './record-codec.ts';
 
 const MARK_BYTES = 12;
+const MISSING = 'the file that records the last acknowledged batch is missing';
 
 /**
  * A file next to LevelDB that holds the sequence number of the last acknowledged batch. LevelDB treats a corrupt log
@@ -40,13 +41,20 @@ export class AcknowledgedMark {
         throw error;
       }
     }
-    if (storeExists) throw new StoreDamage('the file that records the last acknowledged batch is missing');
+    if (storeExists) throw new StoreDamage(MISSING);
     const file = await open(path, 'wx+', 0o600);
     const mark = new AcknowledgedMark(file, path, 0);
     await mark.write(0);
     await file.sync();
     await syncDirectory(dirname(path));
     return mark;
+  }
+
+  /** Reads the mark of an existing store without opening it for writing. @throws StoreDamage */
+  static async read(path: string): Promise<number> {
+    await using file = await open(path, 'r').catch(ignoreMissing);
+    if (!file) throw new StoreDamage(MISSING);
+    return await read(file);
   }
 
   /** Writes the mark. @throws a file system error, or an Error if the file was removed or replaced */

@@ -44,13 +44,16 @@ export async function openLevel(
   }
 }
 
-/** Like `openLevel`, for a full disk. LevelDB cannot be opened without writing, so this reads a temporary copy. */
-export async function readCopy(directory: string, expected: Expected, scratch: string): Promise<ReadResult> {
-  // An earlier process may have ended between a write and its sync.
+/** Syncs LevelDB's logs, because an earlier process may have ended between a write and its sync. */
+export async function syncLogs(directory: string): Promise<void> {
   for (const name of (await readdir(directory)).filter((each) => each.endsWith('.log'))) {
     await using log = await open(join(directory, name), 'r');
     await log.datasync();
   }
+}
+
+/** Like `openLevel`, for a disk that refuses writes. LevelDB writes when it is opened, so this reads a copy. */
+export async function readCopy(directory: string, expected: Expected, scratch: string): Promise<ReadResult> {
   const copy = await mkdtemp(join(scratch, 'store-copy-'));
   try {
     await cp(directory, copy, { recursive: true });

@@ -40,9 +40,9 @@ export class Reserve {
   }
 
   /** Opens the file, if it exists, and reads the half with the newer frames. */
-  static async open(path: string): Promise<Reserve> {
+  static async open(path: string, flags: 'r' | 'r+' = 'r+'): Promise<Reserve> {
     const reserve = new Reserve(path);
-    const file = await open(path, 'r+').catch((error: NodeJS.ErrnoException) => {
+    const file = await open(path, flags).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
     });
     if (!file) return reserve;
