@@ -1,6 +1,6 @@
 import type { WitnessResponse } from '@holdfast/cluster-state';
 import type { Pledge, WitnessObject } from '@holdfast/consensus';
-import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
+import type { ClusterInformation, HoldfastError, RevisionedConfiguration } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/planning';
 import type {
   AgentResult,
@@ -102,7 +102,7 @@ export type NodeInput =
       readonly finding: PeerFinding;
     }
   /** The cluster has removed, replaced or barred this node: stop what may run without a leader, and exit. */
-  | { readonly kind: 'excluded'; readonly nowMs: number }
+  | { readonly kind: 'excluded'; readonly nowMs: number; readonly error: HoldfastError }
   /** SIGTERM: leave cleanly within the time given. */
   | { readonly kind: 'shutdown'; readonly nowMs: number; readonly timeoutMs: number };
 
@@ -147,8 +147,16 @@ export type NodeOutput =
   | { readonly kind: 'configured'; readonly change: CommittedChange }
   /** The computation with this token produced a non-empty transition, so its input should be saved. */
   | { readonly kind: 'keepInput'; readonly token: number; readonly transition: string }
-  /** Exit the daemon: the node has left or must not continue. `again`: nothing is wrong, it may restart at once. */
-  | { readonly kind: 'exit'; readonly clean: boolean; readonly reason: string; readonly again?: true };
+  /** Exit the daemon: the node has left or must not continue. */
+  | {
+      readonly kind: 'exit';
+      readonly clean: boolean;
+      readonly reason: string;
+      /** Nothing is wrong, and the node may restart at once. */
+      readonly again?: true;
+      /** Why the node no longer belongs to the cluster. A restart does not help. */
+      readonly error?: HoldfastError;
+    };
 
 /** The other of two voters, and the addresses or host names of the devices that fence either of them. */
 export interface PeerWatch {

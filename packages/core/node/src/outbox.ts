@@ -12,6 +12,16 @@ interface Draft {
 
 const NOTHING: readonly NodeOutput[] = [];
 
+/** The outputs that affect only this host. */
+const LOCAL_OUTPUTS: ReadonlySet<NodeOutput['kind']> = new Set([
+  'persist',
+  'runAgent',
+  'cancelAgent',
+  'watchdog',
+  'answer',
+  'log',
+]);
+
 /** Collects the outputs of one step. Messages to the same peer on the same link share one envelope. */
 export class Outbox {
   #outputs: NodeOutput[] = [];
@@ -29,6 +39,11 @@ export class Outbox {
   life = '';
   /** The `exit` output, which comes after all others, including the envelopes. */
   last: NodeOutput | undefined;
+  /**
+   * Whether the node must take no part in the cluster, because it is excluded (rules 10 and 16) or its incarnation is
+   * not on disk (rule 3). It then only stops instances. Nothing leaves its host but the notice of an outdated store.
+   */
+  isOffline = false;
 
   constructor(self: string, cluster: string) {
     this.#self = self;
@@ -36,6 +51,7 @@ export class Outbox {
   }
 
   emit(output: NodeOutput): void {
+    if (this.isOffline && !isLocal(output)) return;
     this.#outputs.push(output);
   }
 
@@ -46,6 +62,7 @@ export class Outbox {
 
   /** Sends a message on the given link, or on the best one. A message to this node is delivered within the step. */
   send(to: string, part: PeerMessage, link?: number): void {
+    if (this.isOffline && part.kind !== 'outdated') return;
     if (to === this.#self) {
       this.loopback.push(part);
       return;
@@ -114,4 +131,8 @@ export class Outbox {
     this.#outputs = [];
     return outputs;
   }
+}
+
+function isLocal(output: NodeOutput): boolean {
+  return LOCAL_OUTPUTS.has(output.kind) || (output.kind === 'runFence' && output.run.action === 'metadata');
 }

@@ -79,8 +79,6 @@ export interface RunningNodeInit {
   /** The incarnations of this store, including the current one. */
   readonly lineage: IncarnationHistory;
   readonly persist: (batch: readonly StoreOperation[], done: (nowMs: number) => void) => void;
-  /** Exits the process because the store is older than state that this node has acknowledged. */
-  readonly outdated: (problem: string) => void;
   /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly raiseIncarnation: (to: number) => void;
 }
@@ -88,7 +86,18 @@ export interface RunningNodeInit {
 /** Maximum iterations of `settle`. More would mean that two components keep waking each other. */
 const MAX_ROUNDS = 10_000;
 
-/** A node whose incarnation is on disk. Wires together Raft, membership and the node's roles. */
+/** The inputs that a node handles while it is offline. */
+const OFFLINE_INPUTS: ReadonlySet<NodeInput['kind']> = new Set([
+  'tick',
+  'agentResult',
+  'fenceResult',
+  'request',
+  'watchdog',
+  'excluded',
+  'shutdown',
+]);
+
+/** One incarnation of a node. Wires together Raft, membership and the node's roles. */
 export class RunningNode {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
@@ -107,6 +116,8 @@ export class RunningNode {
   readonly #watches: readonly TimedPart[];
   /** Components that are advanced, in this order, when something has changed or is due. */
   readonly #roles: readonly TimedPart[];
+  /** The components that replace both lists while the node is offline (`Outbox.isOffline`). */
+  readonly #offlineRoles: readonly TimedPart[];
   #leader: string | undefined;
   #dueMs = Number.NEGATIVE_INFINITY;
 
@@ -217,7 +228,11 @@ export class RunningNode {
     });
     const suspicion = new LeaderSuspicion(context);
     const members = new MemberList(context, first);
-    const shutdown = new ShutdownController(context, { member, raiseIncarnation: init.raiseIncarnation });
+    const shutdown = new ShutdownController(context, {
+      member,
+      raiseIncarnation: init.raiseIncarnation,
+      isAnnouncing: (): boolean => rollback.isAnnouncing,
+    });
     const rollback = new RollbackDetector(context, {
       lineage: init.lineage,
       records: stored.records,
@@ -229,7 +244,7 @@ export class RunningNode {
       members,
       leases,
       leaderRole,
-      outdated: init.outdated,
+      outdated: (error) => shutdown.excluded(error),
     });
     const requests = handlers.forClients(context, { member, tieBreak, shutdown, statusPublisher });
     const api = handlers.forLeader(context);
@@ -285,19 +300,19 @@ export class RunningNode {
         ),
       ),
     ];
+    this.#offlineRoles = [rollback, member, requests, shutdown];
     lifecycle.send('booted');
+    if (outbox.isOffline) return;
     outbox.log('info', 'booted', `${self} started (incarnation ${incarnation})`, { node: self, incarnation });
   }
 
   handle(input: NodeInput, nowMs: number, wallMs: number): void {
     this.#context.nowMs = nowMs;
     this.#context.wallMs = this.#context.clock.advance(nowMs, wallMs);
-    if (this.#rollback.isOutdated) {
-      this.#rollback.announceOutdated();
-      return;
-    }
+    const { isOffline } = this.#context.outbox;
+    if (isOffline && !OFFLINE_INPUTS.has(input.kind)) return;
     // Timers run first, so that a node that was paused notices the pause before it obeys queued commands (rule 7).
-    this.#tickCores();
+    if (!isOffline) this.#tickCores();
     switch (input.kind) {
       case 'tick':
         this.#context.replica.advance(nowMs);
@@ -339,7 +354,7 @@ export class RunningNode {
         this.#tieBreak.peerProbed(input.token, input.finding);
         break;
       case 'excluded':
-        this.#shutdown.excluded();
+        this.#shutdown.excluded(input.error);
         break;
       case 'shutdown':
         this.#shutdown.begin(input.timeoutMs);
@@ -359,8 +374,6 @@ export class RunningNode {
     const { replica, outbox, dirtyFlags } = context;
     context.nowMs = nowMs;
     context.wallMs = context.clock.advance(nowMs, wallMs);
-    // A node with an outdated store does nothing but announce that fact.
-    if (this.#rollback.isOutdated) return;
     if (nowMs >= this.#dueMs) dirtyFlags.dirty = true;
     const nowSeconds = Math.floor(context.wallMs / 1000);
     if (
@@ -376,9 +389,11 @@ export class RunningNode {
       if (dirtyFlags.dirty) {
         dirtyFlags.dirty = false;
         dirtyFlags.deadlinesChanged = true;
-        this.#shutdown.watchOwnRecord();
-        this.#rollback.watchOwnRecord();
-        for (const role of this.#roles) role.advance();
+        if (!outbox.isOffline) {
+          this.#shutdown.watchOwnRecord();
+          this.#rollback.watchOwnRecord();
+        }
+        for (const role of outbox.isOffline ? this.#offlineRoles : this.#roles) role.advance();
       }
       while (outbox.loopback.length > 0) {
         this.#messages.receivePart(context.options.name, 0, outbox.loopback.shift() as PeerMessage);
@@ -389,12 +404,12 @@ export class RunningNode {
       outbox.log('error', 'unsettled', `internal error: the node has not settled after ${round} rounds`, {});
     if (!dirtyFlags.deadlinesChanged) return;
     dirtyFlags.deadlinesChanged = false;
-    this.#dueMs = soonestMs(this.#roles);
+    this.#dueMs = soonestMs(outbox.isOffline ? this.#offlineRoles : this.#roles);
   }
 
   nextDeadlineMs(): number {
-    const { membership, replica } = this.#context;
-    if (this.#rollback.isOutdated) return this.#rollback.nextDeadlineMs();
+    const { membership, replica, outbox } = this.#context;
+    if (outbox.isOffline) return Math.min(this.#dueMs, replica.nextDeadlineMs());
     return Math.min(
       this.#dueMs,
       soonestMs(this.#watches),

@@ -1,5 +1,6 @@
 import { type MemberRecord, unconfirmedNodes } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
+import type { HoldfastError } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import { majorityContactMs } from './authority/majority-contact.ts';
 import type { LocalMember } from './member/local-member.ts';
@@ -9,22 +10,29 @@ import type { NodeContext } from './node-context.ts';
 /** Minimum time that a node is given to leave when the whole cluster stops, in milliseconds. */
 const STOP_ALL_MS = 60_000;
 
-/** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when the log shows it as fenced. */
+/** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when it is fenced or excluded. */
 export class ShutdownController {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
   /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly #raiseIncarnation: (to: number) => void;
+  /** Returns true while an excluded node must stay, to mark its store and notify its peers. */
+  readonly #isAnnouncing: () => boolean;
+  #exclusion: HoldfastError | undefined;
   #raising = false;
   #deadlineMs = NEVER;
   /** The shutdown deadline extended by the stop timeouts of the local resources. */
   #limitMs = NEVER;
   #waitsForOthers = false;
 
-  constructor(context: NodeContext, parts: { member: LocalMember; raiseIncarnation: (to: number) => void }) {
+  constructor(
+    context: NodeContext,
+    parts: { member: LocalMember; raiseIncarnation: (to: number) => void; isAnnouncing: () => boolean },
+  ) {
     this.#context = context;
     this.#member = parts.member;
     this.#raiseIncarnation = parts.raiseIncarnation;
+    this.#isAnnouncing = parts.isAnnouncing;
   }
 
   /**
@@ -32,7 +40,7 @@ export class ShutdownController {
    * `timeoutMs` plus the sum of the stop timeouts of the resources that are still active.
    */
   begin(timeoutMs: number): void {
-    if (!this.#context.lifecycle.send('leave')) return;
+    if (this.#exclusion || !this.#context.lifecycle.send('leave')) return;
     // A node that may be running services waits to be admitted, because only a leader can stop them in order.
     if (this.#member.admitted || this.#member.mayRunServices) this.#leaveWithin(timeoutMs);
     else this.exit(true, 'the node was not active in the cluster');
@@ -64,15 +72,26 @@ export class ShutdownController {
     this.exit(true, 'left the cluster', unconfirmed);
   }
 
-  /**
-   * Exits because this node no longer belongs to the cluster. Nobody else can stop what it started under rule 30, so
-   * it first stops its instances as a fenced node does.
-   */
-  excluded(): void {
-    const { replica, lifecycle } = this.#context;
+  /** Takes the node out of the cluster for good, because it was removed, replaced or barred, or its store is outdated. */
+  excluded(error: HoldfastError): void {
+    this.#exclusion ??= error;
+    this.#context.outbox.isOffline = true;
+    this.#context.dirtyFlags.dirty = true;
+    this.#member.operations.refuseStarts('this node no longer belongs to the cluster');
+  }
+
+  /** No other node can stop what this one started under rule 30, so it first stops its instances as a fenced node does. */
+  #exitExcluded(error: HoldfastError): void {
+    const { replica, lifecycle, dirtyFlags } = this.#context;
+    if (replica.isBehind) return;
     const active = this.#member.operations.slots.possiblyActive();
-    if (active.some((id) => replica.facts.prefersAvailability(id))) lifecycle.send('fenced');
-    else this.exit(false, 'this node no longer belongs to the cluster');
+    if (active.some((id) => replica.facts.prefersAvailability(id)) && lifecycle.state !== 'fenced') {
+      if (lifecycle.send('fenced')) dirtyFlags.dirty = true;
+      return;
+    }
+    const reset = replica.facts.value('fence-reaction') === 'panic';
+    const hasStopped = lifecycle.state !== 'fenced' || this.#member.mayExitAfterFencing(reset);
+    if (hasStopped && !this.#isAnnouncing()) this.exit(false, error.message);
   }
 
   /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
@@ -85,6 +104,10 @@ export class ShutdownController {
   }
 
   advance(): void {
+    if (this.#exclusion) {
+      this.#exitExcluded(this.#exclusion);
+      return;
+    }
     const { replica, nowMs, lifecycle } = this.#context;
     const isStopAllPending = replica.state.stopAll && !lifecycle.isShuttingDown && this.#member.admitted;
     if (isStopAllPending && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
@@ -115,7 +138,7 @@ export class ShutdownController {
   }
 
   nextDeadlineMs(): number {
-    return this.#deadlineMs;
+    return this.#exclusion ? NEVER : this.#deadlineMs;
   }
 
   /**
@@ -180,6 +203,6 @@ export class ShutdownController {
       this.#member.releaseIdleWatchdog();
       this.#member.left();
     }
-    outbox.last = { kind: 'exit', clean, reason };
+    outbox.last = { kind: 'exit', clean, reason, ...(this.#exclusion && { error: this.#exclusion }) };
   }
 }

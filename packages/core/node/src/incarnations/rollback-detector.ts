@@ -1,5 +1,6 @@
 import { storesNothing } from '@holdfast/cluster-state';
 import type { Message, Pledge } from '@holdfast/consensus';
+import { HoldfastError } from '@holdfast/model';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfast/protocol';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
@@ -13,7 +14,7 @@ import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
 export const OUTDATED_KEY = 'outdated';
 /** Maximum number of messages held from an unverified incarnation. Later ones are dropped, as on a lossy link. */
 const MAX_HELD_MESSAGES = 500;
-/** Time that a node with an outdated store spends notifying its peers before it exits, in milliseconds. */
+/** Minimum time that a node with an outdated store spends notifying its peers before it exits, in milliseconds. */
 const ANNOUNCE_MS = 1000;
 /** Number of consecutive heartbeats that carry the durable state after it changes. After that, every tenth does. */
 const FRESH_BEATS = 3;
@@ -40,8 +41,13 @@ export interface RollbackDetectorParts {
   readonly members: MemberList;
   readonly leases: LeaseGranter;
   readonly leaderRole: LeaderRole;
-  /** Exits the daemon. Called once the store is durably marked as outdated and the peers have been notified. */
-  readonly outdated: (problem: string) => void;
+  /** Called when this store turns out to be outdated. The daemon must not exit while `isAnnouncing` is true. */
+  readonly outdated: (error: HoldfastError) => void;
+}
+
+/** Returns the error for a rolled-back store. The node must rejoin with a new store and identity (rule 16). */
+export function outdatedError(node: string, problem: string): HoldfastError {
+  return new HoldfastError('STORE_OUTDATED', { node, problem });
 }
 
 /**
@@ -173,10 +179,13 @@ export class RollbackDetector {
     if (problem) this.#markOutdated(problem);
   }
 
-  /** Notifies the peers that this store is outdated and exits shortly afterwards. The node does nothing else. */
-  announceOutdated(): void {
+  /** Whether this store is outdated, and is still being marked or the peers are still being notified. */
+  get isAnnouncing(): boolean {
+    return this.isOutdated && this.#context.nowMs < this.#exitAtMs;
+  }
+
+  #announceOutdated(): void {
     const { nowMs, timing, options, outbox } = this.#context;
-    if (nowMs >= this.#exitAtMs) this.#parts.outdated(this.#problem);
     if (nowMs < this.#announceAtMs) return;
     this.#announceAtMs = nowMs + timing.heartbeatMs;
     const { peerId } = options;
@@ -184,14 +193,15 @@ export class RollbackDetector {
     for (const name of this.#parts.members.otherNames()) outbox.send(name, notice);
   }
 
-  /** Persists the peers' acknowledged state for use by later incarnations. No component waits for the write. */
+  /** Persists the peers' acknowledged state for use by later incarnations, or announces an outdated store. */
   advance(): void {
-    this.memory.advance(this.#context.nowMs);
+    if (this.isOutdated) this.#announceOutdated();
+    else this.memory.advance(this.#context.nowMs);
   }
 
-  /** Returns when `advance` is due or, if the store is outdated, the time of the next notice or the exit. */
   nextDeadlineMs(): number {
-    return this.isOutdated ? Math.min(this.#announceAtMs, this.#exitAtMs) : this.memory.nextDeadlineMs();
+    if (!this.isOutdated) return this.memory.nextDeadlineMs();
+    return Math.min(this.#announceAtMs, this.isAnnouncing ? this.#exitAtMs : NEVER);
   }
 
   #newestSeen(from: string): SeenIncarnation | undefined {
@@ -293,7 +303,8 @@ export class RollbackDetector {
     this.#parts.persist([{ op: 'put', key: OUTDATED_KEY, value: problem }], () => {
       this.#announceAtMs = this.#context.nowMs;
       this.#exitAtMs = this.#context.nowMs + ANNOUNCE_MS;
-      this.announceOutdated();
+      this.#context.dirtyFlags.dirty = true;
     });
+    this.#parts.outdated(outdatedError(node, problem));
   }
 }
