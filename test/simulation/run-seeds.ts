@@ -4,14 +4,13 @@
  *   node --conditions=source test/simulation/run-seeds.ts CAMPAIGN [--seeds N] [--first SEED] [--trace LINES]
  *     [--workers N]
  *
- * Exits with 1 if a checker reports something that is not in known-findings.ts. A single seed prints its trace.
+ * Exits with 1 if a checker reports a finding. A single seed prints its trace.
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { coverageReport, type RecoveryTime, type SeedResult } from '@holdfast/simulator';
 import { CAMPAIGNS, type Campaign } from './campaigns.ts';
-import { KNOWN_FINDINGS, type KnownFindingName, knownNameOf } from './known-findings.ts';
 import type { SeedTask } from './seed-worker.ts';
 
 const { values, positionals } = parseArgs({
@@ -37,7 +36,6 @@ const cpuBefore = process.cpuUsage();
 let next = first;
 let finished = 0;
 const failed: SeedResult[] = [];
-const known = new Map<KnownFindingName, number[]>();
 const coverage: (readonly string[])[] = [];
 const recoveries: RecoveryTime[] = [];
 const sums = { events: 0, computations: 0, elections: 0, fencings: 0, acknowledgedWrites: 0 };
@@ -47,9 +45,7 @@ function take(result: SeedResult): void {
   if (result.coverage) coverage.push(result.coverage);
   recoveries.push(...(result.recoveries ?? []));
   for (const key of Object.keys(sums) as (keyof typeof sums)[]) sums[key] += result[key];
-  const finding = result.findings.find((each) => knownNameOf(each) === undefined);
-  const knownName = result.findings[0] && knownNameOf(result.findings[0]);
-  if (knownName) known.set(knownName, [...(known.get(knownName) ?? []), result.seed]);
+  const [finding] = result.findings;
   if (finding) {
     failed.push(result);
     for (const line of result.trace) console.log(line);
@@ -134,8 +130,6 @@ console.log(
   `${sums.events} events, ${sums.computations} computations, ${sums.elections} elections, ` +
     `${sums.fencings} fencings, ${sums.acknowledgedWrites} acknowledged writes`,
 );
-for (const [name, seeds] of known)
-  console.log(`known finding in seeds ${seeds.join(' ')}: ${KNOWN_FINDINGS[name].cause}`);
 if (failed.length > 0) {
   console.log(`failed seeds: ${failed.map((result) => result.seed).join(' ')}`);
   process.exitCode = 1;

@@ -1,5 +1,5 @@
 import { ConfigurationDraft, parseStatements, readConfiguration, setNodeSwitch } from '@holdfast/formats';
-import { changeToJson, diffConfigurations, StreamableConfiguration } from '@holdfast/model';
+import { changeToJson, diffConfigurations, HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import type {
   ApiRequest,
   ApiResponse,
@@ -240,7 +240,8 @@ export class SimulatedTableCluster implements TableCluster {
         peer !== node && this.hasDaemon(peer) && world.network.isConnected(node, peer, 0);
       if (!this.hasDaemon(node) || !world.design.hostNames.some(answers)) continue;
       world.stopped.add(node);
-      world.host(node).input((nowMs) => ({ kind: 'excluded', nowMs }));
+      const error = new HoldfastError('MEMBER_REPLACED', { name: node, problem: 'it was removed' });
+      world.host(node).input((nowMs) => ({ kind: 'excluded', nowMs, error }));
     }
     world.queue.after(IDENTITY_CHECK_MS, () => this.#checkIdentities());
   }

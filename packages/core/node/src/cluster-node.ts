@@ -1,25 +1,30 @@
 import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot, refusal } from '@holdfast/cluster-state';
-import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
+import type { HoldfastError, RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
 import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
-import { BOOT_KEY, type BootRecord, bootRecord } from './incarnations/boot-record.ts';
+import { BOOT_KEY, bootRecord } from './incarnations/boot-record.ts';
 import {
   appendIncarnation,
   INCARNATIONS_KEY,
-  type IncarnationEntry,
   IncarnationHistory,
 } from './incarnations/incarnation-history.ts';
-import { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
+import { OfflineBoot } from './incarnations/offline-boot.ts';
+import { OUTDATED_KEY, outdatedError } from './incarnations/rollback-detector.ts';
 import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
 import { Outbox } from './outbox.ts';
 import { readConsensus } from './replicated/stored-consensus.ts';
 import type { RequestHandlers } from './request-handlers.ts';
-import { RunningNode } from './running-node.ts';
+import { RunningNode, type RunningNodeInit } from './running-node.ts';
 
 const INCARNATION_KEY = 'incarnation';
+/** How long a boot waits for the disk to accept the incarnation before it continues offline. Milliseconds. */
+const OFFLINE_AFTER_MS = 1000;
 const NO_HOLDERS: NodeInspection['holders'] = new Map();
 const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
+
+/** What a starting node has read from its store. */
+type Boot = Pick<RunningNodeInit, 'stored' | 'first' | 'incarnation' | 'bootSince' | 'lineage'>;
 
 /**
  * A complete cluster node, sans-I/O. Feed it inputs, carry out the outputs in order, and tick it no later than
@@ -27,7 +32,6 @@ const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
  *
  * @throws AssertionFailure from `step` when an invariant is broken
  * @throws HoldfastError MEMBER_TOO_OLD from `step` when the cluster's feature level is too new for this version
- * @throws HoldfastError STORE_OUTDATED from `step` when the store is older than state that the node has acknowledged
  */
 export class ClusterNode {
   readonly #options: NodeOptions;
@@ -36,13 +40,17 @@ export class ClusterNode {
   readonly #persistCallbacks = new Map<number, (nowMs: number) => void>();
   #nextToken = 1;
   #running: RunningNode | undefined;
-  #incarnation = 0;
-  #boot: BootRecord = { bootId: '', since: 0 };
+  #boot: Boot | undefined;
+  /** Looks after the predecessor's instances while the incarnation is not on disk. */
+  #offline: OfflineBoot | undefined;
+  #offlineAtMs = NEVER;
+  #isStored = false;
+  /** Whether the node has learned during startup that it no longer belongs to the cluster. It then stays offline. */
+  #isExcluded = false;
   /** Performs the next slice of startup work; set only while a large snapshot is being read. */
   #preparing: (() => void) | undefined;
   /** A shutdown received during startup. Deferred because only the running node knows if services may be active. */
   #shutdown: NodeInput | undefined;
-  #started = false;
   #nowMs = Number.NEGATIVE_INFINITY;
   #wallOffsetMs = 0;
 
@@ -58,25 +66,54 @@ export class ClusterNode {
     this.#nowMs = Math.max(this.#nowMs, input.nowMs);
     // For an input without a wall-clock time, it is derived from the last known offset.
     if ('wallMs' in input) this.#wallOffsetMs = input.wallMs - input.nowMs;
-    if (input.kind === 'message') this.#running?.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
+    if (input.kind === 'message') this.#running?.handle(input, this.#nowMs, this.#wallMs);
     else this.#stepOther(input);
     return this.#outbox.take();
   }
 
   #stepOther(input: NodeInput): void {
     if (input.kind === 'start') this.#start(input.stored);
-    else if (input.kind === 'persisted') this.#persisted(input.token);
-    else if (this.#running) this.#running.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
-    else if (input.kind === 'tick') this.#preparing?.();
-    else if (input.kind === 'request') this.#refuse(input.requestId);
-    else if (input.kind === 'shutdown') this.#shutdown ??= input;
-    else if (input.kind === 'excluded') this.#exit(false, 'this node no longer belongs to the cluster');
+    else if (input.kind === 'persisted') {
+      this.#persisted(input.token);
+      if (!this.#running) this.#runIfReady(input);
+      this.#running?.settle(this.#nowMs, this.#wallMs);
+    } else if (this.#running) this.#running.handle(input, this.#nowMs, this.#wallMs);
+    else this.#stepBooting(input);
+  }
+
+  #stepBooting(input: NodeInput): void {
+    if (input.kind === 'shutdown') this.#shutdown ??= input;
+    if (input.kind === 'excluded') this.#exclude(input.error);
+    else if (input.kind === 'request') this.#requestBooting(input);
+    else if (this.#runIfReady(input)) this.#running?.settle(this.#nowMs, this.#wallMs);
+    else if (this.#offline) this.#offline.handle(input, this.#nowMs, this.#wallMs);
+    else if (input.kind === 'tick' && this.#preparing) this.#preparing();
+    else if (input.kind === 'tick' && this.#nowMs >= this.#offlineAtMs) {
+      const text = `${this.#options.name} stays offline until its disk accepts writes`;
+      this.#outbox.log('error', 'boot-offline', text, {});
+      this.#goOffline().handle(this.#shutdown ?? input, this.#nowMs, this.#wallMs);
+    }
+  }
+
+  /** Agents need their attributes in order to stop. A status would call peers unreachable that were never tried. */
+  #requestBooting(input: Extract<NodeInput, { kind: 'request' }>): void {
+    const { requestId, request } = input;
+    if (this.#offline && request.kind !== 'status') {
+      this.#offline.handle(input, this.#nowMs, this.#wallMs);
+      return;
+    }
+    const problem = 'its disk accepts no writes, so it has not contacted the other nodes';
+    const response =
+      this.#offline && !this.#isExcluded
+        ? refusal('MEMBER_STARTING', { cluster: this.#options.clusterName, problem })
+        : refusal('NO_LEADER');
+    this.#outbox.emit({ kind: 'answer', requestId, response });
   }
 
   /** Returns when the next tick is due, on the clock of `nowMs`, or Infinity if none is needed. */
   nextDeadlineMs(): number {
     if (this.#outbox.last) return NEVER;
-    return this.#preparing ? this.#nowMs : (this.#running?.nextDeadlineMs() ?? NEVER);
+    return this.#preparing ? this.#nowMs : (this.#local?.nextDeadlineMs() ?? this.#offlineAtMs);
   }
 
   /** Returns a view of internal state for invariant checkers, metrics and tests. */
@@ -84,7 +121,7 @@ export class ClusterNode {
     if (this.#running) return this.#running.inspect();
     return {
       name: this.#options.name,
-      incarnation: this.#incarnation,
+      incarnation: this.#boot?.incarnation ?? 0,
       role: 'learner',
       term: 0,
       leader: null,
@@ -108,7 +145,7 @@ export class ClusterNode {
 
   /** Returns the configuration as applied on this node, or undefined during startup. */
   configuration(): RevisionedConfiguration | undefined {
-    return this.#running?.configuration();
+    return this.#local?.configuration();
   }
 
   /** Returns the audit records of configuration changes and node actions, as applied on this node. */
@@ -128,7 +165,7 @@ export class ClusterNode {
 
   /** Returns the cluster's nodes and whether each is reachable. Empty during startup. */
   nodes(): readonly { readonly name: string; readonly online: boolean }[] {
-    return this.#running?.nodes() ?? [];
+    return this.#local?.nodes() ?? [];
   }
 
   /** Returns the timing that the failure detector uses now; undefined during startup. */
@@ -143,12 +180,11 @@ export class ClusterNode {
 
   /** Returns a node's transient attributes as known to this node. Empty during startup. */
   attributesOf(node: string, isReplicated = false): Readonly<Record<string, string>> {
-    return this.#running?.attributesOf(node, isReplicated) ?? {};
+    return this.#local?.attributesOf(node, isReplicated) ?? {};
   }
 
   #start(stored: StoredState): void {
-    assert(!this.#started, 'a node must be started only once');
-    this.#started = true;
+    assert(!this.#boot && !this.#running, 'a node must be started only once');
     const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
     assert(first !== undefined, 'the store must belong to a cluster node');
     assert(
@@ -159,80 +195,98 @@ export class ClusterNode {
         options: this.#options.clusterUuid,
       },
     );
-    const problem = stored.records.get(OUTDATED_KEY);
-    if (typeof problem === 'string') throw this.#outdated(problem);
     const before = stored.records.get(INCARNATION_KEY);
-    this.#incarnation = (typeof before === 'number' ? before : 0) + 1;
-    this.#outbox.incarnation = this.#incarnation;
-    this.#outbox.life = this.#options.incarnationId;
+    const incarnation = (typeof before === 'number' ? before : 0) + 1;
+    const { name, incarnationId, bootId } = this.#options;
+    this.#outbox.incarnation = incarnation;
+    this.#outbox.life = incarnationId;
     const incarnations = appendIncarnation(stored.records.get(INCARNATIONS_KEY), [
-      this.#incarnation,
-      this.#options.incarnationId,
+      incarnation,
+      incarnationId,
     ]);
-    this.#boot = bootRecord(stored.records.get(BOOT_KEY), this.#options.bootId, this.#incarnation);
+    const boot = bootRecord(stored.records.get(BOOT_KEY), bootId, incarnation);
+    const lineage = new IncarnationHistory(incarnations);
+    this.#boot = { stored, first, incarnation, bootSince: boot.since, lineage };
+    const problem = stored.records.get(OUTDATED_KEY);
+    if (typeof problem === 'string') {
+      this.#exclude(outdatedError(name, problem));
+      return;
+    }
     // Rule 3: the new incarnation is on disk before any peer learns of it.
     const batch: readonly StoreOperation[] = [
-      { op: 'put', key: INCARNATION_KEY, value: this.#incarnation },
+      { op: 'put', key: INCARNATION_KEY, value: incarnation },
       { op: 'put', key: INCARNATIONS_KEY, value: incarnations },
-      { op: 'put', key: BOOT_KEY, value: this.#boot },
+      { op: 'put', key: BOOT_KEY, value: boot },
     ];
+    this.#offlineAtMs = this.#nowMs + OFFLINE_AFTER_MS;
     this.#persist(batch, () => {
-      const snapshot = readConsensus(stored)?.snapshot?.data ?? '';
-      if (snapshot.length <= AT_ONCE_CHARS) this.#run(stored, first, incarnations);
-      else this.#prepare(stored, first, incarnations, readSnapshot(snapshot));
+      this.#offlineAtMs = NEVER;
+      this.#isStored = true;
     });
   }
 
+  #goOffline(): OfflineBoot {
+    this.#offline ??= new OfflineBoot(this.#parts());
+    return this.#offline;
+  }
+
+  /** An earlier incarnation may have been killed before it had stopped what it started without a leader. */
+  #exclude(error: HoldfastError): void {
+    this.#isExcluded = true;
+    this.#preparing = undefined;
+    this.#goOffline().handle({ kind: 'excluded', nowMs: this.#nowMs, error }, this.#nowMs, this.#wallMs);
+  }
+
+  /** Begins to run if the incarnation is on disk and the stand-in has ended. Returns whether it has begun now. */
+  #runIfReady(input: NodeInput): boolean {
+    if (!this.#isStored || this.#isExcluded || this.#preparing) return false;
+    if (this.#offline && !this.#offline.tryEnd(input)) return false;
+    this.#offline = undefined;
+    const snapshot = readConsensus(this.#parts().stored)?.snapshot?.data ?? '';
+    if (snapshot.length <= AT_ONCE_CHARS) this.#run();
+    else this.#prepare(readSnapshot(snapshot));
+    return true;
+  }
+
   /** Reads a large snapshot one slice per tick. The node starts running only after the last slice. */
-  #prepare(
-    stored: StoredState,
-    first: FirstRecord,
-    incarnations: readonly IncarnationEntry[],
-    reading: Generator<void, ReadSnapshot>,
-  ): void {
+  #prepare(reading: Generator<void, ReadSnapshot>): void {
     this.#preparing = () => {
       const { done, value } = reading.next();
       if (!done) return;
       this.#preparing = undefined;
-      this.#run(stored, first, incarnations, value);
-      this.#running?.settle(this.#nowMs, this.#nowMs + this.#wallOffsetMs);
+      this.#run(value);
+      this.#running?.settle(this.#nowMs, this.#wallMs);
     };
   }
 
-  /** Builds the error for a rolled-back store. The node must rejoin with a new store and identity (rule 16). */
-  #outdated(problem: string): HoldfastError {
-    return new HoldfastError('STORE_OUTDATED', { node: this.#options.name, problem });
-  }
-
-  #run(
-    stored: StoredState,
-    first: FirstRecord,
-    incarnations: readonly IncarnationEntry[],
-    snapshot?: ReadSnapshot,
-  ): void {
-    this.#running = new RunningNode({
+  #parts(): Omit<RunningNodeInit, 'persist' | 'raiseIncarnation'> {
+    assert(this.#boot, 'a node must be started first');
+    return {
+      ...this.#boot,
       options: this.#options,
       handlers: this.#handlers,
       outbox: this.#outbox,
-      stored,
-      first,
-      snapshot,
-      incarnation: this.#incarnation,
-      bootSince: this.#boot.since,
+      snapshot: undefined,
       nowMs: this.#nowMs,
-      wallMs: this.#nowMs + this.#wallOffsetMs,
-      lineage: new IncarnationHistory(incarnations),
+      wallMs: this.#wallMs,
+    };
+  }
+
+  #run(snapshot?: ReadSnapshot): void {
+    this.#running = new RunningNode({
+      ...this.#parts(),
+      snapshot,
       persist: (batch, done) => this.#persist(batch, done),
-      outdated: (problem) => {
-        throw this.#outdated(problem);
-      },
       raiseIncarnation: (to) => {
-        this.#persist([{ op: 'put', key: INCARNATION_KEY, value: to }], () =>
-          this.#exit(false, 'a previous node of this name had a higher incarnation number', true),
-        );
+        this.#persist([{ op: 'put', key: INCARNATION_KEY, value: to }], () => {
+          const reason = 'a previous node of this name had a higher incarnation number';
+          this.#outbox.last = { kind: 'exit', clean: false, reason, again: true };
+        });
       },
     });
-    if (this.#shutdown) this.#running.handle(this.#shutdown, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
+    // Release the stored state, which may be large.
+    this.#boot = undefined;
+    if (this.#shutdown) this.#running.handle(this.#shutdown, this.#nowMs, this.#wallMs);
   }
 
   #persist(batch: readonly StoreOperation[], done: (nowMs: number) => void): void {
@@ -245,14 +299,14 @@ export class ClusterNode {
     const done = this.#persistCallbacks.get(token);
     this.#persistCallbacks.delete(token);
     done?.(this.#nowMs);
-    this.#running?.settle(this.#nowMs, this.#nowMs + this.#wallOffsetMs);
   }
 
-  #refuse(requestId: number): void {
-    this.#outbox.emit({ kind: 'answer', requestId, response: refusal('NO_LEADER') });
+  get #wallMs(): number {
+    return this.#nowMs + this.#wallOffsetMs;
   }
 
-  #exit(clean: boolean, reason: string, again = false): void {
-    this.#outbox.last = { kind: 'exit', clean, reason, ...(again ? { again: true as const } : {}) };
+  /** The node that runs this host's agents, and answers their queries. */
+  get #local(): RunningNode | undefined {
+    return this.#running ?? this.#offline?.node;
   }
 }

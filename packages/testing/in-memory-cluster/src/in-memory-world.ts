@@ -388,7 +388,7 @@ export class InMemoryWorld {
         host.peers = output.peers;
         return;
       case 'exit':
-        host.exit = { clean: output.clean, reason: output.reason };
+        host.exit = { clean: output.clean, reason: output.error?.code ?? output.reason };
         host.node = null;
         host.generation++;
         return;

@@ -1,6 +1,7 @@
 // @module-tag system
 
 import { FENCING, NODES, service } from '@holdfast/in-memory-cluster';
+import { HoldfastError } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { AVAILABLE, FLOATING, FloatingCluster, MONITOR, PAIR } from './floating-cluster.ts';
 
@@ -135,7 +136,7 @@ describe('a node that learns that it no longer belongs to the cluster', () => {
     cluster.isolate('n1');
     cluster.run(10_000);
     cluster.slow.set('n1 stop vip', 3000);
-    cluster.feed(cluster.host('n1'), { kind: 'excluded' });
+    cluster.feed(cluster.host('n1'), { kind: 'excluded', error: new HoldfastError('MEMBER_REPLACED', {}) });
     cluster.run(2000);
     expect(cluster.host('n1').exit).toBeFalsy();
     expect(cluster.run(5000, () => cluster.host('n1').exit?.clean === false)).toBe(true);

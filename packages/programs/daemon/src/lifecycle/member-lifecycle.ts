@@ -54,6 +54,8 @@ export class MemberLifecycle {
   #identity: DaemonIdentity | undefined;
   /** Whether an init, join or forced recovery is in progress. */
   #changing = false;
+  /** Settles once the store is marked as barred, if that is under way. */
+  #barredMark: Promise<void> = Promise.resolve();
   /** While the node is starting: its cluster's name and what it is waiting for. */
   #starting: { readonly cluster: string; readonly problem: string } | undefined;
 
@@ -253,12 +255,13 @@ export class MemberLifecycle {
       store: this.#store!,
       stored,
       ...shared,
-      onExit: ({ clean, reason, again }) => {
-        if (again && !isStopping()) void this.#restart(reason);
+      onExit: ({ clean, reason, again, error }) => {
+        if (error) void this.#barredMark.then(() => onFatal(error));
+        else if (again && !isStopping()) void this.#restart(reason);
         else onEnd({ clean, reason });
       },
       onFatal,
-      onLeftBehind: (cluster) => void this.#exitBarred(cluster),
+      onLeftBehind: (cluster) => this.#exitBarred(cluster),
     });
     // A shutdown requested during the start could not reach this node, so deliver it now.
     if (isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
@@ -277,15 +280,11 @@ export class MemberLifecycle {
   }
 
   /** Records that a forced recovery excluded this node, so that it never votes again, and exits (rule 10). */
-  async #exitBarred(cluster: string): Promise<void> {
-    const { onFatal } = this.#options;
-    try {
-      await this.#store!.write([{ op: 'put', key: BARRED_KEY, value: cluster }]);
-      const reason = new HoldfastError('MEMBER_BARRED', { cluster, stateDir: this.#options.paths.root });
-      if (this.#member) this.#member.exclude(reason);
-      else onFatal(reason);
-    } catch (error) {
-      onFatal(error);
-    }
+  #exitBarred(cluster: string): void {
+    const { onFatal, paths } = this.#options;
+    // The stops do not wait for the mark, because the disk may accept no writes.
+    this.#barredMark = this.#store!.write([{ op: 'put', key: BARRED_KEY, value: cluster }]).catch(onFatal);
+    const error = new HoldfastError('MEMBER_BARRED', { cluster, stateDir: paths.root });
+    void this.memberStarted.then(() => this.#member?.exclude(error), onFatal);
   }
 }

@@ -78,8 +78,6 @@ export class Member implements MeasuredMember {
   readonly #agentCommands: AgentCommandServer;
   readonly #replacementWatch: ReplacementWatch;
   #isUpgraded = false;
-  /** Why this node no longer belongs to the cluster, once it has learned that. */
-  #exclusion: HoldfastError | undefined;
 
   private constructor(options: MemberOptions, transport: Transport) {
     const { adapters, configuration, logger, first, paths, metrics, faults } = options;
@@ -134,7 +132,8 @@ export class Member implements MeasuredMember {
           adapters.queryIdentity(options.identity, identityWitnesses(members), timeoutMs);
         const hasBooted = hasBootedSince(options.stored.records, readBootId());
         return refuseDuplicateIdentity(queryPeer, this.#facts, configuration, hasBooted).catch((error) => {
-          options.onFatal(error);
+          if (error instanceof HoldfastError && error.code === 'MEMBER_REPLACED') this.exclude(error);
+          else options.onFatal(error);
           return new Promise(() => undefined);
         });
       },
@@ -160,7 +159,7 @@ export class Member implements MeasuredMember {
         },
         clock: SYSTEM_CLOCK,
       },
-      onExit: (exit) => (this.#exclusion ? options.onFatal(this.#exclusion) : options.onExit(exit)),
+      onExit: options.onExit,
       onFatal: options.onFatal,
       guard: (part, work) => faults.guard(part, work),
       onStatus: (report) => this.observers.onStatus(report),
@@ -352,10 +351,9 @@ export class Member implements MeasuredMember {
     this.#driver.shutdown(timeoutMs);
   }
 
-  /** Stops what this node may have started without a leader, and then calls `onFatal` with the reason. */
-  exclude(reason: HoldfastError): void {
-    this.#exclusion ??= reason;
-    this.#driver.feed({ kind: 'excluded', nowMs: now() });
+  /** Stops what this node may have started without a leader, and then calls `onExit` with the error. */
+  exclude(error: HoldfastError): void {
+    this.#driver.feed({ kind: 'excluded', nowMs: now(), error });
   }
 
   /** Stops the node core at once, so that the node sends no more heartbeats and feeds no watchdog. */

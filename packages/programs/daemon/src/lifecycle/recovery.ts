@@ -21,7 +21,13 @@ export function refuseNeedlessRecovery(self: string, survivor: string, status: A
       problem: `this node is ${self}; run the command on ${survivor}`,
     });
   }
-  if (!status.ok) return;
+  if (!status.ok) {
+    // A node that is still starting has not tried to reach the others.
+    const { code, message } = status.error;
+    if (code === 'MEMBER_STARTING' || code === 'NO_LEADER')
+      throw new HoldfastError('RECOVERY_REFUSED', { problem: message });
+    return;
+  }
   const { leader, quorate, nodes } = status.value as StatusReport;
   if (leader !== null || quorate) {
     throw new HoldfastError('RECOVERY_REFUSED', { problem: 'the cluster has quorum or a known leader' });

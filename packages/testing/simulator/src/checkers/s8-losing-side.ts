@@ -47,12 +47,7 @@ export class LosingSideChecker {
       )
         continue;
       const seconds = Math.round(withoutQuorumMs / 1000);
-      // A daemon has no voter list until its disk has accepted the new incarnation.
-      const note = daemon.node?.inspect().voters.length ? '' : '; its daemon cannot store its incarnation';
-      this.#report(
-        'S8-losing-side',
-        `${host} still runs ${resource} after ${seconds} s without quorum${note}`,
-      );
+      this.#report('S8-losing-side', `${host} still runs ${resource} after ${seconds} s without quorum`);
     }
   }
 }

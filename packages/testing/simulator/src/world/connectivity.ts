@@ -85,6 +85,8 @@ export function hostsWithMajority(
 ): Set<string> {
   const isFit = (host: SimulatedHost | undefined): host is SimulatedHost =>
     host?.node != null &&
+    // A daemon has no voter list, and no links, until its incarnation is on disk.
+    host.node.inspect().voters.length > 0 &&
     host.daemonAgeMs >= WORST.daemonAgeMs &&
     !host.paused &&
     !host.starved &&

@@ -35,11 +35,6 @@ export interface HostEnvironment {
   stepped(host: SimulatedHost): void;
 }
 
-/**
- * Errors on which a daemon exits by design: its store was rolled back (rule 16), or its software is too old for the
- * next log entry (S14).
- */
-const EXPECTED_EXIT_ERRORS: ReadonlySet<string> = new Set(['STORE_OUTDATED', 'MEMBER_TOO_OLD']);
 const FIRST_MS = 1000;
 const WRITE_RETRY_MS = 1000;
 
@@ -245,9 +240,9 @@ export class SimulatedHost {
     this.#armTimer();
   }
 
-  /** Terminates the daemon after an exception, which is a finding unless it is in `EXPECTED_EXIT_ERRORS`. */
+  /** Terminates the daemon after an exception, which is a finding unless its software is too old (S14). */
   #failed(error: unknown): void {
-    if (error instanceof HoldfastError && EXPECTED_EXIT_ERRORS.has(error.code)) {
+    if (error instanceof HoldfastError && error.code === 'MEMBER_TOO_OLD') {
       this.terminateDaemon(error.message, false);
       return;
     }
