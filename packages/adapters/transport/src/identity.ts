@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import { chmod, link, open, readFile, rm } from 'node:fs/promises';
+import { chmod, link, open, readFile, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
@@ -54,7 +54,8 @@ export async function createIdentity(path: string): Promise<Identity> {
 /** Reads an identity file and resets its mode to 0600. @throws Error ENOENT, or if the key is invalid */
 export async function loadIdentity(path: string): Promise<Identity> {
   const text = await readFile(path, 'utf8');
-  await chmod(path, 0o600);
+  // A read-only disk refuses even a change that changes nothing.
+  if (((await stat(path)).mode & 0o777) !== 0o600) await chmod(path, 0o600);
   const identity = identityFromText(text);
   // Derive the public key again: the file also stores it, so a valid PeerId does not prove the private key intact.
   const derived = publicKeyOf(identity.privateKey.raw.subarray(0, SEED_BYTES));
