@@ -11,6 +11,8 @@ import type { Machine } from './machine.ts';
 export class NamespaceCluster extends Rack<Machine> {
   /** A hook that runs on each host after power-on, before its daemon starts. */
   equip: (machine: Machine) => Promise<void> = async () => undefined;
+  /** A hook that runs once the hosts exist, before any is powered on. */
+  beforeFirstBoot: () => Promise<void> = async () => undefined;
 
   /**
    * Boots the hosts and forms the cluster. `root` is the build directory of the version to run. `form` replaces the
@@ -18,6 +20,7 @@ export class NamespaceCluster extends Rack<Machine> {
    */
   async open(count: number, settings: Settings = {}, root = ROOT, form = () => this.#form()): Promise<void> {
     this.machines.push(...createMachines(this.directory, count, { root, settings: withTiming(settings) }));
+    await this.beforeFirstBoot();
     await this.powerUp();
     for (const machine of this.machines) await machine.awaitDaemon();
     await form();
