@@ -72,7 +72,7 @@ export class ShutdownController {
     this.exit(true, 'left the cluster', unconfirmed);
   }
 
-  /** Takes the node out of the cluster for good, because it was removed, replaced or barred, or its store is outdated. */
+  /** Takes the node offline for good, because it was removed, replaced or barred, or its store is outdated. */
   excluded(error: HoldfastError): void {
     this.#exclusion ??= error;
     this.#context.outbox.isOffline = true;
@@ -80,7 +80,7 @@ export class ShutdownController {
     this.#member.operations.refuseStarts('this node no longer belongs to the cluster');
   }
 
-  /** No other node can stop what this one started under rule 30, so it first stops its instances as a fenced node does. */
+  /** Only this node can stop what it started under rule 30, so it first stops its instances as a fenced node does. */
   #exitExcluded(error: HoldfastError): void {
     const { replica, lifecycle, dirtyFlags } = this.#context;
     if (replica.isBehind) return;
