@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { ROOT } from '../../harness/paths.ts';
 import { CLIENT_ADDRESS, NETWORKS } from '../../harness/rack/switch.ts';
 import { WatchdogDevice } from '../../harness/rack/watchdog-device.ts';
 import { until } from '../../harness/timing.ts';
@@ -33,15 +34,20 @@ export class LockCheckedCluster extends NamespaceCluster {
   readonly #shared = join(this.directory, 'shared');
   #store: ChildProcess | undefined;
 
-  async start({ nodes, witness }: ClusterSetup): Promise<void> {
+  /** @param root the build directory of the version to run */
+  async start({ nodes, witness }: ClusterSetup, root = ROOT): Promise<void> {
     mkdirSync(this.#shared);
     this.equip = (machine) => this.#equip(machine, witness);
-    await this.open(nodes, {
-      heartbeatIntervalMs: 500,
-      detectionTimeoutMs: DETECTION_MS,
-      agentDirs: [inHarness('resource-agents')],
-      ...(witness ? { watchdog: WatchdogDevice.path } : {}),
-    });
+    await this.open(
+      nodes,
+      {
+        heartbeatIntervalMs: 500,
+        detectionTimeoutMs: DETECTION_MS,
+        agentDirs: [inHarness('resource-agents')],
+        ...(witness ? { watchdog: WatchdogDevice.path } : {}),
+      },
+      root,
+    );
     await this.configure(this.#configuration(witness));
     if (witness) {
       const words = [inHarness('rack/object-server.mjs'), CLIENT_ADDRESS, String(STORE_PORT)];

@@ -11,11 +11,10 @@ import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
 import type { PowerAction } from '../../harness/rack/power-switch.ts';
 import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
-import { buildReleased, hasReleased } from './released-version.ts';
+import { buildReleased, hasReleased, LAST_RELEASE as LAST } from './released-version.ts';
 
-/** The commits of the first release, 0.1.0, and of the latest, 0.11.0. */
+/** The commit of the first release, 0.1.0. */
 const FIRST = '92fe365';
-const LAST = '250d68b';
 
 const reason =
   namespacesSkipReason() ?? (hasReleased(FIRST) ? undefined : `the history does not go back to ${FIRST}`);
