@@ -1,6 +1,5 @@
 /** @holdfast/simulator: deterministic, seeded simulation of a cluster of node cores. See README.md. */
 
-export type { Finding } from './checkers/finding.ts';
 export type { RecoveryTime } from './checkers/l9-recovery-time.ts';
 export type { DlmCounts } from './checkers/s26-dlm.ts';
 export type { FaultKind } from './faults/fault-set.ts';
