@@ -83,8 +83,6 @@ export interface RunningNodeInit {
   /** The incarnations of this store, including the current one. */
   readonly lineage: IncarnationHistory;
   readonly persist: (batch: readonly StoreOperation[], done: (nowMs: number) => void) => void;
-  /** Exits the process because the store is older than state that this node has acknowledged. */
-  readonly outdated: (problem: string) => void;
   /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly raiseIncarnation: (to: number) => void;
 }
@@ -92,7 +90,18 @@ export interface RunningNodeInit {
 /** Maximum iterations of `settle`. More would mean that two components keep waking each other. */
 const MAX_ROUNDS = 10_000;
 
-/** A node whose incarnation is on disk. Wires together Raft, membership and the node's roles. */
+/** The inputs that a node handles while it is offline. */
+const OFFLINE_INPUTS: ReadonlySet<NodeInput['kind']> = new Set([
+  'tick',
+  'agentResult',
+  'fenceResult',
+  'request',
+  'watchdog',
+  'excluded',
+  'shutdown',
+]);
+
+/** One incarnation of a node. Wires together Raft, membership and the node's roles. */
 export class RunningNode {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
@@ -112,6 +121,8 @@ export class RunningNode {
   readonly #watches: readonly TimedPart[];
   /** Components that are advanced, in this order, when something has changed or is due. */
   readonly #roles: readonly TimedPart[];
+  /** The components that replace both lists while the node is offline (`Outbox.isOffline`). */
+  readonly #offlineRoles: readonly TimedPart[];
   #leader: string | undefined;
   #dueMs = Number.NEGATIVE_INFINITY;
 
@@ -243,7 +254,11 @@ export class RunningNode {
     });
     const suspicion = new LeaderSuspicion(context);
     const members = new MemberList(context, first);
-    const shutdown = new ShutdownController(context, { member, raiseIncarnation: init.raiseIncarnation });
+    const shutdown = new ShutdownController(context, {
+      member,
+      raiseIncarnation: init.raiseIncarnation,
+      isAnnouncing: (): boolean => rollback.isAnnouncing,
+    });
     const rollback = new RollbackDetector(context, {
       lineage: init.lineage,
       records: stored.records,
@@ -255,7 +270,7 @@ export class RunningNode {
       members,
       leases,
       leaderRole,
-      outdated: init.outdated,
+      outdated: (error) => shutdown.excluded(error),
     });
     const requests = handlers.forClients(context, { member, tieBreak, shutdown, statusPublisher });
     const api = handlers.forLeader(context);
@@ -319,19 +334,19 @@ export class RunningNode {
         followed(timers, 'warm-up of the policy engine', warmup),
       ),
     ];
+    this.#offlineRoles = [followed(timers, 'notice of an outdated store', rollback), member, followed(timers, 'client requests', requests), shutdown];
     lifecycle.send('booted');
+    if (outbox.isOffline) return;
     outbox.log('info', 'booted', `${self} started (incarnation ${incarnation})`, { node: self, incarnation });
   }
 
   handle(input: NodeInput, nowMs: number, wallMs: number): void {
     this.#context.nowMs = nowMs;
     this.#context.wallMs = this.#context.clock.advance(nowMs, wallMs);
-    if (this.#rollback.isOutdated) {
-      this.#rollback.announceOutdated();
-      return;
-    }
+    const { isOffline } = this.#context.outbox;
+    if (isOffline && !OFFLINE_INPUTS.has(input.kind)) return;
     // Timers run first, so that a node that was paused notices the pause before it obeys queued commands (rule 7).
-    this.#tickCores();
+    if (!isOffline) this.#tickCores();
     switch (input.kind) {
       case 'tick':
         this.#context.replica.advance(nowMs);
@@ -372,7 +387,7 @@ export class RunningNode {
         this.#tieBreak.peerProbed(input.token, input.finding);
         break;
       case 'excluded':
-        this.#shutdown.excluded();
+        this.#shutdown.excluded(input.error);
         break;
       case 'shutdown':
         this.#shutdown.begin(input.timeoutMs);
@@ -392,8 +407,6 @@ export class RunningNode {
     const { replica, outbox, dirtyFlags, timers } = context;
     context.nowMs = nowMs;
     context.wallMs = context.clock.advance(nowMs, wallMs);
-    // A node with an outdated store does nothing but announce that fact.
-    if (this.#rollback.isOutdated) return;
     if (nowMs >= this.#dueMs) dirtyFlags.dirty = true;
     const nowSeconds = Math.floor(context.wallMs / 1000);
     if (
@@ -409,9 +422,11 @@ export class RunningNode {
       if (dirtyFlags.dirty) {
         dirtyFlags.dirty = false;
         timers.beginRound();
-        this.#shutdown.watchOwnRecord();
-        this.#rollback.watchOwnRecord();
-        for (const role of this.#roles) role.advance();
+        if (!outbox.isOffline) {
+          this.#shutdown.watchOwnRecord();
+          this.#rollback.watchOwnRecord();
+        }
+        for (const role of outbox.isOffline ? this.#offlineRoles : this.#roles) role.advance();
         if (context.waits.endRound()) this.#statusPublisher.markChanged();
       }
       while (outbox.loopback.length > 0) {
@@ -430,8 +445,8 @@ export class RunningNode {
   }
 
   nextDeadlineMs(): number {
-    const { membership, replica } = this.#context;
-    if (this.#rollback.isOutdated) return this.#rollback.nextDeadlineMs();
+    const { membership, replica, outbox } = this.#context;
+    if (outbox.isOffline) return Math.min(this.#dueMs, replica.nextDeadlineMs());
     return Math.min(
       this.#dueMs,
       soonestMs(this.#watches),

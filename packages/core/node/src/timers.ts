@@ -9,6 +9,7 @@ export type TimerName =
   | 'request for the member list'
   | 'retry of a failed part'
   | 'shutdown'
+  | 'notice of an outdated store'
   | 'stall check'
   | 'leader placement'
   | 'failover without a leader'
