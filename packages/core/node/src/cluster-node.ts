@@ -131,6 +131,11 @@ export class ClusterNode {
     return this.#running?.nodes() ?? [];
   }
 
+  /** Returns a node's addresses as far as this node has applied the log; undefined if the log lacks the node. */
+  addressesOf(node: string): readonly string[] | undefined {
+    return this.#running?.addressesOf(node);
+  }
+
   /** Returns the timing that the failure detector uses now; undefined during startup. */
   detectorTiming(): { heartbeatIntervalMs: number; detectionTimeoutMs: number } | undefined {
     return this.#running?.detectorTiming();

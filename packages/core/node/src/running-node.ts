@@ -432,6 +432,10 @@ export class RunningNode {
     }));
   }
 
+  addressesOf(node: string): readonly string[] | undefined {
+    return this.#context.replica.state.members.get(node)?.addresses;
+  }
+
   detectorTiming(): { heartbeatIntervalMs: number; detectionTimeoutMs: number } {
     const { heartbeatMs, detectionMs } = this.#context.timing;
     return { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs };
