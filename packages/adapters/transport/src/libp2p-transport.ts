@@ -17,7 +17,7 @@ import { LinkTable, linkState } from './link-table.ts';
 import { LogThrottle } from './log-throttle.ts';
 import { MemberGossip } from './member-gossip.ts';
 import { OverloadGauge } from './overload-gauge.ts';
-import { sourceAddress, toMultiaddr } from './peer-address.ts';
+import { movedAddress, sourceAddress, toMultiaddr } from './peer-address.ts';
 import { PeerDirectory } from './peer-directory.ts';
 import type { DialAttempt, PeerLink } from './peer-link.ts';
 import { LINK_PROTOCOL, REQUEST_PROTOCOL } from './protocol-ids.ts';
@@ -234,6 +234,9 @@ export class Libp2pTransport implements Transport {
         // `accept` does not make it a link. Otherwise refuse the connection and dial the peer.
         if (!this.#directory.dials(peer) || this.#table.isReachable(peer.name)) return false;
         this.#table.handleKnock(peer.name, socket.timeline.open);
+        // The peer may have a new address. Its hello is needed, because that names the link.
+        if (peer.addresses.some((_, link) => movedAddress(peer.addresses, link, socket.remoteAddr)))
+          return false;
         // A peer with which no link is kept is never reachable, so its connection may be for a request as well.
         return peer.contact === undefined;
       },

@@ -2,6 +2,7 @@ import type { LinkState, TransportPeer } from '@holdfast/ports';
 import type { Connection, Stream } from '@libp2p/interface';
 import { abortConnection } from './abort-connection.ts';
 import { LinkConnection } from './link-connection.ts';
+import { movedAddress } from './peer-address.ts';
 import type { PeerDirectory } from './peer-directory.ts';
 import { PeerLink, type PeerLinkOwner } from './peer-link.ts';
 
@@ -67,7 +68,10 @@ export class LinkTable {
     new LinkConnection(connection, stream, this.#owner.limits, {
       onHello: (ready, index) => {
         if (isKnock) {
-          this.of(peer.name)[index]?.disown();
+          const knocked = this.of(peer.name)[index];
+          knocked?.disown();
+          const moved = movedAddress(peer.addresses, index, connection.remoteAddr);
+          if (moved !== undefined) void knocked?.follow(moved);
           ready.close(new Error('links to this peer must be outbound'));
           return;
         }

@@ -17,6 +17,18 @@ export function toMultiaddr(text: string, peerId?: string): Multiaddr {
   return multiaddr(`/${family}/${host}/tcp/${port}${peerId ? `/p2p/${peerId}` : ''}`);
 }
 
+/**
+ * Returns where a peer may listen now, if it has connected from an IP address that is not among its known ones: that IP
+ * address with the port of the link. A host name needs no guess, because it is resolved for every dial.
+ */
+export function movedAddress(known: readonly string[], link: number, source: Multiaddr): string | undefined {
+  const host = source.getComponents()[0]?.value?.replace(/^::ffff:(?=\d+\.)/, '') ?? '';
+  const written = isIP(host) === 6 ? `[${host}]` : host;
+  if (!isIP(host) || known.some((each) => each.startsWith(`${written}:`))) return undefined;
+  const [, oldHost = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(known[link] ?? '') ?? [];
+  return isIP(oldHost) ? `${written}:${port}` : undefined;
+}
+
 /** Returns the source address that keeps a link on its own network, or undefined to let the OS choose. */
 export function sourceAddress(listen: string | undefined): string | undefined {
   if (listen === undefined) return undefined;

@@ -76,6 +76,10 @@ export class PeerLink {
   #knockedUntilMs = Number.NEGATIVE_INFINITY;
   /** The connection on which the peer says that it receives nothing. */
   #disowned: LinkConnection | undefined;
+  /** The unknown address from which the peer last knocked, while the link was down. */
+  #knockedFrom: string | undefined;
+  /** The address that is used instead of the known one, for as long as the peer answers there. */
+  #movedTo: string | undefined;
   #connectedMs = Number.NEGATIVE_INFINITY;
   #nextProbeMs = Number.NEGATIVE_INFINITY;
   /** Fires when the stream has delivered no frame for `silentMs`. */
@@ -114,7 +118,8 @@ export class PeerLink {
     const hasMoved = this.#peer.addresses[this.link] !== peer.addresses[this.link];
     const isWantedNow = this.#peer.contact === 'passive' && peer.contact !== 'passive';
     this.#peer = peer;
-    this.datagrams.sendTo(peer.addresses[this.link]);
+    if (hasMoved) this.#movedTo = undefined;
+    this.datagrams.sendTo(this.#target.addresses[this.link]);
     if ((hasMoved || isWantedNow) && !this.#current) this.dialNow();
   }
 
@@ -145,6 +150,30 @@ export class PeerLink {
     if (performance.now() - this.#connectedMs < this.#owner.timing.silentMs) return;
     this.#disowned = this.#current;
     this.answerKnock();
+  }
+
+  /**
+   * Dials a peer at the unknown address from which it has knocked. Otherwise a peer that has moved would stay
+   * unreachable until this node learns of the move, which may need that very peer. The handshake checks its key.
+   */
+  async follow(address: string): Promise<void> {
+    const isDown = () => !this.#closed && (!this.#current || this.#isDoubtful(this.#current));
+    // The first knock is left to the known address, since a router may have translated the source.
+    const isRepeated = this.#knockedFrom === address;
+    this.#knockedFrom = address;
+    if (!isRepeated || this.#movedTo === address || !isDown()) return;
+    if (!(await this.#owner.isReached(this.#peerAt(address), this.link)) || !isDown()) return;
+    this.#movedTo = address;
+    if (this.#dialling) this.#restartDial();
+    else this.dialNow();
+  }
+
+  get #target(): TransportPeer {
+    return this.#movedTo === undefined ? this.#peer : this.#peerAt(this.#movedTo);
+  }
+
+  #peerAt(address: string): TransportPeer {
+    return { ...this.#peer, addresses: this.#peer.addresses.with(this.link, address) };
   }
 
   /** Adopts an inbound connection whose hello named this link. */
@@ -273,12 +302,13 @@ export class PeerLink {
     this.#timer = undefined;
     this.#backOff.reset();
     this.#current = connection;
+    this.#knockedFrom = undefined;
     this.connections++;
     this.#connectedMs = performance.now();
     this.#expectFrame();
     if (!this.#owner.dials(this.peer)) this.#dialling?.abort();
     const isSameProcess = this.datagrams.adopt(connection.peerOffer);
-    this.datagrams.sendTo(this.peer.addresses[this.link]);
+    this.datagrams.sendTo(this.#target.addresses[this.link]);
     // A new connection passes small frames even on a path that has just swallowed a large one.
     if (isSameProcess) this.#penalize(this.#connectedMs);
     old?.close(new Error('replaced by a newer connection of the same link'));
@@ -305,11 +335,13 @@ export class PeerLink {
       clearTimeout(timer);
       timer = setTimeout(() => abort.abort(), helloTimeoutMs);
     };
+    const movedTo = this.#movedTo;
     try {
-      const connection = await this.#owner.dial(this.peer, this.link, { signal: abort.signal, onAnswer });
+      const connection = await this.#owner.dial(this.#target, this.link, { signal: abort.signal, onAnswer });
       await this.#handshake(connection, abort.signal);
     } catch {
       // A failed dial only increases the backoff; the link was already reported when it went down.
+      if (this.#movedTo === movedTo) this.#movedTo = undefined;
     } finally {
       clearTimeout(timer);
       clearTimeout(unanswered);
@@ -369,7 +401,8 @@ export class PeerLink {
     if (this.peer.addresses[this.link] === undefined) return;
     this.#isProbingPath = true;
     let isOpen = false;
-    while (isDown() && !this.#closed && !isOpen) isOpen = await this.#owner.isReached(this.peer, this.link);
+    while (isDown() && !this.#closed && !isOpen)
+      isOpen = await this.#owner.isReached(this.#target, this.link);
     this.#isProbingPath = false;
     if (!isOpen || !isDown() || this.#closed) return;
     this.#nextProbeMs = performance.now() + this.#owner.timing.redialGapMs;
