@@ -17,6 +17,7 @@ export const RUNBOOKS: Readonly<Partial<Record<ProblemCode | IncidentCode, strin
   DISK_STALLED: 'runbooks/dead-disk.md',
   DISK_FULL: 'runbooks/dead-disk.md',
   STORE_OUTDATED: 'runbooks/dead-disk.md',
+  ADDRESS_OUTDATED: 'runbooks/renumber-host.md',
   CLUSTER_OUTAGE: 'runbooks/site-power-failure.md',
   NODE_DOWN: 'troubleshooting.md#a-node-is-down',
   QUORUM_AT_RISK: 'troubleshooting.md#a-node-is-down',

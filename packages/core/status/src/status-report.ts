@@ -255,6 +255,7 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
   return {
     name,
     peerId: record?.peerId ?? '',
+    addresses: record?.addresses ?? [],
     voter: voters.some((each) => each.name === name),
     witness: record?.witness ?? false,
     incarnation: record?.incarnation ?? 0,

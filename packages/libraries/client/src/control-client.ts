@@ -224,8 +224,12 @@ export class ControlClient {
     return this.#call('memberVote', { node, voter, origin: this.#origin }, options);
   }
 
-  /** Changes the addresses at which a node is reached: one `host:port` per link. */
-  memberAddresses(node: string, addresses: readonly string[], options?: CallOptions): Promise<null> {
+  /** Changes the addresses at which a node is reached: one `host:port` per link. Without a leader, it is `pending`. */
+  memberAddresses(
+    node: string,
+    addresses: readonly string[],
+    options?: CallOptions,
+  ): Promise<ResponseOf<'memberAddresses'>> {
     return this.#call('memberAddresses', { node, addresses, origin: this.#origin }, options);
   }
 

@@ -130,8 +130,11 @@ export interface ControlApi {
   memberVote: { request: Sent<'memberVote'>; response: MemberVoteAnswer };
   /** Changes the tolerance or the detection timeout of all nodes. Repeat the request until no node is `pending`. */
   timing: { request: Sent<'timing'>; response: TimingAnswer };
-  /** Changes the addresses at which a node is reached. Each link has one `host:port`. */
-  memberAddresses: { request: Sent<'memberAddresses'>; response: null };
+  /**
+   * Changes the addresses at which a node is reached. Each link has one `host:port`. Without a leader, the change is
+   * `pending`: the responding node uses the addresses at once, and commits them when there is a leader.
+   */
+  memberAddresses: { request: Sent<'memberAddresses'>; response: { readonly pending: true } | null };
   /** Makes this node move its resources away and exit. The response is sent when that has begun. */
   leave: { request: Partial<Sent<'leave'>>; response: { readonly leaving: true } };
   /** Stops all resources and all daemons, without changing the member list. */

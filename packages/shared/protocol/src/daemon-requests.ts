@@ -181,6 +181,8 @@ export interface MachineFacts {
   readonly timing?: MemberTiming;
   /** The host's IPv4 addresses, and whether a cluster link uses each; absent before version 0.11.0. */
   readonly addresses?: readonly { readonly cidr: string; readonly isLink: boolean }[];
+  /** The addresses in the node's settings, if the cluster contacts it at others; absent before version 0.12.0. */
+  readonly unrecordedAddresses?: readonly string[];
   /** The nodes whose datagrams have never arrived on some link; absent before version 0.11.0. */
   readonly noDatagramsFrom?: readonly string[];
   /** The state of the secrets that the configuration refers to; absent unless requested, and before version 0.10.0. */

@@ -180,6 +180,10 @@ export interface RecoveryReport {
 export interface NodeReport {
   readonly name: string;
   readonly peerId: string;
+  /** The `host:port` at which the cluster contacts the node, by link number. Absent before version 0.12.0. */
+  readonly addresses?: readonly string[];
+  /** The addresses that the responding node was given without quorum. It uses them, and has yet to commit them. */
+  readonly pendingAddresses?: readonly string[];
   readonly voter: boolean;
   readonly witness: boolean;
   readonly incarnation: number;

@@ -29,6 +29,7 @@ export const WARNING_LEVELS = {
   STORE_OUTDATED: 'warning',
   ONE_WAY_LINK: 'warning',
   PATH_DOWN: 'warning',
+  ADDRESS_OUTDATED: 'warning',
   TIMING_DIFFERS: 'warning',
   CLOCK_SKEW: 'warning',
   REPEATED_RESETS: 'warning',

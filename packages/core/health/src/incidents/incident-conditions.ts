@@ -55,6 +55,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   EARLY_WARNING: 'outage',
   DRAIN_FAILED: 'outage',
   CLOCK_SKEW: 'outage',
+  ADDRESS_OUTDATED: 'warning',
   DATABASE_DEGRADED: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_DISK_DEGRADED: 'warning',

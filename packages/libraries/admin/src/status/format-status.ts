@@ -129,7 +129,12 @@ function formatNodeList({ nodes, leader }: StatusReport, paint: Paint): string[]
 }
 
 /** Formats one line per node with its state, flags and failed links. */
-export function formatNodes(nodes: readonly NodeReport[], leader: string | null, paint: Paint): string[] {
+export function formatNodes(
+  nodes: readonly NodeReport[],
+  leader: string | null,
+  paint: Paint,
+  { withAddresses = false } = {},
+): string[] {
   if (nodes.length === 0) return ['  * No nodes'];
   return nodes.map((node) => {
     const down = node.links.filter((link) => !link.up).map((link) => `link ${link.link} down`);
@@ -141,8 +146,14 @@ export function formatNodes(nodes: readonly NodeReport[], leader: string | null,
       ...(node.state === 'online' ? down : []),
     ].filter(Boolean);
     const about = facts.length > 0 ? ` (${facts.join(', ')})` : '';
-    return `  * Node ${node.name}: ${nodeState(node, paint)}${about}`;
+    return `  * Node ${node.name}: ${nodeState(node, paint)}${about}${withAddresses ? addressText(node) : ''}`;
   });
+}
+
+function addressText({ addresses = [], pendingAddresses }: NodeReport): string {
+  if (pendingAddresses)
+    return ` at ${pendingAddresses.join(', ')} (pending; recorded: ${addresses.join(', ')})`;
+  return addresses.length > 0 ? ` at ${addresses.join(', ')}` : '';
 }
 
 function nodeState({ state }: NodeReport, paint: Paint): string {

@@ -25,6 +25,7 @@ const ADD_LINK =
 export function checkCluster(input: CheckInput): Finding[] {
   return [
     checkMembers,
+    checkAddresses,
     checkLinks,
     checkLossyLinks,
     checkDatagrams,
@@ -78,6 +79,25 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
   return [{ level: 'good', subject, text }, ...unheard];
 }
 
+function checkAddresses({ status, machines: { machines } }: CheckInput): Finding[] {
+  return machines.flatMap(({ node, unrecordedAddresses: own }): Finding[] => {
+    if (!own) return [];
+    const recorded =
+      status.nodes.find(({ name }) => name === node)?.addresses?.join(', ') ?? 'another address';
+    const text = `${node} is at ${own.join(', ')}, but the cluster contacts it at ${recorded}`;
+    const action = `correct "links" in its settings, or run: holdfast node address ${node} ${own.join(' ')}`;
+    return [{ level: 'problem', subject: 'links', text, action }];
+  });
+}
+
+/** Names the addresses of a node that does not answer at any of them, because it may have moved. */
+function unreachableNode({ name, addresses: recorded, pendingAddresses }: NodeReport): Finding {
+  const text = `${name} is unreachable on all links`;
+  const addresses = pendingAddresses ?? recorded;
+  const action = `if it is no longer at ${addresses?.join(', ')}: holdfast node address ${name} ADDRESS`;
+  return { level: 'problem', subject: 'links', text, ...(addresses && { action }) };
+}
+
 function checkLinks({ status, machines }: CheckInput): Finding[] {
   const subject = 'links';
   const others = status.nodes.filter(({ state, links }) => state === 'online' && links.length > 0);
@@ -100,7 +120,7 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
   });
   const unreachable = status.nodes
     .filter(({ state, links }) => state !== 'online' && links.length > 0 && !links.some(({ up }) => up))
-    .map(({ name }): Finding => ({ level: 'problem', subject, text: `${name} is unreachable on all links` }));
+    .map(unreachableNode);
   if (linkProblems.length + unreachable.length > 0) return [...linkProblems, ...unreachable];
   const least = Math.min(...others.map(({ links }) => links.length));
   if (others.length === 0) return [];
@@ -112,8 +132,11 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
 }
 
 function checkDatagrams({ machines: { machines } }: CheckInput): Finding[] {
+  // Datagrams to a node with an outdated address are lost whatever the firewall does.
   return machines
-    .filter(({ noDatagramsFrom = [] }) => noDatagramsFrom.length > 0)
+    .filter(
+      ({ noDatagramsFrom = [], unrecordedAddresses }) => noDatagramsFrom.length > 0 && !unrecordedAddresses,
+    )
     .map((machine) => ({
       level: 'advice',
       subject: 'links',

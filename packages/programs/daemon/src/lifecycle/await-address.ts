@@ -1,7 +1,11 @@
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
-import { hostOf, type LinkSettings } from '../configuration/local-configuration.ts';
+import {
+  DEFAULT_CONFIGURATION_PATH,
+  hostOf,
+  type LinkSettings,
+} from '../configuration/local-configuration.ts';
 
 /**
  * How long startup waits for an address, which a slow switch, DHCP or a VPN can delay. After this time the daemon
@@ -48,7 +52,8 @@ async function problemWith(links: readonly LinkSettings[]): Promise<string | und
   const refusals = await Promise.all(links.map(({ listen }) => tryListen(listen)));
   const problems = refusals.filter((each) => each !== undefined);
   const worse = problems.find(({ code }) => code !== 'EADDRNOTAVAIL');
-  return (worse ?? (problems.length === links.length ? problems[0] : undefined))?.message;
+  if (worse || problems.length < links.length) return worse?.message;
+  return `${problems[0]?.message}; if the host has a new address, change "links" in ${DEFAULT_CONFIGURATION_PATH}`;
 }
 
 /** Tests an address by binding it, since one such as 127.0.0.2 can be local without being on an interface. */

@@ -107,13 +107,16 @@ export class MemberLifecycle {
 
   /**
    * Loads this node's membership record and identity. Returns undefined if it is not in a cluster.
-   * @throws HoldfastError MEMBER_BARRED, STORE_CORRUPT, SETTING_UNUSABLE
+   * @throws HoldfastError MEMBER_BARRED, NAME_CHANGED, STORE_CORRUPT, SETTING_UNUSABLE
    */
   async loadMembership(stored: StoredState): Promise<FirstRecord | undefined> {
     const { adapters, paths } = this.#options;
     refuseBarred(stored, paths.root);
     const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
     if (!first) return undefined;
+    const { name } = this.#options.configuration;
+    if (name !== first.name)
+      throw new HoldfastError('NAME_CHANGED', { name, joinedAs: first.name, stateDir: paths.root });
     this.#identity = await loadOwnIdentity(adapters, paths, first);
     this.#starting = { cluster: first.clusterName, problem: 'the store has been loaded' };
     return first;

@@ -28,6 +28,7 @@ import {
   type StoreTrialsReport,
 } from '@holdfast/protocol';
 import { secretReferenceError } from '@holdfast/requests';
+import { AddressBook } from '../addresses/address-book.ts';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
@@ -71,6 +72,7 @@ export class Member implements MeasuredMember {
   readonly #runners: ReturnType<MemberAdapters['createRunners']>;
   readonly #policy: PolicyThread;
   readonly #peers: EnvelopePort;
+  readonly #addresses: AddressBook;
   readonly #core: NodeCore;
   readonly #driver: MemberDriver;
   readonly #relay: RequestRelay;
@@ -111,6 +113,19 @@ export class Member implements MeasuredMember {
       privateNames: (applied) => this.#privateParameters.of(applied),
       onForecast: (token, idle) => this.#driver.feed({ kind: 'forecastComputed', nowMs: now(), token, idle }),
     });
+    this.#addresses = new AddressBook({
+      self: first,
+      links: configuration.links,
+      store: options.store,
+      stored: options.stored,
+      nodes: () => [first, ...this.#otherMembers()],
+      recorded: (node) => this.#core.addressesOf?.(node),
+      hasLeader: () => this.leader !== null,
+      send: (request) => this.#send(request),
+      onChange: () => this.#peers.addressesChanged(),
+      onWarning: (warning) => faults.onAddressWarning(warning),
+      logger,
+    });
     this.#peers = new EnvelopePort({
       transport,
       codec: adapters.createCodec(first),
@@ -129,6 +144,7 @@ export class Member implements MeasuredMember {
         this.observers.onGossip(from, topic, payload);
         this.#driver.feed({ kind: 'gossip', nowMs: now(), from, topic, payload });
       },
+      withAddresses: (listed) => this.#addresses.pending.applyTo(listed),
       verifyIdentity: (members) => {
         const queryPeer = (timeoutMs?: number) =>
           adapters.queryIdentity(options.identity, identityWitnesses(members), timeoutMs);
@@ -167,6 +183,7 @@ export class Member implements MeasuredMember {
       onActivity: () => {
         this.observers.onActivity();
         this.#completeUpgrade();
+        this.#updateAddresses();
         transport.setTiming(this.timing);
         options.onActivity();
       },
@@ -200,6 +217,7 @@ export class Member implements MeasuredMember {
       drills: () => this.observers.drills,
       cluster: () => this.seen,
       linkQuality: () => this.early.linkQuality(),
+      unrecordedAddresses: () => this.#addresses.unrecorded,
       applied,
       peers: () => this.#peers.peers,
       others: () => this.others,
@@ -293,7 +311,8 @@ export class Member implements MeasuredMember {
 
   /** Sends a request to the node core. Fails with TOO_MANY_REQUESTS if too many are pending. */
   async request(request: ApiRequest): Promise<ApiResponse> {
-    if (request.kind === 'status') return this.#withIncidents(await this.#send(request));
+    if (request.kind === 'status') return this.#completeStatus(await this.#send(request));
+    if (request.kind === 'memberAddresses') return this.#addresses.change(request);
     if (request.kind !== 'change' && request.kind !== 'stage' && request.kind !== 'changeStaged')
       return this.#send(request);
     const present = this.configuration?.configuration ?? EMPTY_CONFIGURATION;
@@ -302,10 +321,11 @@ export class Member implements MeasuredMember {
     return error ? errorResponse(error) : this.#send(await this.#privateParameters.addTo(request, present));
   }
 
-  #withIncidents(response: ApiResponse): ApiResponse {
+  #completeStatus(response: ApiResponse): ApiResponse {
+    if (!response.ok) return response;
     const incidents = this.observers.incidents.open;
-    if (!response.ok || incidents.length === 0) return response;
-    return { ...response, value: { ...(response.value as StatusReport), incidents } };
+    const status = this.#addresses.pending.addTo(response.value as StatusReport);
+    return { ...response, value: incidents.length === 0 ? status : { ...status, incidents } };
   }
 
   async #send(request: ApiRequest): Promise<ApiResponse> {
@@ -368,6 +388,7 @@ export class Member implements MeasuredMember {
     const { logger } = this.#options;
     this.#agentCommands.stop();
     this.#replacementWatch.stop();
+    this.#addresses.pending.stop();
     const observersStopped = this.observers.stop();
     await stopPart(logger, 'driver', () => this.#driver.stop());
     this.#peers.stop();
@@ -413,6 +434,12 @@ export class Member implements MeasuredMember {
     if (unlinked.length === 0) return 0;
     return (await this.#options.adapters.queryIdentity(this.#options.identity, unlinked, UNLINKED_TIMEOUT_MS))
       .length;
+  }
+
+  #updateAddresses(): void {
+    const { faults } = this.#options;
+    const part = 'the addresses of the nodes';
+    faults.guard(part, () => this.#addresses.update())?.catch((error) => faults.report(part, error));
   }
 
   #completeUpgrade(): void {

@@ -22,6 +22,7 @@ const SHARED_CODES: ReadonlySet<unknown> = new Set<WarningCode>([
   'PART_FAILED',
   'DAEMON_EXITED',
   'UNIT_UNCONTROLLED',
+  'ADDRESS_OUTDATED',
 ]);
 
 /** The log events of parts that handle their own failure, with the names of those parts. */
@@ -51,6 +52,7 @@ export class NodeFaults {
   readonly #peers = new Map<string, { warnings: readonly StatusWarning[]; readonly atMs: number }>();
   #store: StoreCondition = { state: 'normal' };
   #units: readonly StatusWarning[] = [];
+  #address: StatusWarning | undefined;
   #exit: StatusWarning | undefined;
   #channel: FaultChannel | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -112,6 +114,12 @@ export class NodeFaults {
     this.#publishSoon(0);
   }
 
+  onAddressWarning(warning: StatusWarning | undefined): void {
+    if (warning?.text === this.#address?.text) return;
+    this.#address = warning;
+    this.#publishSoon(0);
+  }
+
   /** Tells the other nodes why this daemon is about to exit. Returns false if it is not connected to any. */
   announceExit(reason: string): boolean {
     const text = `The daemon of ${this.#self} has exited: ${reason}`;
@@ -161,6 +169,7 @@ export class NodeFaults {
       ...this.#diskWarnings(),
       ...this.#boundaries.warnings(),
       ...this.#units,
+      ...(this.#address ? [this.#address] : []),
     ];
   }
 

@@ -54,6 +54,8 @@ export interface PeerRequestsOptions {
   readonly history: History;
   readonly drills: () => DrillCoordinator;
   readonly linkQuality: () => readonly LinkQuality[];
+  /** Returns the addresses in this node's settings, if the cluster contacts it at others. */
+  readonly unrecordedAddresses: () => readonly string[] | undefined;
   readonly cluster: () => Cluster;
   /** Returns the configuration as applied by this node; undefined before it has started. */
   readonly applied: () => Configuration | undefined;
@@ -172,8 +174,10 @@ export class PeerRequests {
     const enabled = unitRisks?.flatMap((each) =>
       each.kind === 'enabled' && isOwnUnit(each) ? each.agent : [],
     );
+    const unrecordedAddresses = this.#options.unrecordedAddresses();
     return {
       ...machineFacts(configuration),
+      ...(unrecordedAddresses && { unrecordedAddresses }),
       noDatagramsFrom: peersWithoutDatagrams(transport.links()),
       lossyLinks: linkQuality().flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
       missing,

@@ -113,6 +113,8 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...timingIn(timing),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
+    ...(isStringArray(more.unrecordedAddresses) &&
+      more.unrecordedAddresses.every(isHostAndPort) && { unrecordedAddresses: more.unrecordedAddresses }),
     ...(isStringArray(more.enabled) && { enabled: more.enabled }),
     ...(Array.isArray(more.unitRisks) && { unitRisks: more.unitRisks.flatMap(unitRiskIn) }),
     ...(Array.isArray(more.lossyLinks) && { lossyLinks: more.lossyLinks.flatMap(linkIn) }),

@@ -30,6 +30,8 @@ export interface EnvelopePortOptions {
   readonly onLeftBehind: (cluster: string) => void;
   readonly onMessage: (from: string, link: number, message: unknown, isDatagram: boolean) => void;
   readonly onGossip: (from: string, topic: string, payload: unknown) => void;
+  /** Returns the peers with the addresses that are dialled. @default those of the node core */
+  readonly withAddresses?: (peers: readonly TransportPeer[]) => readonly TransportPeer[];
   /** Resolves once the other nodes have been queried and this process may use its identity. */
   readonly verifyIdentity: (members: readonly TransportPeer[]) => Promise<void>;
 }
@@ -67,7 +69,12 @@ export class EnvelopePort {
 
   /** The allow-list, including joiners that are in their grace period. */
   get peers(): readonly TransportPeer[] {
-    return this.#peers;
+    return this.#options.withAddresses?.(this.#peers) ?? this.#peers;
+  }
+
+  /** Passes a changed result of `withAddresses` on to the transport. */
+  addressesChanged(): void {
+    if (this.#identityCheck !== 'not asked') this.#admit();
   }
 
   stop(): void {
@@ -120,7 +127,8 @@ export class EnvelopePort {
   }
 
   #admit(): void {
-    const members = this.#peers.filter(({ role }) => role === 'member');
+    const { peers } = this;
+    const members = peers.filter(({ role }) => role === 'member');
     if (this.#identityCheck === 'not asked') {
       this.#identityCheck = members.length === 0 ? 'yes' : 'asked';
       if (members.length > 0)
@@ -130,8 +138,8 @@ export class EnvelopePort {
         });
     }
     const { transport } = this.#options;
-    if (this.#identityCheck === 'yes') transport.setPeers(this.#peers);
-    else transport.setPeers(this.#peers.map((peer) => ({ ...peer, role: 'asker' })));
+    if (this.#identityCheck === 'yes') transport.setPeers(peers);
+    else transport.setPeers(peers.map((peer) => ({ ...peer, role: 'asker' })));
   }
 
   #send(to: string, envelope: Envelope, link: number | undefined): void {

@@ -6,6 +6,7 @@ type Query =
   | 'dashboardTokens'
   | 'dashboardAuthority'
   | 'nodes'
+  | 'addressesOf'
   | 'isLinkSilent'
   | 'detectorTiming'
   | 'attributesOf';

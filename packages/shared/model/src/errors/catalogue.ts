@@ -373,6 +373,14 @@ export const CATALOGUE = {
       'empty {stateDir} on this host, set a unique name in its node settings, and join with a new token',
     exitCode: EXIT.data,
   },
+  NAME_CHANGED: {
+    what: 'the node settings name this node {name}, but it joined the cluster as {joinedAs}',
+    why: 'a node cannot be renamed in place, because constraints, fence devices and agents know it by its name',
+    action:
+      'set "name" to {joinedAs} again; to rename the node, then start it, run "holdfast cluster remove {joinedAs}" ' +
+      'on another node, empty {stateDir}, change "name", and join with a new token',
+    exitCode: EXIT.configuration,
+  },
   MEMBER_REPLACED: {
     what: 'this host is no longer node {name}: {problem}',
     why: 'the cluster continues without this host and rejects its identity',

@@ -7,8 +7,9 @@ export class NodeAddress extends HoldfastCommand {
   static override summary = 'Change the addresses at which the cluster contacts a node.';
   static override description =
     'Stop the daemon of that node first, or the others fence it when its old address falls silent. Change the ' +
-    'address of the host and "links" in its settings, run this command on another node, and start the daemon again. ' +
-    'The command needs quorum. The other nodes need no restart.';
+    'address of the host and "links" in its settings, and start the daemon again. Run this command before or after ' +
+    'that, on any node. Without quorum, that node uses the addresses at once, and the cluster records them when it ' +
+    'has quorum again. The other nodes need no restart.';
   static override examples = [
     '<%= config.bin %> node address n2 192.0.2.22',
     '<%= config.bin %> node address n2 192.0.2.22 198.51.100.22',
@@ -28,7 +29,12 @@ export class NodeAddress extends HoldfastCommand {
     const client = this.client(flags);
     const isListening = (await Promise.all(addresses.map(acceptsConnections))).includes(true);
     const answer = await client.memberAddresses(args.node, addresses);
-    this.printLines(`the cluster now contacts ${args.node} at ${addresses.join(', ')}`);
+    const at = addresses.join(', ');
+    this.printLines(
+      answer?.pending
+        ? `this node now has ${args.node} at ${at}; the cluster records that when it has quorum`
+        : `the cluster now contacts ${args.node} at ${at}`,
+    );
     if (!isListening)
       this.logToStderr(
         'nothing is listening there yet: change "links" in /etc/holdfast/holdfast.json ' +

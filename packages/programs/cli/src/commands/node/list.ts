@@ -5,7 +5,7 @@ import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class NodeList extends HoldfastCommand {
-  static override summary = 'List the nodes and their states.';
+  static override summary = 'List the nodes with their states and addresses.';
   static override examples = ['<%= config.bin %> node list'];
   static override aliases = ['node:status', 'node:show'];
   static override args = { node: Args.string({ description: 'Show only the named node' }) };
@@ -21,6 +21,7 @@ export class NodeList extends HoldfastCommand {
         escapeControlCharactersDeep(nodes),
         leader,
         paint(wantsColour(process.stdout, process.env)),
+        { withAddresses: true },
       ),
     );
     return nodes;
