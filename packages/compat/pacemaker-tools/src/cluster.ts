@@ -1,4 +1,4 @@
-import { matchNodeName, type RevisionedConfiguration } from '@holdfast/model';
+import { type ClusterInformation, matchNodeName, type RevisionedConfiguration } from '@holdfast/model';
 import type { AgentResult, AgentRun, FenceResult } from '@holdfast/ports';
 import type {
   ApiError,
@@ -63,6 +63,8 @@ export interface Cluster {
   lastChange?(): LastChange | undefined;
   /** Returns the root attributes of the CIB if it comes from a file. Undefined for a live cluster. */
   fileHeader?(): Readonly<Record<string, string>> | undefined;
+  /** Returns the last known state if there is no leader. Available only to callers that report its age. */
+  staleState?(): ClusterInformation | undefined;
   /** Returns whether ACLs hide a part of the cluster from the caller, so that a missing node may still exist. */
   isFiltered?(): boolean;
   /** Returns each node's addresses and the state of the local links to it. Absent without a daemon. */
@@ -130,12 +132,13 @@ export async function readBarrier(cluster: Cluster): Promise<void> {
 }
 
 /** Converts an API error to a command failure with the matching Pacemaker exit code. */
-export function failure({ code, message, why }: ApiError): CommandFailure {
+export function failure({ code, message, why, action, details }: ApiError): CommandFailure {
   const exits: Partial<Record<ApiError['code'], number>> = {
     ACCESS_DENIED: EXIT.notAllowed,
     NO_LEADER: EXIT.notConnected,
     TIMEOUT: EXIT.timeout,
     CONFIG_INVALID: EXIT.configuration,
   };
-  return new CommandFailure(exits[code] ?? EXIT.error, `${message}: ${why}`);
+  const remedy = details?.diagnosis === undefined ? '' : ` ${action}`;
+  return new CommandFailure(exits[code] ?? EXIT.error, `${message}: ${why}${remedy}`);
 }

@@ -100,7 +100,7 @@ function escalated(problem: Problem, { incidents = [] }: StatusReport): Problem 
 /** Returns whether a remedy only reads, or restores quorum. A node without quorum refuses all others. */
 function worksWithoutQuorum({ arguments: [noun, verb, ...rest] }: Remedy): boolean {
   const restores = verb === 'recover' || (verb === 'confirm' && rest.includes('--powered-off'));
-  return restores || noun === 'status' || noun === 'history';
+  return restores || (noun === 'node' && verb === 'address') || noun === 'status' || noun === 'history';
 }
 
 function withoutQuorum(problem: Problem): Problem {

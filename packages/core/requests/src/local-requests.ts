@@ -1,4 +1,4 @@
-import { refusal } from '@holdfast/cluster-state';
+import { orInternalError, refusal } from '@holdfast/cluster-state';
 import type { ClientRequests, LocalRequestParts, NodeContext } from '@holdfast/node';
 import { declarer, timedMaintenanceProblem } from '@holdfast/node';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
@@ -54,6 +54,12 @@ export class LocalRequests implements ClientRequests {
       case 'status':
         if (request.ofLeader && this.#hasRemoteLeader()) return undefined;
         return { ok: true, value: request.ofSelf ? statusPublisher.ofSelf() : statusPublisher.now() };
+      case 'preview':
+        if (!request.local) return undefined;
+        return orInternalError<ApiResponse>(() => ({
+          ok: true,
+          value: { now: statusPublisher.localState(), after: null },
+        }));
       case 'leave':
         return { ok: true, value: { leaving: true } };
       case 'attribute':

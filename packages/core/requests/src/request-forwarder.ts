@@ -1,6 +1,7 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
+import { expectsLeader } from '@holdfast/status';
 import { LocalReads } from './local-reads.ts';
 
 interface Forwarded {
@@ -25,6 +26,14 @@ interface Forwarded {
 const MAX_REQUESTS = 1000;
 const LEADER_WAIT_MS = 5000;
 const READ_INDEX: ReadIndexRequest = { kind: 'readIndex' };
+/** The details of a NO_LEADER error after which the client may repeat its request, and will probably succeed. */
+const ELECTION = { election: 'pending' } as const;
+
+/** Returns whether a request does no harm if two leaders execute it. */
+function isRepeatable(request: ApiRequest): boolean {
+  if (request.kind === 'change') return request.dryRun === true;
+  return ['preview', 'explain', 'transition', 'cleanup', 'token'].includes(request.kind);
+}
 
 /** Forwards local requests to the leader and relays its responses. Every request completes in bounded time. */
 export class RequestForwarder {
@@ -93,17 +102,23 @@ export class RequestForwarder {
     if (!waiting) return;
     this.#waiting.delete(id);
     const { requestId, request, deadlineMs, to, term } = waiting;
-    if (request.kind !== 'configuration') this.#context.outbox.emit({ kind: 'answer', requestId, response });
+    const isDeposed = to !== undefined && !response.ok && response.error.code === 'NO_LEADER';
+    if (request.kind !== 'configuration') {
+      // A deposed leader may have committed a removal that it refuses.
+      const mayRepeat = isDeposed && request.kind !== 'removeMember';
+      const answer = mayRepeat ? refusal('NO_LEADER', ELECTION) : response;
+      this.#context.outbox.emit({ kind: 'answer', requestId, response: answer });
+    }
     // A deposed leader's refusal can arrive before the news of its successor.
-    else if (to !== undefined && !response.ok && response.error.code === 'NO_LEADER')
-      this.#enqueue({ ...waiting, refusedInTerm: term });
+    else if (isDeposed) this.#enqueue({ ...waiting, refusedInTerm: term });
     else this.#reads.confirmed(requestId, response, deadlineMs);
   }
 
   /**
    * Fails the requests that were sent to the previous leader, because their outcome is unknown. Fence requests instead
    * wait for the confirmation to appear in the log, as fencing one of two voters always costs the leader its majority.
-   * A read of the configuration has no effect, so it is sent to the next leader.
+   * A read of the configuration has no effect, so it is sent to the next leader. The client may repeat other harmless
+   * requests.
    */
   leaderChanged(leader: string | undefined): void {
     for (const [id, entry] of this.#waiting) {
@@ -116,6 +131,10 @@ export class RequestForwarder {
       if (request.kind === 'configuration') {
         this.#waiting.delete(id);
         this.#enqueue(entry);
+        continue;
+      }
+      if (isRepeatable(request)) {
+        this.responded(id, refusal('NO_LEADER', ELECTION));
         continue;
       }
       const timeoutMs = Math.ceil(this.#context.nowMs - sinceMs);
@@ -146,7 +165,7 @@ export class RequestForwarder {
         this.responded(id, { ok: true, value: { node: request.node, action: request.action } });
       else if (to === undefined && nowMs >= leaderDeadlineMs) {
         this.#unsent--;
-        this.responded(id, refusal('NO_LEADER'));
+        this.responded(id, refusal('NO_LEADER', expectsLeader(this.#context) ? ELECTION : {}));
       } else if (nowMs >= deadlineMs) {
         const problem = 'the leader did not respond; the request may or may not have taken effect';
         this.responded(

@@ -21,3 +21,4 @@ export { ResourceStateCache } from './resource-state-cache.ts';
 export { STATUS_TOPIC, StatusPublisher } from './status-publisher.ts';
 export { statusReport } from './status-report.ts';
 export { dryRunChange, explainTransition, previewChange } from './transition-queries.ts';
+export { expectsLeader } from './vote-warnings.ts';

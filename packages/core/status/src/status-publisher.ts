@@ -1,4 +1,5 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
+import type { ClusterInformation } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import {
   isOutdated,
@@ -11,6 +12,7 @@ import {
 } from '@holdfast/protocol';
 import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
+import { localState } from './local-state.ts';
 import type { NewestReport } from './newest-report.ts';
 import { ownResources, withLastSeen } from './own-resources.ts';
 import { statusReport, unknownResources } from './status-report.ts';
@@ -135,6 +137,11 @@ export class StatusPublisher {
     const isIncomplete = status.transition?.id === `${status.term}.0`;
     if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
     return this.#withOwnSuspensions({ ...status, resources: this.#ownResources() });
+  }
+
+  /** Returns the state as this node knows it without a leader. */
+  localState(): ClusterInformation {
+    return localState(this.#context, this.#sources.own);
   }
 
   #withOwnSuspensions(status: StatusReport): StatusReport {

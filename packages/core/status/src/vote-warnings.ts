@@ -8,6 +8,8 @@ import { claimText } from './witness-object-warnings.ts';
 
 /** Time without a leader after which an election counts as stuck, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 10;
+/** Time beyond the tolerance within which fencing or a witness object normally breaks a tie. Milliseconds. */
+const TIE_BREAK_MS = 60_000;
 /** Several times the interval at which the leader repeats its status. Milliseconds. */
 const STALLED_STATUS_MS = 15_000;
 /** More nodes than these are counted instead of named. */
@@ -100,6 +102,21 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
       remedy,
     }),
   ];
+}
+
+/** Returns whether a leader is likely to appear without an operator: an election is under way, or a tie is being broken. */
+export function expectsLeader(context: StatusView): boolean {
+  const { replica, tie, fenceSetup, autonomy, nowMs } = context;
+  if (isStoppingAll(context)) return false;
+  const codes = voteWarnings(context).map(({ code }) => code);
+  if (!codes.includes('NO_QUORUM')) return !codes.includes('NO_LEADER');
+  const lastsMs = nowMs - (replica.consensus.leaderlessSinceMs ?? nowMs);
+  if (!codes.includes('FENCING_UNCONFIRMED') || lastsMs > replica.state.timing.toleranceMs + TIE_BREAK_MS)
+    return false;
+  if (replica.consensus.members.members.object !== undefined) return true;
+  const hasFailed = tie.problem !== undefined && !tie.problem.isQuery;
+  const canFence = fenceSetup.enabled && fenceSetup.devices.length > 0 && !autonomy.isFencingSuspended;
+  return canFence && !hasFailed && !tie.holdsBack;
 }
 
 /** Returns the remedy of a forced recovery, which leaves one survivor and is refused while any peer is reachable. */

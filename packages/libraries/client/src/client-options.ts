@@ -4,6 +4,12 @@ export interface ControlClientOptions {
   readonly socketPath?: string;
   /** @default DEFAULT_TIMEOUT_MS, or four detection timeouts if that is longer */
   readonly timeoutMs?: number;
+  /**
+   * Repeats a request that fails with NO_LEADER while the daemon expects an election to end, for up to `timeoutMs`.
+   * `onWait` is called before each repetition. A call with a timeout of its own is not repeated.
+   * @default the error is thrown
+   */
+  readonly awaitElection?: { readonly timeoutMs: number; readonly onWait?: () => void };
   /** A description for the audit record, e.g. the command line without secrets. @default `client` */
   readonly origin?: string;
   /** A dashboard token, whose owner's permissions then apply. @default the permissions of the OS user */

@@ -45,6 +45,7 @@ import {
   type TokenRequest,
   type VersionReport,
 } from '@holdfast/protocol';
+import { awaitElection } from './await-election.ts';
 import type { CallOptions, ControlClientOptions } from './client-options.ts';
 import { type WatchItem, watchItems } from './event-stream.ts';
 import { split, withQuery } from './route-text.ts';
@@ -93,6 +94,7 @@ export class ControlClient {
   readonly #origin: string;
   readonly #localHandler: ControlClientOptions['answer'];
   readonly #token: string | undefined;
+  readonly #awaitElection: ControlClientOptions['awaitElection'];
 
   constructor(options: ControlClientOptions = {}) {
     this.socketPath = options.socketPath ?? DEFAULT_SOCKET;
@@ -101,6 +103,7 @@ export class ControlClient {
     this.#origin = options.origin ?? 'client';
     this.#localHandler = options.answer;
     this.#token = options.token;
+    this.#awaitElection = options.awaitElection;
   }
 
   /** Returns the cluster status as known to this node, including its age. */
@@ -324,6 +327,11 @@ export class ControlClient {
     return this.#call('preview', body, options);
   }
 
+  /** Like `preview` without a change, but returns the daemon's own copy, which needs no leader and may be outdated. */
+  localPreview(options?: CallOptions): Promise<PreviewAnswer> {
+    return this.#call('preview', { local: true }, options);
+  }
+
   /** Returns the state for display. It needs no leader, and omits what the user may not read. */
   state(options?: CallOptions): Promise<StateAnswer> {
     return this.#call('state', undefined, options);
@@ -464,10 +472,12 @@ export class ControlClient {
     options?: CallOptions,
   ): Promise<ResponseOf<K>> {
     const route = CONTROL_PATHS[name];
-    const response = route.startsWith('GET ')
-      ? this.#send(withQuery(route, request ?? {}), undefined, options)
-      : this.#send(route, request, options);
-    return response as Promise<ResponseOf<K>>;
+    const send = () =>
+      route.startsWith('GET ')
+        ? this.#send(withQuery(route, request ?? {}), undefined, options)
+        : this.#send(route, request, options);
+    const wait = options?.timeoutMs === undefined ? this.#awaitElection : undefined;
+    return (wait ? awaitElection(send, wait) : send()) as Promise<ResponseOf<K>>;
   }
 
   async #send(route: string, body: unknown, options: CallOptions = {}): Promise<unknown> {

@@ -29,6 +29,8 @@ export {
   IMAGE_PULL_TIMEOUT_MS,
   IMAGE_RUNTIMES,
   lacksMajority,
+  leaderlessCauses,
+  noLeaderError,
   readTokenBody,
   reasonsByNode,
   replicasOf,

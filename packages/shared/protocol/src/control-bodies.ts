@@ -60,6 +60,11 @@ export interface ChangeAnswer {
 export interface PreviewRequest {
   /** If absent, only the current state is returned. */
   readonly change?: ConfigurationChange;
+  /**
+   * Returns the node's own copy of the state, which needs no leader and may be outdated. It has the operations and fail
+   * counts of that node only. It cannot be combined with `change`.
+   */
+  readonly local?: boolean;
 }
 
 /** Response of GET /v1/explain. */

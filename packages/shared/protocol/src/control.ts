@@ -164,8 +164,11 @@ type ApiRequestBody =
       readonly dampenMs?: number;
       readonly origin: string;
     }
-  /** Previews the effect of `change`. Without one, only the current state is returned. */
-  | { readonly kind: 'preview'; readonly change?: unknown }
+  /**
+   * Previews the effect of `change`. Without one, only the current state is returned. With `local`, the node returns
+   * what it knows itself; that request is never sent to another node.
+   */
+  | { readonly kind: 'preview'; readonly change?: unknown; readonly local?: true }
   | { readonly kind: 'explain'; readonly resource?: string }
   | { readonly kind: 'transition'; readonly id?: string };
 

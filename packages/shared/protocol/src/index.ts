@@ -23,6 +23,7 @@ export * from './incident.ts';
 export * from './join-protocol.ts';
 export * from './join-token.ts';
 export type * from './member-timing.ts';
+export { leaderlessCauses, noLeaderError } from './no-leader-error.ts';
 export * from './object-store-check.ts';
 export * from './peer/index.ts';
 export type * from './site-ticket.ts';

@@ -1,4 +1,4 @@
-import type { ControlClient, PreviewAnswer } from '@holdfast/client';
+import type { CallOptions, ControlClient, PreviewAnswer } from '@holdfast/client';
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/what-if';
 import { withLocalTime } from '../simulation/with-local-time.ts';
@@ -15,10 +15,14 @@ export interface Preview {
  * the user may not see previews.
  * @throws HoldfastError if the cluster rejects the change itself
  */
-export async function previewChange(client: ControlClient, change?: unknown): Promise<Preview | undefined> {
+export async function previewChange(
+  client: ControlClient,
+  change?: unknown,
+  options?: CallOptions,
+): Promise<Preview | undefined> {
   let response: Partial<PreviewAnswer> | null;
   try {
-    response = await client.preview(change);
+    response = await client.preview(change, options);
   } catch (error) {
     // A preview exposes the whole cluster, so ACCESS_DENIED does not mean that the change itself is forbidden.
     const unavailableCodes = ['REQUEST_INVALID', 'REQUEST_TOO_LARGE', 'FRAME_TOO_LARGE', 'ACCESS_DENIED'];

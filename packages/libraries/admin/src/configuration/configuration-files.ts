@@ -37,10 +37,13 @@ export class ConfigurationFiles {
     this.#path = path;
   }
 
-  /** Reads the files and compares the cluster with them. @throws HoldfastError, USAGE if they are empty */
-  async compare(client: ControlClient): Promise<Drift> {
+  /**
+   * Reads the files and compares the cluster with them. @throws HoldfastError, USAGE if they are empty
+   * @param read returns the cluster's configuration
+   */
+  async compare(client: ControlClient, read = () => fetchConfiguration(client)): Promise<Drift> {
     await this.#read();
-    const base = await fetchConfiguration(client);
+    const base = await read();
     const present = base.configuration;
     const hasLevels = this.#statements.some(({ statement }) => statement.kind === 'fencing-topology');
     const members = hasLevels ? (await client.status()).nodes.map(({ name }) => name) : [];

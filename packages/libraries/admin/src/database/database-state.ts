@@ -1,9 +1,14 @@
-import { type ControlClient, type FailureReport, isUnheard, type StatusReport } from '@holdfast/client';
+import {
+  type ControlClient,
+  type FailureReport,
+  isUnheard,
+  noLeaderError,
+  type StatusReport,
+} from '@holdfast/client';
 import {
   type ClusterInformation,
   type CopyReport,
   catchUpProblem,
-  HoldfastError,
   type ReplicationRecord,
   resourceIdOf,
   resourceValues,
@@ -126,6 +131,6 @@ export async function readCluster(
   // `previewChange` hides some errors, so repeat the request directly to throw the cluster's own error.
   if (preview === undefined) await client.preview();
   const status = await client.status();
-  if (preview === undefined || !status.quorate || isUnheard(status)) throw new HoldfastError('NO_LEADER', {});
+  if (preview === undefined || !status.quorate || isUnheard(status)) throw noLeaderError(status);
   return { information: preview.now, status };
 }

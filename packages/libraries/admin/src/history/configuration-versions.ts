@@ -56,9 +56,16 @@ function versionNumber(name: string): number {
   return Number(/^v?(\d+)$/.exec(name)?.[1] ?? Number.NaN);
 }
 
-/** Fetches a configuration version by name: `17`, `v17` or `now`. @throws HoldfastError USAGE, NOT_KEPT */
-export async function fetchVersion(client: ControlClient, name: string): Promise<Configuration> {
-  const state = await fetchConfiguration(client);
+/**
+ * Fetches a configuration version by name: `17`, `v17` or `now`. @throws HoldfastError USAGE, NOT_KEPT
+ * @param read returns the present configuration
+ */
+export async function fetchVersion(
+  client: ControlClient,
+  name: string,
+  read = () => fetchConfiguration(client),
+): Promise<Configuration> {
+  const state = await read();
   if (name === 'now') return state.configuration;
   const version = versionNumber(name);
   if (!Number.isSafeInteger(version))

@@ -1,8 +1,9 @@
 import { type ControlClient, eventText, storiesOf } from '@holdfast/client';
 import { HoldfastError, secretsToSearchFor, textRedactor, withoutSecrets } from '@holdfast/model';
-import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { secretParameters } from '../configuration/secret-parameters.ts';
 import { showConfiguration, showXml } from '../configuration/show-configuration.ts';
+import { DisplayReader } from '../reading/display-reader.ts';
+import { describeStaleness } from '../reading/staleness.ts';
 import { formatStatus } from '../status/format-status.ts';
 import { withSortedNodes } from '../status/sort-nodes.ts';
 import { paint } from '../status/terminal-colours.ts';
@@ -50,7 +51,10 @@ export async function collectSupportBundle(
     );
   });
   await add('configuration', async () => {
-    const { configuration: whole, counter } = await fetchConfiguration(client);
+    const reader = new DisplayReader(client, {
+      onStale: (stale) => missing.push(`configuration: ${describeStaleness(stale)}`),
+    });
+    const { configuration: whole, counter } = await reader.configuration();
     const isSecret = await secretParameters(client, whole);
     secrets = secretsToSearchFor(whole, isSecret, await earlierSecrets(client, counter));
     const configuration = withoutSecrets(whole, isSecret);

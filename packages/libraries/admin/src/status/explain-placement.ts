@@ -1,4 +1,11 @@
-import { isDrained, listed, replicasOf, type StatusReport, warningsOf } from '@holdfast/client';
+import {
+  isDrained,
+  leaderlessCauses,
+  listed,
+  replicasOf,
+  type StatusReport,
+  warningsOf,
+} from '@holdfast/client';
 import { type ClusterInformation, resourceIdOf } from '@holdfast/model';
 import {
   computeTransition,
@@ -38,6 +45,19 @@ export function explainPlacement({ id, status, now }: PlacementQuery): string[] 
     ...missingReplicas(status, id),
     ...retries(status, id),
     ...(isRunning(status, id) ? unmonitoredWarning(status, id) : remedies(status, id, parts)),
+  ];
+}
+
+/** Explains a resource on a node without a leader, where the policy engine lacks the reports of the other nodes. */
+export function explainWithoutLeader(status: StatusReport, id: string): string[] {
+  const reports = reportsOf(status, id);
+  const here = nodesOf(status, id);
+  const lastSeen = [...new Set(reports.flatMap(({ lastSeen = [] }) => lastSeen.map(({ node }) => node)))];
+  return [
+    isRunning(status, id) ? `${id} is running on ${listed(here, 12)}` : explainState(status, id),
+    ...(lastSeen.length > 0 ? [`  last seen on ${listed(lastSeen, 12)}, where it may still be running`] : []),
+    ...(reports.some(({ disabled }) => disabled) ? ['  it is configured to be stopped (target-role)'] : []),
+    ...leaderlessCauses(status).map(({ text }) => `  ${text}`),
   ];
 }
 

@@ -1,8 +1,9 @@
-import type { ControlClient } from '@holdfast/client';
+import { type ControlClient, lacksMajority, type StatusReport } from '@holdfast/client';
 import { previewChange } from '../configuration/change-preview.ts';
 
 /** Formats the cluster's current placement and promotion scores, one per line. @throws HoldfastError */
-export async function liveScores(client: ControlClient): Promise<string> {
+export async function liveScores(client: ControlClient, status?: StatusReport): Promise<string> {
+  if (status && lacksMajority(status)) return 'scores are not available without a leader';
   const preview = await previewChange(client);
   if (!preview) return 'scores are not available from the cluster';
   const [{ computeTransition }, { formatScores }] = await Promise.all([

@@ -6,7 +6,7 @@ import { resolveSocket } from './socket-path.ts';
 /** Creates a client for the given daemon or CIB file, or for this process's default. */
 export function createClient(
   to: Destination = {},
-  options: Pick<ControlClientOptions, 'timeoutMs' | 'origin'> = {},
+  options: Pick<ControlClientOptions, 'timeoutMs' | 'origin' | 'awaitElection'> = {},
 ): ControlClient {
   const file = cibFileOf(to);
   if (file !== undefined)
@@ -17,7 +17,7 @@ export function createClient(
 /** Returns a client of the daemon at `socket`, or of the default one. */
 export function connectDaemon(
   socket: string | undefined,
-  options: Pick<ControlClientOptions, 'timeoutMs' | 'origin'>,
+  options: Pick<ControlClientOptions, 'timeoutMs' | 'origin' | 'awaitElection'>,
 ): ControlClient {
   // The dashboard passes a token so that commands run with the dashboard user's permissions.
   const token = process.env.HOLDFAST_TOKEN;

@@ -1,4 +1,11 @@
-import { escapeForTerminal, type Goal, waitForOutcome } from '@holdfast/admin';
+import {
+  DisplayReader,
+  describeStaleness,
+  escapeForTerminal,
+  type Goal,
+  type Staleness,
+  waitForOutcome,
+} from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
@@ -9,6 +16,12 @@ import { typedCommand } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import { durationFlag, withWaitValue } from './duration-flag.ts';
 import { reportError } from './explain-error.ts';
+import { withStaleness } from './stale-json.ts';
+
+/** How long a command waits for an election, or for a tie to be broken, unless `--timeout` is given. */
+const ELECTION_TIMEOUT_MS = 60_000;
+/** Most elections are over before this time, and are not mentioned. */
+const ELECTION_NOTICE_MS = 3000;
 
 /** Flags shared by all commands that connect to a daemon. */
 export interface ConnectionFlags {
@@ -62,6 +75,11 @@ export abstract class HoldfastCommand extends Command {
   /** How long `--wait` without a value waits, if the usual time is too short. Milliseconds. */
   protected readonly bareWaitMs: number | undefined;
 
+  /** COMPATIBILITY: whether version 0.11.0 printed a JSON list without a leader too, which must then stay a list. */
+  protected readonly keepsJsonList: boolean = false;
+
+  #staleness: Staleness | undefined;
+
   protected override async init(): Promise<void> {
     await super.init();
     if (this.ctor.args.value) this.argv = withValueLast(this.argv);
@@ -80,9 +98,27 @@ export abstract class HoldfastCommand extends Command {
   }
 
   protected client(flags: ConnectionFlags): ControlClient {
+    let noticeAtMs = performance.now() + ELECTION_NOTICE_MS;
+    const onWait = (): void => {
+      if (performance.now() < noticeAtMs) return;
+      noticeAtMs = Number.POSITIVE_INFINITY;
+      this.logToStderr('waiting for the cluster to elect a leader');
+    };
     return createClient(flags, {
+      awaitElection: { timeoutMs: flags.timeout ?? ELECTION_TIMEOUT_MS, onWait },
       ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout }),
       origin: typedCommand(),
+    });
+  }
+
+  /** Returns a reader for a command that only displays. A stale answer is marked on standard error and in JSON. */
+  protected reader(flags: ConnectionFlags): DisplayReader {
+    return new DisplayReader(this.client(flags), {
+      isFile: this.fileOf(flags) !== undefined,
+      onStale: (staleness) => {
+        if (!this.#staleness) this.logToStderr(`warning: ${describeStaleness(staleness)}`);
+        this.#staleness = staleness;
+      },
     });
   }
 
@@ -130,7 +166,8 @@ export abstract class HoldfastCommand extends Command {
     super.logToStderr(escapeForTerminal(process.stderr, message), ...values);
   }
 
-  override logJson(json: unknown): void {
+  override logJson(result: unknown): void {
+    const json = this.#staleness ? withStaleness(result, this.#staleness, this.keepsJsonList) : result;
     if (process.stdout.isTTY) ux.stdout(escapeControlCharacters(JSON.stringify(json, null, 2)));
     else super.logJson(json);
   }

@@ -1,4 +1,3 @@
-import { fetchConfiguration } from '@holdfast/admin';
 import { noSuchObject } from '@holdfast/formats';
 import { HoldfastError, matchNodeName } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
@@ -33,12 +32,5 @@ export abstract class NodeEditCommand extends EditCommand {
     if (names.length > 0)
       throw new HoldfastError('USAGE', { problem: '--all and node names cannot be used together' });
     return (await this.client(flags).status()).nodes.map(({ name }) => name);
-  }
-
-  /** Like `nodeNamed`, but also accepts the name or id of a node that is configured and is not a member. */
-  protected async memberOrConfigured(flags: ConnectionFlags, name: string): Promise<string> {
-    const { configuration } = await fetchConfiguration(this.client(flags));
-    const isConfigured = configuration.nodes.some((each) => each.name === name || each.id === name);
-    return isConfigured ? name : this.nodeNamed(flags, name);
   }
 }

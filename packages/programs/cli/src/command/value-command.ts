@@ -1,4 +1,4 @@
-import { type EditResult, fetchConfiguration, secretParameters } from '@holdfast/admin';
+import { type EditResult, secretParameters } from '@holdfast/admin';
 import {
   ConfigurationDraft,
   type ResourceSection,
@@ -34,7 +34,7 @@ export abstract class ValueCommand extends EditCommand {
     const { args, flags } = await this.parse(this.ctor as typeof ValueCommand & { args: typeof VALUE_ARGS });
     const { id, action, name, value } = args;
     if (action === 'show') {
-      const { configuration } = await fetchConfiguration(this.client(flags));
+      const { configuration } = await this.reader(flags).configuration();
       const found = resourceValue(new ConfigurationDraft(configuration), id, this.section, name);
       if (found === undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: `${name} of`, id });
       const client = this.client(flags);

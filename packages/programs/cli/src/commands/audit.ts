@@ -15,9 +15,12 @@ export class Audit extends HoldfastCommand {
     }),
   };
 
+  protected override readonly keepsJsonList = true;
+
   override async run(): Promise<readonly AuditRecord[]> {
     const { flags } = await this.parse(Audit);
     const records = await this.client(flags).audit();
+    await this.reader(flags).checkAge();
     const wanted = flags.last === undefined ? records : records.slice(-flags.last);
     for (const record of wanted) this.printLines(...describe(withAuditWording(record)));
     return wanted;

@@ -3,11 +3,10 @@ import {
   clusterTimeMs,
   type EditResult,
   editConfiguration,
-  fetchConfiguration,
   readDuration,
   takeFlags,
 } from '@holdfast/admin';
-import { type ControlClient, lacksMajority } from '@holdfast/client';
+import type { ControlClient } from '@holdfast/client';
 import {
   createCibFile,
   expandTags,
@@ -34,7 +33,7 @@ import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
 import { typedCommand } from '../command/command-line.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 import { waitForEffect, waitForRemoval } from '../command/pcs-wait.ts';
-import { fetchShownConfiguration, fetchState } from '../tool/client-cluster.ts';
+import { fetchState } from '../tool/client-cluster.ts';
 import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
 
 /** Timeout of `--wait` when no duration is given. */
@@ -93,12 +92,18 @@ export class Pcs extends EditCommand {
     if (call) return this.#call(flags, call);
     if (view) return this.#show(flags, view);
     if (counts) {
-      const { information } = await fetchState(this.client(flags), this.fileOf(flags) !== undefined);
+      const client = this.client(flags);
+      const reader = this.reader(flags);
+      const { information, isCurrent } = await fetchState(client, this.fileOf(flags) !== undefined);
+      if (!isCurrent) {
+        await reader.checkAge();
+        this.logToStderr('warning: without a leader, the fail counts of other nodes are unknown');
+      }
       return this.#printBlock(counts(information.status.nodes));
     }
     if (!members) return this.#runCommand(own, query);
     const client = this.client(flags);
-    const [daemon, state] = await Promise.all([client.daemon(), fetchConfiguration(client)]);
+    const [daemon, state] = await Promise.all([client.daemon(), this.reader(flags).configuration()]);
     return this.#printBlock(members(daemon, (name) => nodeNumber({ configuration: () => state }, name)));
   }
 
@@ -162,10 +167,8 @@ export class Pcs extends EditCommand {
 
   /** Prints a view of the configuration, using the ids that its objects have in CIB XML. */
   async #show(flags: ChangeFlags, view: PcsView): Promise<void> {
-    const client = this.client(flags);
-    const status = await client.status();
-    const isCurrent = this.fileOf(flags) !== undefined || !lacksMajority(status);
-    const { configuration } = await fetchShownConfiguration(client, isCurrent);
+    const { configuration } = await this.reader(flags).configuration();
+    const status = await this.client(flags).status();
     const cib = readXml(formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } }));
     const [element] = cib.children.filter(({ name }) => name === 'configuration');
     this.#printBlock(element ? view(element, status) : []);

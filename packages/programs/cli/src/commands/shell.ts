@@ -56,6 +56,7 @@ export class Shell extends HoldfastCommand {
     const ask = async (question: string): Promise<boolean> =>
       isTerminal && /^y/i.test((await lines?.question(`${question} (y/n) `)) ?? '');
     const session = await openSession(client, {
+      isFile,
       asks: !isFile && !flags.yes,
       ...(isFile || shadow !== undefined ? { describeAgents: describeLocalAgents } : {}),
       initialShadow: shadow,

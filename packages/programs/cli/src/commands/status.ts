@@ -57,10 +57,15 @@ export class Status extends HoldfastCommand {
   override async run(): Promise<StatusReport | undefined> {
     const { flags } = await this.parse(Status);
     if (flags.watch) return this.#watch(flags);
-    const read = () => this.#status(flags);
+    let status: StatusReport | undefined;
+    const read = async () => {
+      status = await this.#status(flags);
+      return status;
+    };
     return reportStatus(read, flags, this, async (lines) => {
       this.printColoured(...lines);
-      if (flags.scores) this.printLines('', await liveScores(this.client(flags)));
+      if (flags.scores)
+        this.printLines('', await liveScores(this.client(flags), this.fileOf(flags) ? undefined : status));
     });
   }
 

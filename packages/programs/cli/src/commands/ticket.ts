@@ -1,4 +1,5 @@
 import {
+  type DisplayReader,
   fetchConfiguration,
   isTicketReleased,
   releasedResources,
@@ -86,7 +87,13 @@ export class Ticket extends HoldfastCommand {
     const { args, flags } = await this.parse(Ticket);
     const { name: ticket } = args;
     if (args.action === 'list') {
-      const { code, stdout, stderr } = await runPacemakerCommand('crm_ticket', ['--info'], flags);
+      const { code, stdout, stderr } = await runPacemakerCommand(
+        'crm_ticket',
+        ['--info'],
+        flags,
+        undefined,
+        this.reader(flags),
+      );
       if (code !== 0) {
         this.logToStderr(stderr.trimEnd());
         process.exitCode = code;
@@ -102,15 +109,16 @@ export class Ticket extends HoldfastCommand {
     const action = args.action as keyof typeof ACTIONS;
     const force = flags.force ? ['--force'] : [];
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
-    const runTool = () => runPacemakerCommand('crm_ticket', words, flags, typedCommand());
+    const runTool = (reader?: DisplayReader) =>
+      runPacemakerCommand('crm_ticket', words, flags, typedCommand(), reader);
     if (action !== 'show' && action !== 'time') {
-      const error = await this.#change(flags, ticket, action, runTool);
+      const error = await this.#change(flags, ticket, action, () => runTool());
       if (!error) return { ticket };
       this.logToStderr(`error: ${error.message}`);
       process.exitCode = EXIT.error;
       return { ticket, error: error.toJSON() };
     }
-    const { code, stdout, stderr } = await runTool();
+    const { code, stdout, stderr } = await runTool(this.reader(flags));
     const value = stdout.trim();
     if (code !== 0 && code !== EXIT.noSuchObject)
       throw new HoldfastError('TICKET_FAILED', { problem: stderr.trim() });

@@ -1,4 +1,4 @@
-import { type AgentFindings, agentFindings, fetchConfiguration, readInput } from '@holdfast/admin';
+import { type AgentFindings, agentFindings, readInput } from '@holdfast/admin';
 import { readConfiguration } from '@holdfast/formats';
 import { type Configuration, EXIT, HoldfastError, LIMITS, validateConfiguration } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
@@ -43,7 +43,7 @@ export class Verify extends HoldfastCommand {
     flags: ConnectionFlags,
     { told: structureErrors, notes }: { readonly told: string[]; readonly notes: string[] },
   ): Promise<Configuration> {
-    if (file === undefined) return (await fetchConfiguration(this.client(flags))).configuration;
+    if (file === undefined) return (await this.reader(flags).configuration()).configuration;
     this.sourceText = await readInput(file);
     return readConfiguration(this.sourceText, {
       source: file,

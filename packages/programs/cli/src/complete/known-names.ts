@@ -24,7 +24,7 @@ async function agentOf(client: ControlClient, id: string): Promise<string | unde
 }
 
 async function objects(client: ControlClient): Promise<string[]> {
-  const { configuration } = revisionedConfigurationFromJson(await client.configuration());
+  const { configuration } = revisionedConfigurationFromJson(await client.localConfiguration());
   const { nodes, resources, templates, constraints, tags } = configuration;
   const others = [...templates, ...constraints, ...tags].map(({ id }) => id);
   return [...nodes.map(({ name }) => name), ...resources.flatMap(withInner), ...others];

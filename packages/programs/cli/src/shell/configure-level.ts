@@ -73,6 +73,8 @@ const CONFIGURE_KEYWORDS: readonly string[] = [
   ...Object.keys(ALIASES),
   ...STATEMENT_KEYWORDS,
 ];
+/** The commands that change nothing, and therefore work without a leader. */
+const DISPLAY_COMMANDS = ['show', 'diff', 'get-property', 'verify', 'schema', 'save'];
 /** crmsh commands that are no-ops here: its internal test hooks, and the schema upgrade. */
 const NO_OP_COMMANDS = ['_test', '_regtest', '_objects', 'upgrade'];
 
@@ -135,7 +137,9 @@ export class ConfigureLevel {
     const written = expandAbbreviation(typed, CONFIGURE_KEYWORDS) ?? typed;
     const text = line.startsWith(typed) ? written + line.slice(typed.length) : line;
     const command = ALIASES[written] ?? written;
-    const { base, draft } = await this.#open();
+    const { base, draft } = await (DISPLAY_COMMANDS.includes(command)
+      ? this.#openForDisplay()
+      : this.#open());
     switch (command) {
       case 'show':
         return this.#print(await this.#shown(draft, words));
@@ -283,6 +287,15 @@ export class ConfigureLevel {
     this.#base ??= await this.#host.fetch();
     this.#draft ??= new ConfigurationDraft(this.#base.configuration);
     return { base: this.#base, draft: this.#draft };
+  }
+
+  /** Like `#open`, but a stale configuration is used for one command only, and never becomes the base of the draft. */
+  async #openForDisplay(): Promise<{ base: RevisionedConfiguration; draft: ConfigurationDraft }> {
+    if (this.#base) return this.#open();
+    const { base, isStale } = await this.#host.fetchForDisplay();
+    if (isStale) return { base, draft: new ConfigurationDraft(base.configuration) };
+    this.#base = base;
+    return this.#open();
   }
 
   async #shown(draft: ConfigurationDraft, words: readonly string[]): Promise<string> {

@@ -4,6 +4,8 @@ import {
   advisedActions,
   agentFindings,
   commitDraft,
+  DisplayReader,
+  describeStaleness,
   editText,
   fetchConfiguration,
   readInput,
@@ -25,6 +27,8 @@ export interface ShellSessionOptions
   readonly run: (id: string, argv: readonly string[], file: string | undefined) => Promise<void>;
   /** Whether a commit that stops resources needs confirmation. False for a CIB file. */
   readonly asks: boolean;
+  /** Whether the client operates on a CIB file. @default false */
+  readonly isFile?: boolean;
   /** The source of agent metadata if the client operates on a CIB file, which has none. */
   readonly describeAgents?: ControlClient['describeAgents'];
 }
@@ -32,7 +36,7 @@ export interface ShellSessionOptions
 /** Opens a shell session on a cluster or a CIB file. @throws HoldfastError any error from the cluster */
 export async function openSession(
   original: ControlClient,
-  { asks, describeAgents, run, ...options }: ShellSessionOptions,
+  { asks, isFile, describeAgents, run, ...options }: ShellSessionOptions,
 ): Promise<ShellSession> {
   let file: string | undefined;
   let client = original;
@@ -55,6 +59,13 @@ export async function openSession(
         : configuration,
     secrets: (...configurations) => secretParameters(client, ...configurations),
     fetch: () => fetchConfiguration(client),
+    fetchForDisplay: async () => {
+      const reader = new DisplayReader(client, {
+        isFile: isFile === true || file !== undefined,
+        onStale: (stale) => (options.warn ?? options.print)(`warning: ${describeStaleness(stale)}`),
+      });
+      return { base: await reader.configuration(), isStale: reader.staleness !== undefined };
+    },
     nodes: async () => (await client.status()).nodes,
     commit: (base, draft, force) => {
       const consent =

@@ -17,6 +17,8 @@ export interface ShellHost {
   /** Returns a test for the names of the secret parameters in these configurations. */
   secrets(...configurations: readonly Configuration[]): Promise<SecretTest>;
   fetch(): Promise<RevisionedConfiguration>;
+  /** Like `fetch`, but without a leader it warns and returns the node's own copy, on which no change may be based. */
+  fetchForDisplay(): Promise<{ readonly base: RevisionedConfiguration; readonly isStale: boolean }>;
   nodes(): Promise<readonly NodeReport[]>;
   /** Commits a draft. `force` overrides agent metadata errors. */
   commit(base: RevisionedConfiguration, draft: ConfigurationDraft, force: boolean): Promise<EditResult>;

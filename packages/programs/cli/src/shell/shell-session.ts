@@ -212,7 +212,7 @@ export class ShellSession {
   }
 
   async #printNodes(wanted: string | undefined): Promise<void> {
-    const { configuration } = await this.#host.fetch();
+    const { configuration } = (await this.#host.fetchForDisplay()).base;
     const lines = formatConfiguredNodes(configuration.nodes, await this.#host.nodes(), wanted);
     if (lines.length === 0 && wanted !== undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: wanted });

@@ -1,5 +1,18 @@
-import { clusterTimeMs, fetchConfiguration } from '@holdfast/admin';
-import type { ApiResponse, ControlClient, PreviewAnswer, StateAnswer, StatusReport } from '@holdfast/client';
+import {
+  clusterTimeMs,
+  type DisplayReader,
+  describeStaleness,
+  fetchConfiguration,
+  stalenessOf,
+} from '@holdfast/admin';
+import {
+  type ApiResponse,
+  type ControlClient,
+  noLeaderError,
+  type PreviewAnswer,
+  type StateAnswer,
+  type StatusReport,
+} from '@holdfast/client';
 import {
   HoldfastError,
   type RevisionedConfiguration,
@@ -28,7 +41,7 @@ export async function fetchState(client: ControlClient, isFile: boolean): Promis
 }
 
 /** Returns the configuration as the leader confirms it or, unless `isCurrent`, the node's own copy. */
-export async function fetchShownConfiguration(
+async function fetchShownConfiguration(
   client: ControlClient,
   isCurrent: boolean,
 ): Promise<RevisionedConfiguration> {
@@ -44,6 +57,7 @@ export class ClientCluster implements Cluster {
   #snapshot: Snapshot;
   /** How far the cluster's time is ahead of this host's. */
   #aheadMs = 0;
+  #reader: DisplayReader | undefined;
 
   private constructor(client: ControlClient, self: string, isFile: boolean, snapshot: Snapshot) {
     this.#client = client;
@@ -52,8 +66,16 @@ export class ClientCluster implements Cluster {
     this.#snapshot = snapshot;
   }
 
-  /** @param isFile whether the client is backed by a CIB file @throws HoldfastError */
-  static async connect(client: ControlClient, isFile = false): Promise<ClientCluster> {
+  /**
+   * @param isFile whether the client is backed by a CIB file
+   * @param reader stands in for the leader, if the command only displays the state
+   * @throws HoldfastError
+   */
+  static async connect(
+    client: ControlClient,
+    isFile = false,
+    reader?: DisplayReader,
+  ): Promise<ClientCluster> {
     const [{ answeredBy }, state, aheadMs] = await Promise.all([
       client.status(),
       fetchState(client, isFile),
@@ -62,6 +84,7 @@ export class ClientCluster implements Cluster {
     const configuration = await fetchShownConfiguration(client, state.isCurrent);
     const cluster = new ClientCluster(client, answeredBy, isFile, { ...state, configuration });
     cluster.#aheadMs = aheadMs;
+    cluster.#reader = reader;
     return cluster;
   }
 
@@ -104,6 +127,16 @@ export class ClientCluster implements Cluster {
     );
     if (!time) return undefined;
     return { time, user: user ?? '', client: client ?? '', origin: header['update-origin'] ?? '' };
+  }
+
+  staleState(): StateAnswer['information'] | undefined {
+    return this.#snapshot.isCurrent ? undefined : this.#snapshot.information;
+  }
+
+  /** Returns the warning that belongs to an answer from the node's own copy, if the state is that. */
+  async staleWarning(): Promise<string | undefined> {
+    if (this.#snapshot.isCurrent) return undefined;
+    return describeStaleness(await stalenessOf(this.#client, await this.status()));
   }
 
   isFiltered(): boolean {
@@ -159,7 +192,8 @@ export class ClientCluster implements Cluster {
   async #leaderState(): Promise<PreviewAnswer> {
     // If the daemon has just waited for a leader in vain, do not make it wait again.
     const state = this.#snapshot.isCurrent ? await fetchState(this.#client, this.#isFile) : this.#snapshot;
-    if (!state.isCurrent) throw new HoldfastError('NO_LEADER');
-    return { now: state.information, after: null };
+    const now = state.isCurrent ? state.information : await this.#reader?.state();
+    if (!now) throw noLeaderError(await this.status());
+    return { now, after: null };
   }
 }

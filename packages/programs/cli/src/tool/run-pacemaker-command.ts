@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { DisplayReader } from '@holdfast/admin';
 import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import {
@@ -25,6 +26,9 @@ const SHADOW_CIBS: ShadowCibStore = {
   remove: (name) => rmSync(shadowFile(name), { force: true }),
 };
 
+/** The programs whose output itself shows a lack of quorum. Monitoring systems parse it together with standard error. */
+const REPORTS_QUORUM = /^(crm_mon|cibadmin|crm_node|crmadmin|corosync-.*)$/;
+
 const AGENT_QUERY_HANDLERS: Readonly<Record<string, typeof handleAgentQuery>> = {
   crm_resource: handleAgentQuery,
   stonith_admin: handleFenceAgentQuery,
@@ -33,12 +37,14 @@ const AGENT_QUERY_HANDLERS: Readonly<Record<string, typeof handleAgentQuery>> = 
 /**
  * Runs a Pacemaker-compatible command in this process, on a daemon or a file.
  * @param origin the command for the audit log; by default the program without its arguments, which may be secret
+ * @param reader lets a query that needs the leader use the node's own copy, and reports that
  */
 export async function runPacemakerCommand(
   program: string,
   args: readonly string[],
   to: Destination = {},
   origin: string = program,
+  reader?: DisplayReader,
 ): Promise<ToolResult> {
   const input = new ProgramInput();
   try {
@@ -64,7 +70,7 @@ export async function runPacemakerCommand(
     let cluster: ClientCluster | undefined;
     try {
       const client = needsCluster && createClient(to, { origin });
-      if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined);
+      if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined, reader);
     } catch (error) {
       // COMPATIBILITY: without a leader, a daemon of version 0.9.0 serves its configuration only to its own commands.
       const isLeaderless = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
@@ -72,10 +78,15 @@ export async function runPacemakerCommand(
       if (fallback) return spawnProgram(fallback, args);
       throw error;
     }
-    return await input.supply(() => runProgram(call, cluster));
+    const result = await input.supply(() => runProgram(call, cluster));
+    const hasAnswer = !reader && result.code === 0 && result.stdout + result.stderr !== '';
+    const warning =
+      hasAnswer && (process.stderr.isTTY || !REPORTS_QUORUM.test(program)) && (await cluster?.staleWarning());
+    return warning ? { ...result, stderr: `${program}: warning: ${warning}\n${result.stderr}` } : result;
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    return { code: error.exitCode, stdout: '', stderr: `${program}: ${error.message}\n` };
+    const remedy = error.details.diagnosis === undefined ? '' : `: ${error.why} ${error.action}`;
+    return { code: error.exitCode, stdout: '', stderr: `${program}: ${error.message}${remedy}\n` };
   }
 }
 

@@ -34,6 +34,7 @@ beforeEach(() => {
     shown: async (configuration) => configuration,
     secrets: async () => (name) => name === 'password',
     fetch: async () => state,
+    fetchForDisplay: async () => ({ base: state, isStale: false }),
     nodes: async () => [],
     advice: async () => [{ name: 'start', timeout: '20s' }],
     names: {
@@ -333,4 +334,17 @@ test('the assist level operates on the enclosing draft', async () => {
   expect(printConfiguration(state.configuration)).toContain('colocation place-constraint-1');
   await session.execute('up');
   await expect(session.execute('assist')).rejects.toThrow('crm configure assist');
+});
+
+test('a stale configuration is shown, but never becomes the base of a draft', async () => {
+  await session.execute('configure');
+  await session.execute('primitive old ocf:heartbeat:Dummy');
+  await session.execute('commit');
+  const stale = state;
+  host.fetchForDisplay = async () => ({ base: stale, isStale: true });
+  host.fetch = () => Promise.reject(new HoldfastError('NO_LEADER'));
+  printed = [];
+  await session.execute('show');
+  expect(printed.join('\n')).toContain('primitive old');
+  await expect(session.execute('commit')).rejects.toMatchObject({ code: 'NO_LEADER' });
 });

@@ -26,7 +26,8 @@ export function outdatedAddressWarning(
 ): StatusWarning {
   const fact = `${node} is at ${own.join(', ')}, but the cluster contacts it at ${recorded.join(', ')}.`;
   const remedy = {
-    precondition: `If "links" in the settings of ${node} is right`,
+    precondition:
+      'If its setting "links" is right, record that, and likewise for any other node that has moved',
     arguments: ['node', 'address', node, ...own],
   };
   return statusWarning('ADDRESS_OUTDATED', fact, { nodes: [node], remedy });

@@ -131,7 +131,11 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
     change: fields.value('change') as TicketChange | null,
     origin: fields.text('origin'),
   }),
-  [CONTROL_PATHS.preview]: (fields) => ({ kind: 'preview', change: fields.value('change') }),
+  [CONTROL_PATHS.preview]: (fields) =>
+    // With `local`, the field `change` is not read, and is therefore refused.
+    fields.flag('local', false)
+      ? { kind: 'preview', local: true }
+      : { kind: 'preview', change: fields.value('change') },
   [CONTROL_PATHS.explain]: (fields) => ({ kind: 'explain', ...fields.optionalText('resource') }),
   [CONTROL_PATHS.transition]: (fields) => ({ kind: 'transition', ...fields.optionalText('id') }),
 };

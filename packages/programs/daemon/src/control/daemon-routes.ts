@@ -9,6 +9,7 @@ import {
   type Author,
   CONTROL_PATHS,
   type DaemonReport,
+  errorResponse,
   type StatusReport,
 } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
@@ -26,6 +27,7 @@ import { API_REQUESTS, readRequest } from './api-requests.ts';
 import type { ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
 import type { PeerIdentity } from './peer-identity.ts';
+import { withQuorumRemedy } from './quorum-remedy.ts';
 import { authorOf } from './request-author.ts';
 import { RequestFields } from './request-fields.ts';
 import type { SystemUsers } from './system-users.ts';
@@ -145,7 +147,18 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
   };
   handlers[CONTROL_PATHS.change] = (body, { peer }) =>
     changeConfiguration(parts, sendWithAuthor, new RequestFields(body), peer);
-  return handlers;
+  return Object.fromEntries(Object.entries(handlers).map(([route, each]) => [route, explained(parts, each)]));
+}
+
+/** Wraps a handler so that its errors about a missing leader give the remedy. */
+function explained({ access, request }: DaemonParts, handler: ControlHandler): ControlHandler {
+  return async (body, call) => {
+    const response = await handler(body, call).catch((error: unknown) => {
+      if (error instanceof HoldfastError && error.code === 'NO_LEADER') return errorResponse(error);
+      throw error;
+    });
+    return withQuorumRemedy(response, () => access.request({ kind: 'status' }, call.peer, request));
+  };
 }
 
 /** Returns the daemon's report, without the nodes and their addresses for a user who may read nothing. */

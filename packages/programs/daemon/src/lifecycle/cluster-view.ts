@@ -4,6 +4,7 @@ import type { FirstRecord } from '@holdfast/node';
 import { type Cluster, type FenceQueryRunner, lastChangeIn } from '@holdfast/pacemaker-tools';
 import { type ApiRequest, type ApiResponse, errorResponse, type MemberReach } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';
+import { withQuorumRemedy } from '../control/quorum-remedy.ts';
 import { checkXmlCharacters } from '../control/xml-characters.ts';
 import { SYSTEM_CLOCK } from '../member/monotonic-clock.ts';
 import type { NodeCore } from '../member/node-core.ts';
@@ -36,7 +37,7 @@ export function createClusterView({
       if (error instanceof HoldfastError) return errorResponse(error);
       throw error;
     }
-    return request(apiRequest);
+    return withQuorumRemedy(await request(apiRequest), () => request({ kind: 'status' }));
   };
   return {
     self: first.name,

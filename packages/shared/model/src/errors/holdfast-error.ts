@@ -34,8 +34,9 @@ export class HoldfastError extends Error {
     return this.entry.exitCode;
   }
 
+  /** The cause from the catalogue, unless the detail `diagnosis` gives a more specific one. */
   get why(): string {
-    return fill(this.entry.why, this.details);
+    return String(this.details.diagnosis ?? fill(this.entry.why, this.details));
   }
 
   /** The remedy from the catalogue, unless the detail `hint` gives a more specific one. */

@@ -38,12 +38,13 @@ export class ClusterTiming extends HoldfastCommand {
       ...(detection !== undefined && { detectionMs: readTiming(detection).detectionTimeoutMs }),
     };
     const client = this.client(flags);
-    const before = await client.status();
+    const isChange = Object.keys(change).length > 0;
+    const before = await (isChange ? client : this.reader(flags)).status();
     if (!before.timing)
       throw new HoldfastError('CONFIG_UNSUPPORTED', {
         problem: 'some nodes run an older version; upgrade them first',
       });
-    if (Object.keys(change).length > 0) await this.#change(client, change);
+    if (isChange) await this.#change(client, change);
     const { toleranceMs, detectionMs } = { ...before.timing, ...change };
     const note = before.fencing.unsafe && toleranceMs > 0 ? ' (no effect while unsafe-recovery is set)' : '';
     this.printLines(

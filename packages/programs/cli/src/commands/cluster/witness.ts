@@ -63,9 +63,13 @@ export class ClusterWitness extends EditCommand {
     if (remove && (args.store !== undefined || source !== undefined))
       throw new HoldfastError('USAGE', { problem: '--remove cannot be used with STORE or --key-file' });
     const client = this.client(flags);
-    const known = configuredObjectStore((await fetchConfiguration(client)).configuration);
+    const isShown = !remove && args.store === undefined && source === undefined;
+    const { configuration } = await (isShown
+      ? this.reader(flags).configuration()
+      : fetchConfiguration(client));
+    const known = configuredObjectStore(configuration);
     if (remove) return this.#remove(flags);
-    if (args.store === undefined && source === undefined) return this.#show(client, known);
+    if (isShown) return this.#show(client, known);
     const store = args.store?.trim() ?? known?.store;
     if (store === undefined)
       throw new HoldfastError('USAGE', {

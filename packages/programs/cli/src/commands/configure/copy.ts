@@ -49,7 +49,7 @@ export class ConfigureCopy extends HoldfastCommand {
         this.printLines(`deleted shadow CIB ${name}`);
         return undefined;
       case 'diff': {
-        const { configuration } = await fetchConfiguration(client);
+        const { configuration } = await this.reader(flags).configuration();
         const shadow = readShadow(name);
         const isSecret = await secretParameters(client, configuration, shadow);
         const lines = configurationDifference(configuration, shadow, isSecret);

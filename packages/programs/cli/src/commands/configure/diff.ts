@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import { ConfigurationFiles, configurationDifference, fetchVersion, secretParameters } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
+
+type Read = () => Promise<RevisionedConfiguration>;
 
 const VERSION = /^(v?\d+|now)$/;
 
@@ -35,14 +37,21 @@ export class ConfigureDiff extends HoldfastCommand {
   override async run(): Promise<readonly string[]> {
     const { args, flags } = await this.parse(ConfigureDiff);
     const client = this.client(flags);
+    const reader = this.reader(flags);
+    const read = () => reader.configuration();
     const lines = VERSION.test(args.from)
-      ? await compareVersions(client, args.from, args.to)
-      : await this.#compareFiles(client, args.from, args.to);
+      ? await compareVersions(client, read, args.from, args.to)
+      : await this.#compareFiles(client, read, args.from, args.to);
     this.printLines(...(lines.length > 0 ? lines : ['no differences']));
     return lines;
   }
 
-  async #compareFiles(client: ControlClient, path: string, to: string): Promise<readonly string[]> {
+  async #compareFiles(
+    client: ControlClient,
+    read: Read,
+    path: string,
+    to: string,
+  ): Promise<readonly string[]> {
     if (path !== '-' && !existsSync(path))
       throw new HoldfastError('USAGE', {
         problem: `"${path}" is not a file, a directory, or a number from "holdfast configure versions"`,
@@ -53,7 +62,7 @@ export class ConfigureDiff extends HoldfastCommand {
           'files can be compared only with the current configuration; to compare several, name their directory',
       });
     this.#files = new ConfigurationFiles(path);
-    const { difference, notes } = await this.#files.compare(client);
+    const { difference, notes } = await this.#files.compare(client, read);
     for (const note of notes) this.logToStderr(`note: ${note}`);
     return difference;
   }
@@ -65,8 +74,13 @@ export class ConfigureDiff extends HoldfastCommand {
   }
 }
 
-async function compareVersions(client: ControlClient, from: string, to: string): Promise<string[]> {
-  const before = await fetchVersion(client, from);
-  const after = await fetchVersion(client, to);
+async function compareVersions(
+  client: ControlClient,
+  read: Read,
+  from: string,
+  to: string,
+): Promise<string[]> {
+  const before = await fetchVersion(client, from, read);
+  const after = await fetchVersion(client, to, read);
   return configurationDifference(before, after, await secretParameters(client, before, after));
 }

@@ -1,4 +1,4 @@
-import { fetchConfiguration, secretParameters, showConfiguration, showXml } from '@holdfast/admin';
+import { secretParameters, showConfiguration, showXml } from '@holdfast/admin';
 import { configurationToJson, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -23,7 +23,7 @@ export class ConfigureShow extends HoldfastCommand {
   override async run(): Promise<unknown> {
     const { argv, flags } = await this.parse(ConfigureShow);
     const client = this.client(flags);
-    const { configuration: whole } = await fetchConfiguration(client);
+    const { configuration: whole } = await this.reader(flags).configuration();
     const words = argv.map(String);
     const hide = process.stdout.isTTY === true && !flags.secrets;
     const configuration = hide ? withoutSecrets(whole, await secretParameters(client, whole)) : whole;

@@ -22,10 +22,13 @@ export class ConfigureVersions extends HoldfastCommand {
     }),
   };
 
+  protected override readonly keepsJsonList = true;
+
   override async run(): Promise<readonly Version[]> {
     const { flags } = await this.parse(ConfigureVersions);
     const sinceMs = flags.since === undefined ? 0 : readTime(flags.since, Date.now());
     const versions = (await fetchVersions(this.client(flags), sinceMs)).slice(-flags.last);
+    await this.reader(flags).checkAge();
     for (const { version, atMs, who, reason, difference } of versions) {
       this.printLines(`${String(version).padStart(5)}  ${timeText(atMs)}  ${who}${reason && `: ${reason}`}`);
       this.printLines(...difference.map((line) => `         ${line}`));

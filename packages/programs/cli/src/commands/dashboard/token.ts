@@ -39,12 +39,15 @@ export class DashboardToken extends HoldfastCommand {
     }),
   };
 
+  protected override readonly keepsJsonList = true;
+
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(DashboardToken);
     const { action, subject } = args;
     const client = this.client(flags);
     if (action === 'list') {
       const tokens = await client.pageTokens();
+      await this.reader(flags).checkAge();
       this.printLines(...(tokens.length === 0 ? ['no dashboard tokens exist'] : tokens.map(lineOf)));
       return tokens;
     }

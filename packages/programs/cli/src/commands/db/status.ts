@@ -2,7 +2,6 @@ import {
   databaseAsJson,
   formatDatabase,
   paint,
-  previewChange,
   readDatabases,
   wantsColour,
   withForecast,
@@ -22,9 +21,13 @@ export class DbStatus extends HoldfastCommand {
     const { args, flags } = await this.parse(DbStatus);
     const nowMs = Date.now();
     const client = this.client(flags);
-    const [preview, status] = await Promise.all([previewChange(client), client.status()]);
-    const all = (preview ? readDatabases(preview.now, nowMs) : []).map((each) =>
-      withForecast(withMaintenance(each, status, nowMs), status),
+    const reader = this.reader(flags);
+    const [state, status] = await Promise.all([reader.state(), client.status()]);
+    const all = (state ? readDatabases(state, nowMs) : []).map((each) =>
+      // Old reports prove nothing about the replicas, and without a leader none of them would be promoted.
+      reader.staleness
+        ? { ...each, safeToLose: [] }
+        : withForecast(withMaintenance(each, status, nowMs), status),
     );
     const databases = all.filter(({ id }) => args.id === undefined || id === args.id);
     if (args.id !== undefined && databases.length === 0)

@@ -10,6 +10,7 @@ export class DrillList extends HoldfastCommand {
     const { flags } = await this.parse(DrillList);
     const client = this.client(flags);
     const { running, planned } = await client.drills();
+    await this.reader(flags).checkAge();
     const ended = await fetchReports(client);
     if (running) this.printLines(`${running.id}: ${running.phase} (run by ${running.runner})`);
     for (const { name, when, zone, nextMs, by } of planned)

@@ -28,9 +28,10 @@ export class HistoryDiff extends HoldfastCommand {
   override async run(): Promise<readonly string[]> {
     const { args, flags } = await this.parse(HistoryDiff);
     const client = this.client(flags);
+    const reader = this.reader(flags);
     const [before, after] = [
-      await fetchHistoricalState(client, args.from),
-      await fetchHistoricalState(client, args.to),
+      await fetchHistoricalState(client, args.from, reader),
+      await fetchHistoricalState(client, args.to, reader),
     ];
     const isSecret = await secretParameters(client, before.configuration, after.configuration);
     // Recorded transition inputs have their secrets masked, so both sides must be masked to be comparable.

@@ -16,9 +16,13 @@ export class NodeAttribute extends NodeEditCommand {
   override async run(): Promise<EditResult | { value: string }> {
     const { args, flags } = await this.parse(NodeAttribute);
     const { action, name } = args;
-    const node = await this.memberOrConfigured(flags, args.node);
+    const { configuration } = await (action === 'show'
+      ? this.reader(flags).configuration()
+      : fetchConfiguration(this.client(flags)));
+    // A node may be configured, by name or id, without being a member.
+    const isConfigured = configuration.nodes.some((each) => each.name === args.node || each.id === args.node);
+    const node = isConfigured ? args.node : await this.nodeNamed(flags, args.node);
     if (action === 'show') {
-      const { configuration } = await fetchConfiguration(this.client(flags));
       const configured = configuration.nodes.find((each) => each.name === node || each.id === node);
       const found = configured && findInBlocks(configured.attributes, name);
       if (found === undefined)

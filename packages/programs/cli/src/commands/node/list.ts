@@ -10,9 +10,11 @@ export class NodeList extends HoldfastCommand {
   static override aliases = ['node:status', 'node:show'];
   static override args = { node: Args.string({ description: 'Show only the named node' }) };
 
+  protected override readonly keepsJsonList = true;
+
   override async run(): Promise<readonly NodeReport[]> {
     const { args, flags } = await this.parse(NodeList);
-    const { nodes: all, leader } = await this.client(flags).status();
+    const { nodes: all, leader } = await this.reader(flags).status();
     const nodes = all.filter(({ name }) => args.node === undefined || name === args.node);
     if (args.node !== undefined && nodes.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: args.node });

@@ -1,4 +1,3 @@
-import { previewChange } from '@holdfast/admin';
 import { findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -20,8 +19,7 @@ export class NodeStatusAttribute extends HoldfastCommand {
       this.printLines('done');
       return undefined;
     }
-    const preview = await previewChange(client);
-    const state = preview?.now.status.nodes.find((each) => each.name === node);
+    const state = (await this.reader(flags).state())?.status.nodes.find((each) => each.name === node);
     const value = state && findInBlocks(state.transientAttributes, name);
     if (value === undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute ${name} of`, id: node });

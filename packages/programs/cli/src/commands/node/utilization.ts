@@ -1,4 +1,4 @@
-import { type EditResult, fetchConfiguration } from '@holdfast/admin';
+import type { EditResult } from '@holdfast/admin';
 import { findInBlocks, setNodeCapacity } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
@@ -17,7 +17,7 @@ export class NodeUtilization extends EditCommand {
       const wanted = wantedValue(args);
       return this.change(flags, (draft) => setNodeCapacity(draft, node, name, wanted), 'done');
     }
-    const { configuration } = await fetchConfiguration(this.client(flags));
+    const { configuration } = await this.reader(flags).configuration();
     const configured = configuration.nodes.find((each) => each.name === node || each.id === node);
     const value = configured && findInBlocks(configured.utilization, name);
     if (value === undefined)

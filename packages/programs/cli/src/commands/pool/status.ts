@@ -1,4 +1,4 @@
-import { formatPool, type PoolView, paint, previewChange, readPools, wantsColour } from '@holdfast/admin';
+import { formatPool, type PoolView, paint, readPools, wantsColour } from '@holdfast/admin';
 import { escapeControlCharactersDeep, HoldfastError, primitivesOf } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -11,10 +11,10 @@ export class PoolStatus extends HoldfastCommand {
 
   override async run(): Promise<readonly PoolView[]> {
     const { args, flags } = await this.parse(PoolStatus);
-    const preview = await previewChange(this.client(flags));
-    const all = preview ? readPools(preview.now) : [];
+    const state = await this.reader(flags).state();
+    const all = state ? readPools(state) : [];
     // The id may also name the clone that contains the pool.
-    const resource = preview?.now.configuration.resources.find(({ id }) => id === args.id);
+    const resource = state?.configuration.resources.find(({ id }) => id === args.id);
     const ids = new Set([args.id, ...(resource ? primitivesOf(resource).map(({ id }) => id) : [])]);
     const pools = all.filter(({ id }) => args.id === undefined || ids.has(id));
     if (args.id !== undefined && pools.length === 0)

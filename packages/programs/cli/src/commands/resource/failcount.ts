@@ -3,6 +3,7 @@ import type { ControlClient } from '@holdfast/client';
 import { formatScore, HoldfastError, type NameValue, type NodeState, parseScore } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
+import { unknownHere } from '../../command/unknown-here.ts';
 
 export class ResourceFailcount extends HoldfastCommand {
   static override summary = 'Show, clear or set the fail count of a resource on a node.';
@@ -29,11 +30,14 @@ export class ResourceFailcount extends HoldfastCommand {
     const { id, action, node } = args;
     const wanted = action === 'set' ? parseFailCount(args.value) : '0';
     const client = this.client(flags);
-    const now = (await previewChange(client))?.now;
-    if (node === undefined) return this.#showAllNodes(action, id, now?.status.nodes ?? []);
+    const reader = this.reader(flags);
+    const now = action === 'show' ? await reader.state() : (await previewChange(client))?.now;
+    const only = reader.staleness?.node;
+    if (node === undefined) return this.#showAllNodes(action, id, now?.status.nodes ?? [], only);
     const state = now?.status.nodes.find((each) => each.name === node);
     const isKnown = state !== undefined || now?.configuration.nodes.some((each) => each.name === node);
     if (!isKnown) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
+    if (only !== undefined && only !== node) throw unknownHere('fail counts', node);
     const counts = countsOf(state, id);
     if (action === 'set' && wanted !== '0') {
       const failcount = sumOf(await setCounts(client, { id, node, counts, wanted }));
@@ -53,9 +57,18 @@ export class ResourceFailcount extends HoldfastCommand {
     return { failcount };
   }
 
-  #showAllNodes(action: string, id: string, nodes: readonly NodeState[]): { failcount: string } {
+  /** @param only the one node whose counts are known, if there is no leader */
+  #showAllNodes(
+    action: string,
+    id: string,
+    nodes: readonly NodeState[],
+    only: string | undefined,
+  ): { failcount: string } {
     if (action !== 'show') throw new HoldfastError('USAGE', { problem: 'missing node name' });
-    for (const each of nodes) this.printLines(`${each.name}: ${sumOf(countsOf(each, id))}`);
+    const isKnown = ({ name }: NodeState) => name === (only ?? name);
+    for (const each of nodes)
+      this.printLines(`${each.name}: ${isKnown(each) ? sumOf(countsOf(each, id)) : 'unknown'}`);
+    if (!nodes.every(isKnown)) return { failcount: 'unknown' };
     return { failcount: sumOf(nodes.flatMap((each) => countsOf(each, id))) };
   }
 }

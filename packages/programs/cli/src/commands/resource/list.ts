@@ -18,9 +18,11 @@ export class ResourceList extends HoldfastCommand {
     }),
   };
 
+  protected override readonly keepsJsonList = true;
+
   override async run(): Promise<readonly ResourceReport[]> {
     const { flags } = await this.parse(ResourceList);
-    const { resources: all } = await this.client(flags).status();
+    const { resources: all } = await this.reader(flags).status();
     const isSelected = ({ agent }: ResourceReport): boolean =>
       flags.only === undefined || isFenceAgent(agent) === (flags.only === 'fencing');
     const resources = all.filter(isSelected);

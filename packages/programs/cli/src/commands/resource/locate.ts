@@ -10,7 +10,7 @@ export class ResourceLocate extends HoldfastCommand {
 
   override async run(): Promise<{ id: string; nodes: readonly string[] }> {
     const { args, flags } = await this.parse(ResourceLocate);
-    const status = await this.client(flags).status();
+    const status = await this.reader(flags).status();
     const reports = reportsOf(status, args.id);
     if (reports.length === 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'resource', id: args.id });
     const lines = reports
@@ -19,7 +19,10 @@ export class ResourceLocate extends HoldfastCommand {
     const unique = [...new Set(lines)];
     for (const each of unique) this.printLines(`resource ${args.id} is running on: ${each}`);
     if (unique.length === 0) {
-      this.printLines(`resource ${args.id} is NOT running: ${explainState(status, args.id)}`);
+      const verdict = reports.some(({ role }) => role === 'Unknown')
+        ? 'is not known to be running'
+        : 'is NOT running';
+      this.printLines(`resource ${args.id} ${verdict}: ${explainState(status, args.id)}`);
       process.exitCode = EXIT.error;
     }
     return { id: args.id, nodes: [...new Set(reports.flatMap((each) => each.nodes))] };

@@ -1,4 +1,4 @@
-import { previewChange, primitivesIn } from '@holdfast/admin';
+import { primitivesIn } from '@holdfast/admin';
 import {
   ConfigurationFacts,
   HoldfastError,
@@ -8,6 +8,7 @@ import {
 } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
+import { unknownHere } from '../../command/unknown-here.ts';
 
 export class ResourceOperations extends HoldfastCommand {
   static override summary = 'Show the latest operations of a resource on each node, with their results.';
@@ -19,10 +20,15 @@ export class ResourceOperations extends HoldfastCommand {
 
   override async run(): Promise<readonly OperationRecord[]> {
     const { args, flags } = await this.parse(ResourceOperations);
-    const preview = await previewChange(this.client(flags));
-    if (!preview)
+    const reader = this.reader(flags);
+    const state = await reader.state();
+    if (!state)
       throw new HoldfastError('USAGE', { problem: 'the cluster did not return its operation history' });
-    const { configuration, status } = preview.now;
+    const { configuration, status } = state;
+    const only = reader.staleness?.node;
+    if (only !== undefined && (args.node ?? only) !== only) throw unknownHere('operations', args.node);
+    if (only !== undefined && args.node === undefined)
+      this.logToStderr(`warning: only the operations on ${only} are known`);
     const ids = args.id === undefined ? undefined : primitivesIn(configuration, args.id);
     const facts = new ConfigurationFacts(configuration);
     const found: OperationRecord[] = [];

@@ -1,4 +1,10 @@
-import { explainPlacement, explainState, previewChange, reportsOf } from '@holdfast/admin';
+import {
+  explainPlacement,
+  explainState,
+  explainWithoutLeader,
+  previewChange,
+  reportsOf,
+} from '@holdfast/admin';
 import { type ControlClient, type StatusReport, withBundlesSplit } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { formatExplanation, type ResourceExplanation } from '@holdfast/policy-engine';
@@ -12,6 +18,11 @@ interface Explained {
     | readonly ResourceExplanation[]
     | { readonly resources?: readonly ResourceExplanation[] }
     | null;
+}
+
+interface Explanation {
+  readonly lines: readonly string[];
+  readonly json: unknown;
 }
 
 export class ResourceWhy extends HoldfastCommand {
@@ -33,26 +44,40 @@ export class ResourceWhy extends HoldfastCommand {
         args.id,
         status.resources.map(({ id }) => id),
       );
-    const preview = flags.scores || this.jsonEnabled() ? undefined : await previewChange(client);
-    if (preview === undefined) return this.#explainLastTransition(client, status, args.id);
-    this.printLines(...explainPlacement({ id: args.id, status, now: preview.now }));
-    return undefined;
+    const { id } = args;
+    const { lines, json } = await this.reader(flags).read<Explanation>(
+      async (signal) => {
+        const isDetailed = flags.scores || this.jsonEnabled();
+        const preview = isDetailed ? undefined : await previewChange(client, undefined, { signal });
+        if (preview === undefined) return explainLastTransition(client, status, id, signal);
+        // The first status may be from before an election that the preview has waited for.
+        const current = await client.status();
+        return { lines: explainPlacement({ id, status: current, now: preview.now }), json: undefined };
+      },
+      async () => {
+        const lines = explainWithoutLeader(await client.status(), id);
+        return { lines, json: lines };
+      },
+    );
+    this.printLines(...lines);
+    return json;
   }
+}
 
-  async #explainLastTransition(
-    client: ControlClient,
-    status: StatusReport,
-    requestedId: string,
-  ): Promise<Explained[]> {
-    const responses: Explained[] = [];
-    for (const { id } of withBundlesSplit(reportsOf(status, requestedId))) {
-      const response = (await client.explain({ resource: id })) as Explained;
-      responses.push(response);
-      for (const each of explanationsOf(response)) this.printLines(formatExplanation(each).trimEnd());
-    }
-    this.printLines(`now: ${explainState(status, requestedId)}`);
-    return responses;
+async function explainLastTransition(
+  client: ControlClient,
+  status: StatusReport,
+  requestedId: string,
+  signal: AbortSignal,
+): Promise<Explanation> {
+  const lines: string[] = [];
+  const responses: Explained[] = [];
+  for (const { id } of withBundlesSplit(reportsOf(status, requestedId))) {
+    const response = (await client.explain({ resource: id }, { signal })) as Explained;
+    responses.push(response);
+    for (const each of explanationsOf(response)) lines.push(formatExplanation(each).trimEnd());
   }
+  return { lines: [...lines, `now: ${explainState(status, requestedId)}`], json: responses };
 }
 
 function explanationsOf({ explanation }: Explained): readonly ResourceExplanation[] {

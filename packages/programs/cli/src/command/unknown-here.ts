@@ -1,0 +1,7 @@
+import { HoldfastError } from '@holdfast/model';
+
+/** Returns the error for another node's records, which only that node and the leader have. */
+export function unknownHere(records: string, node = 'another node'): HoldfastError {
+  const diagnosis = `the ${records} of ${node} are known only to that node and to the leader`;
+  return new HoldfastError('NO_LEADER', { diagnosis, hint: `run this command on ${node}` });
+}
