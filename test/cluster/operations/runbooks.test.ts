@@ -178,13 +178,14 @@ describe.concurrent('the runbooks work as printed', () => {
     await cluster.atHome();
     await run('Check');
 
-    await run('Record the new addresses and stop the cluster');
+    await run('Stop the cluster');
     for (const { name } of cluster.machines) {
       await daemonIs(cluster, name, 'inactive');
       await renumber(name, `198.51.100.${name.slice(1)}`);
     }
     await run('Renumber the hosts');
-    await run('Start the cluster');
+    await run('Give one node the new addresses');
+    await run('Start the other nodes');
   });
 
   runbook('site-power-failure', async ({ cluster, page, run }) => {
