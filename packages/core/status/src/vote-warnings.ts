@@ -104,7 +104,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   ];
 }
 
-/** Returns whether a leader is likely to appear without an operator: an election is under way, or a tie is being broken. */
+/** Returns whether a leader will probably appear by itself: an election is under way, or a tie is being broken. */
 export function expectsLeader(context: StatusView): boolean {
   const { replica, tie, fenceSetup, autonomy, nowMs } = context;
   if (isStoppingAll(context)) return false;

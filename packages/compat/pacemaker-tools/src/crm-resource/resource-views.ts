@@ -6,7 +6,7 @@ import { formatSection, primitiveLine, resourceLines, statusLine } from '@holdfa
 import { configurationDocument, findElement } from '../cib/cib-document.ts';
 import { type Cluster, sendRequest } from '../cluster.ts';
 
-/** Returns the state of the cluster as the leader sees it or, where that is allowed, as last known. @throws CommandFailure */
+/** Returns the leader's view of the cluster or, where that is allowed, the last known one. @throws CommandFailure */
 export async function stateOf(cluster: Cluster): Promise<ClusterState> {
   const stale = cluster.staleState?.();
   if (stale) return unpackCluster(stale);

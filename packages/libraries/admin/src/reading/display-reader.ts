@@ -10,7 +10,7 @@ import { previewChange } from '../configuration/change-preview.ts';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { isConfirmed, type Staleness, stalenessOf } from './staleness.ts';
 
-/** How long a read may take before the status is asked whether a leader is possible, and how often it is asked again. */
+/** How long a read may take before the status is asked whether a leader is possible, and how often after that. */
 const FIRST_CHECK_MS = 200;
 const CHECK_INTERVAL_MS = 1000;
 

@@ -26,7 +26,7 @@ const SHADOW_CIBS: ShadowCibStore = {
   remove: (name) => rmSync(shadowFile(name), { force: true }),
 };
 
-/** The programs whose output itself shows a lack of quorum. Monitoring systems parse it together with standard error. */
+/** The programs whose output itself shows a lack of quorum. Monitoring may parse it with standard error. */
 const REPORTS_QUORUM = /^(crm_mon|cibadmin|crm_node|crmadmin|corosync-.*)$/;
 
 const AGENT_QUERY_HANDLERS: Readonly<Record<string, typeof handleAgentQuery>> = {
