@@ -1,14 +1,5 @@
-import { ConfigurationDraft, commitEdit, type EditTarget } from '@holdfast/formats';
-import {
-  type ChangeOperation,
-  type Configuration,
-  type ConfigurationChange,
-  changeToJson,
-  diffConfigurations,
-  type EntityKey,
-  entityKey,
-  HoldfastError,
-} from '@holdfast/model';
+import { ConfigurationDraft, commitEdit, containsChange, type EditTarget } from '@holdfast/formats';
+import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
 import { type Cluster, type CommandRequest, failure, readBarrier } from './cluster.ts';
 import type { LeaderWait } from './leader-wait.ts';
 
@@ -45,16 +36,6 @@ export async function commit(
       ? failure(error.toJSON())
       : error;
   });
-}
-
-/** Returns whether every object that the change touches is the same in `present` as in `after`, the change's result. */
-function containsChange(present: Configuration, change: ConfigurationChange, after: Configuration): boolean {
-  const touched = new Set(change.operations.map(keyOf));
-  return !diffConfigurations(present, after).operations.some((each) => touched.has(keyOf(each)));
-}
-
-function keyOf(operation: ChangeOperation): EntityKey {
-  return operation.kind === 'put' ? entityKey(operation.entity) : `${operation.entityKind}/${operation.id}`;
 }
 
 /** Commits an edit of a draft, and returns the message from its last attempt. @throws CommandFailure */

@@ -14,6 +14,7 @@ export function commitResponse(
     return refusal('TIMEOUT', {
       operation: 'the request',
       timeoutMs: 0,
+      election: 'interrupted',
       problem:
         'the leader changed before the commit was confirmed; the change may or may not have been applied',
     });

@@ -139,7 +139,10 @@ export class RequestForwarder {
       }
       const timeoutMs = Math.ceil(this.#context.nowMs - sinceMs);
       const problem = 'the leader changed before responding; the request may or may not have taken effect';
-      this.responded(id, refusal('TIMEOUT', { operation: 'the request', timeoutMs, problem }));
+      this.responded(
+        id,
+        refusal('TIMEOUT', { operation: 'the request', timeoutMs, problem, election: 'interrupted' }),
+      );
     }
   }
 

@@ -36,7 +36,7 @@ test('a write that was sent to a dead leader has an unknown outcome', () => {
     lifetime: 'forever',
     origin: 'ann',
   } as const;
-  expect(errorAfterLoss(NAMES, request)).toEqual(['TIMEOUT', undefined]);
+  expect(errorAfterLoss(NAMES, request)).toEqual(['TIMEOUT', 'interrupted']);
 });
 
 test('no election is promised to the client of a minority', () => {

@@ -48,7 +48,7 @@ export { type AdvisedAction, adviseOperations } from './edit/advise-operations.t
 export { addWeakBond, shareTemplate } from './edit/assist-commands.ts';
 export { configurationOf } from './edit/build-configuration.ts';
 export { setClusterMaintenance } from './edit/cluster-maintenance.ts';
-export { commitEdit, type EditTarget } from './edit/commit-edit.ts';
+export { commitEdit, containsChange, type EditTarget } from './edit/commit-edit.ts';
 
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
 export { resourcesOf } from './edit/constraint-resources.ts';

@@ -1,5 +1,5 @@
 import type { ControlClient } from '@holdfast/client';
-import { ConfigurationDraft, commitEdit, withProtectionOf } from '@holdfast/formats';
+import { ConfigurationDraft, commitEdit, containsChange, withProtectionOf } from '@holdfast/formats';
 import {
   type Configuration,
   type ConfigurationChange,
@@ -27,6 +27,7 @@ import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
+import { sendChange } from './send-change.ts';
 import { tiebreakerWarnings } from './tiebreaker-warnings.ts';
 import { clusterTimeMs } from './timed-edit.ts';
 import { unitRiskWarnings } from './unit-risks.ts';
@@ -205,11 +206,12 @@ async function checkAndSend(
     if (!preview && [...configuredImages(after)].some((each) => !known.has(each))) warnings.push(NOT_PULLED);
   }
   // A dry run sets `force` because the agent metadata was already checked above.
-  const answer = await client.change({
+  const body = {
     change: json,
     ...(dryRun ? { dryRun, force: true } : {}),
     ...(dryRun || isAsked || options.allowDeletion ? { allowDeletion: true } : {}),
-  });
+  };
+  const answer = await sendChange(client, body, (present) => containsChange(present, change, after));
   return {
     warnings,
     ...(dryRun && plan ? { plan } : {}),

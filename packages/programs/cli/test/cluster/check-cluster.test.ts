@@ -153,6 +153,13 @@ describe('cluster check', () => {
     expect(textsOf(findings, 'links').at(-1)).toMatch(/^advice: b receives no datagrams from a:/);
   });
 
+  test('blames an outdated address for missing datagrams, and not the firewall', () => {
+    const moved = machine('b', { noDatagramsFrom: ['a'], unrecordedAddresses: ['192.0.2.22:7420'] });
+    const texts = textsOf(found([machine('a'), moved], [LINK, LINK]), 'links');
+    expect(texts[0]).toMatch(/^problem: b is at 192.0.2.22:7420, but the cluster contacts it at/);
+    expect(texts.join()).not.toContain('datagrams');
+  });
+
   test('does not call the links good while a node is down', () => {
     const status = statusOf([LINK, LINK], {});
     const dead = { ...status.nodes[1]!, name: 'c', state: 'unclean' as const };

@@ -1,7 +1,10 @@
 import {
+  type ChangeOperation,
   type Configuration,
   type ConfigurationChange,
   diffConfigurations,
+  type EntityKey,
+  entityKey,
   HoldfastError,
   type RevisionedConfiguration,
 } from '@holdfast/model';
@@ -39,4 +42,18 @@ export async function commitEdit(
       if (!(await (target.shouldRetry?.(error) ?? (isConflict && attempt < MAX_ATTEMPTS)))) throw error;
     }
   }
+}
+
+/** Returns whether every object that the change touches is the same in `present` as in `after`, the change's result. */
+export function containsChange(
+  present: Configuration,
+  change: ConfigurationChange,
+  after: Configuration,
+): boolean {
+  const touched = new Set(change.operations.map(keyOf));
+  return !diffConfigurations(present, after).operations.some((each) => touched.has(keyOf(each)));
+}
+
+function keyOf(operation: ChangeOperation): EntityKey {
+  return operation.kind === 'put' ? entityKey(operation.entity) : `${operation.entityKind}/${operation.id}`;
 }
