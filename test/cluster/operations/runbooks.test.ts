@@ -184,7 +184,9 @@ describe.concurrent('the runbooks work as printed', () => {
       await renumber(name, `198.51.100.${name.slice(1)}`);
     }
     await run('Renumber the hosts');
-    await run('Give one node the new addresses');
+    await run('Start one node');
+    await cluster.reaches('the lack of quorum', warns('NO_QUORUM'));
+    await run('Give it the new addresses');
     await run('Start the other nodes');
   });
 
