@@ -1,6 +1,7 @@
 import {
   type CommitOptions,
   clusterTimeMs,
+  DisplayReader,
   type EditResult,
   editConfiguration,
   readDuration,
@@ -154,7 +155,11 @@ export class Pcs extends EditCommand {
       throw usageError('the debug commands run the agent, and do not accept --dry-run');
     const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags, typedCommand());
     process.exitCode = code;
-    if (before && code === 0) await this.#show(flags, before);
+    if (before && code === 0) {
+      // The tool has already decided whether a stale answer needs a warning.
+      const quiet = { isFile: this.fileOf(flags) !== undefined, onStale: () => undefined };
+      await this.#show(flags, before, new DisplayReader(this.client(flags), quiet));
+    }
     const lines = stdout.split('\n').filter((line) => line !== '' && !omits?.test(line));
     if (list && code === 0 && stdout === '') {
       if (list.empty === undefined) throw usageError('no such resource');
@@ -166,8 +171,8 @@ export class Pcs extends EditCommand {
   }
 
   /** Prints a view of the configuration, using the ids that its objects have in CIB XML. */
-  async #show(flags: ChangeFlags, view: PcsView): Promise<void> {
-    const { configuration } = await this.reader(flags).configuration();
+  async #show(flags: ChangeFlags, view: PcsView, reader = this.reader(flags)): Promise<void> {
+    const { configuration } = await reader.configuration();
     const status = await this.client(flags).status();
     const cib = readXml(formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } }));
     const [element] = cib.children.filter(({ name }) => name === 'configuration');
