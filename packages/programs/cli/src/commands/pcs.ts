@@ -1,13 +1,13 @@
 import {
   type CommitOptions,
   clusterTimeMs,
+  DisplayReader,
   type EditResult,
   editConfiguration,
-  fetchConfiguration,
   readDuration,
   takeFlags,
 } from '@holdfast/admin';
-import { type ControlClient, lacksMajority } from '@holdfast/client';
+import type { ControlClient } from '@holdfast/client';
 import {
   createCibFile,
   expandTags,
@@ -34,7 +34,7 @@ import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
 import { typedCommand } from '../command/command-line.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 import { waitForEffect, waitForRemoval } from '../command/pcs-wait.ts';
-import { fetchShownConfiguration, fetchState } from '../tool/client-cluster.ts';
+import { fetchState } from '../tool/client-cluster.ts';
 import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
 
 /** Timeout of `--wait` when no duration is given. */
@@ -93,12 +93,18 @@ export class Pcs extends EditCommand {
     if (call) return this.#call(flags, call);
     if (view) return this.#show(flags, view);
     if (counts) {
-      const { information } = await fetchState(this.client(flags), this.fileOf(flags) !== undefined);
+      const client = this.client(flags);
+      const reader = this.reader(flags);
+      const { information, isCurrent } = await fetchState(client, this.fileOf(flags) !== undefined);
+      if (!isCurrent) {
+        await reader.checkAge();
+        this.logToStderr('warning: without a leader, the fail counts of other nodes are unknown');
+      }
       return this.#printBlock(counts(information.status.nodes));
     }
     if (!members) return this.#runCommand(own, query);
     const client = this.client(flags);
-    const [daemon, state] = await Promise.all([client.daemon(), fetchConfiguration(client)]);
+    const [daemon, state] = await Promise.all([client.daemon(), this.reader(flags).configuration()]);
     return this.#printBlock(members(daemon, (name) => nodeNumber({ configuration: () => state }, name)));
   }
 
@@ -149,7 +155,11 @@ export class Pcs extends EditCommand {
       throw usageError('the debug commands run the agent, and do not accept --dry-run');
     const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags, typedCommand());
     process.exitCode = code;
-    if (before && code === 0) await this.#show(flags, before);
+    if (before && code === 0) {
+      // The tool has already decided whether a stale answer needs a warning.
+      const quiet = { isFile: this.fileOf(flags) !== undefined, onStale: () => undefined };
+      await this.#show(flags, before, new DisplayReader(this.client(flags), quiet));
+    }
     const lines = stdout.split('\n').filter((line) => line !== '' && !omits?.test(line));
     if (list && code === 0 && stdout === '') {
       if (list.empty === undefined) throw usageError('no such resource');
@@ -161,11 +171,9 @@ export class Pcs extends EditCommand {
   }
 
   /** Prints a view of the configuration, using the ids that its objects have in CIB XML. */
-  async #show(flags: ChangeFlags, view: PcsView): Promise<void> {
-    const client = this.client(flags);
-    const status = await client.status();
-    const isCurrent = this.fileOf(flags) !== undefined || !lacksMajority(status);
-    const { configuration } = await fetchShownConfiguration(client, isCurrent);
+  async #show(flags: ChangeFlags, view: PcsView, reader = this.reader(flags)): Promise<void> {
+    const { configuration } = await reader.configuration();
+    const status = await this.client(flags).status();
     const cib = readXml(formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } }));
     const [element] = cib.children.filter(({ name }) => name === 'configuration');
     this.#printBlock(element ? view(element, status) : []);

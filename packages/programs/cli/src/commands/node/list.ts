@@ -5,14 +5,16 @@ import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class NodeList extends HoldfastCommand {
-  static override summary = 'List the nodes and their states.';
+  static override summary = 'List the nodes with their states and addresses.';
   static override examples = ['<%= config.bin %> node list'];
   static override aliases = ['node:status', 'node:show'];
   static override args = { node: Args.string({ description: 'Show only the named node' }) };
 
+  protected override readonly keepsJsonList = true;
+
   override async run(): Promise<readonly NodeReport[]> {
     const { args, flags } = await this.parse(NodeList);
-    const { nodes: all, leader } = await this.client(flags).status();
+    const { nodes: all, leader } = await this.reader(flags).status();
     const nodes = all.filter(({ name }) => args.node === undefined || name === args.node);
     if (args.node !== undefined && nodes.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: args.node });
@@ -21,6 +23,7 @@ export class NodeList extends HoldfastCommand {
         escapeControlCharactersDeep(nodes),
         leader,
         paint(wantsColour(process.stdout, process.env)),
+        { withAddresses: true },
       ),
     );
     return nodes;
