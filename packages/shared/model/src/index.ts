@@ -18,7 +18,7 @@ export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export { StreamableConfiguration } from './change/streamable-configuration.ts';
 export { withdrawnAvailability } from './change/withdrawn-availability.ts';
 export * from './clock-skew.ts';
-export { addressParameters } from './configuration/address-agents.ts';
+export { addressParameters, isOwnAddressAgent, virtualIpsOf } from './configuration/address-agents.ts';
 export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
 export {
@@ -147,6 +147,7 @@ export { noEffectWarning, SETTINGS, type SettingKind } from './validate/settings
 export * from './validate/unsupported.ts';
 export { validateConfiguration } from './validate/validate-configuration.ts';
 export { valueProblem } from './validate/value-syntax.ts';
+export * from './values/address-list.ts';
 export * from './values/agent-name.ts';
 export * from './values/boolean.ts';
 export * from './values/control-characters.ts';

@@ -7,6 +7,7 @@ import {
   entityKey,
   type Finding,
   type Primitive,
+  parseAddressList,
   parseBoolean,
   parseDurationMs,
   poolProblem,
@@ -87,6 +88,7 @@ function checkHoldfastAgent(
   given: readonly ConfiguredParameter[],
   report: ReportProblem,
 ): void {
+  if (agent === 'ocf:holdfast:addresses') checkAddressLists(given, report);
   // An empty value counts as unset.
   const values = new Map(given.flatMap(({ name, value }) => (value ? [[name, value] as const] : [])));
   // Skip parameters that have several values (through rules), because the effective one depends on the node.
@@ -96,6 +98,15 @@ function checkHoldfastAgent(
   const isPool = agent === 'ocf:holdfast:pool' && values.has('ip') && values.has('port');
   const problem = isPool ? poolProblem((name) => values.get(name)) : addressProblem(values.get('ip'));
   if (problem !== undefined) report('error', problem);
+}
+
+/** Checks the list of every node, because one invalid entry would stop all addresses of a set. */
+function checkAddressLists(given: readonly ConfiguredParameter[], report: ReportProblem): void {
+  const nic = given.find(({ name, value }) => name === 'nic' && value)?.value;
+  for (const { name, value } of given) {
+    const list = name === 'addresses' && value ? parseAddressList(value, nic) : [];
+    if ('problem' in list) report('error', list.problem);
+  }
 }
 
 /** Warns of a fault that no monitor shows. The metadata does not tell an affected agent from a corrected one. */

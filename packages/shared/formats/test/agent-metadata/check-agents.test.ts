@@ -205,6 +205,31 @@ test.each([
   expect(found.map(({ problem }) => problem)).toEqual(expected);
 });
 
+test.each([
+  ['10.0.0.1/24 dev eth0 label eth0:1 brd +; FD00::1 noprefixroute preferred_lft forever;', undefined],
+  ['fe80::1 dev eth0; fe80::1 dev eth1', undefined],
+  ['fe80::1', 'a link-local address needs "dev"'],
+  ['10.0.0.1 10.0.0.2', 'unknown option "10.0.0.2"'],
+  ['10.0.0.1; 10.0.0.300', '"10.0.0.300": does not start with an IP address'],
+  ['10.0.0.1/33', '33 is too long'],
+  ['10.0.0.1 dev', 'dev needs a value'],
+  ['fd00::1 label a', 'label: applies only to IPv4'],
+  ['fd00::1/64; FD00:0::1', 'fd00::1 is listed twice'],
+])('validates the list "%s" of one node', (list, expected) => {
+  const metadata =
+    '<resource-agent name="addresses"><parameters><parameter name="addresses"><content type="string"/></parameter></parameters><actions/></resource-agent>';
+  const params = `params rule #uname eq n1 addresses="${list}" params addresses=10.0.0.9`;
+  const draft = new ConfigurationDraft();
+  for (const each of parseStatements(`primitive a ocf:holdfast:addresses ${params}`)) draft.put(each);
+  const found = checkAgents(
+    draft.configuration(),
+    knownAgents([{ agent: 'ocf:holdfast:addresses', metadata, reads: [] }]),
+  );
+  expect(found).toMatchObject(
+    expected ? [{ level: 'error', problem: expect.stringContaining(expected) }] : [],
+  );
+});
+
 test('warns about a pool member that names the clone instead of the pool', () => {
   const agent = (type: string, names: readonly string[]) => ({
     agent: `ocf:holdfast:${type}`,

@@ -1,5 +1,5 @@
 import { entityKey } from '../change/entity.ts';
-import { ADDRESS_AGENTS } from '../configuration/address-agents.ts';
+import { ADDRESS_AGENTS, ADDRESS_SET_AGENT, virtualIpsOf } from '../configuration/address-agents.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
@@ -67,16 +67,27 @@ function claimsOf(configuration: Configuration): Claim[] {
       const { class: agentClass, provider, type } = template ?? primitive;
       const agent = `${provider}:${type}`;
       const name = agent === POOL ? 'ip' : ADDRESS_AGENTS.get(agent);
-      if (agentClass !== 'ocf' || name === undefined) continue;
+      if (agentClass !== 'ocf' || (name === undefined && agent !== ADDRESS_SET_AGENT)) continue;
       const levels = [primitive.params, template?.params ?? [], ...outerParams(resource)];
       const parameter = (wanted: string): string | undefined =>
         levels
           .flatMap((blocks) => unconditionalBlocks(blocks, { blockById }))
           .flatMap(({ pairs }) => pairs)
           .find((pair) => pair.name === wanted)?.value;
+      const by = { primitive, resource };
+      if (name === undefined) {
+        const set = virtualIpsOf(
+          { provider, type: 'addresses' },
+          { addresses: parameter('addresses'), nic: parameter('nic') },
+        );
+        const all = set.flatMap(({ address, nic }) =>
+          nic === 'lo' ? [] : (canonicalAddress(address, nic) ?? []),
+        );
+        for (const what of new Set(all)) claims.push({ what, by });
+        continue;
+      }
       const address = canonicalAddress(parameter(name) ?? '', parameter('nic'));
       if (address === undefined || /^lo(:|$)/.test(parameter('nic') ?? '')) continue;
-      const by = { primitive, resource };
       if (agent !== POOL) claims.push({ what: address, by });
       else
         for (const port of new Set((parameter('port') ?? '').split(/[\s,]+/)))

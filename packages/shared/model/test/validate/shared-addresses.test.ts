@@ -18,6 +18,7 @@ test.each([
   ['identical strings', [A, address('b', '10.0.0.5')]],
   ['with a prefix length', [A, address('b', '10.0.0.5/24')]],
   ['another agent', [A, address('b', '10.0.0.5', 'ocf:holdfast:vip')]],
+  ['in a set', [A, 'primitive b ocf:holdfast:addresses params addresses="10.0.0.4; 10.0.0.5/24 dev eth0"']],
   ['the older agent', [A, address('b', '10.0.0.5', 'ocf:heartbeat:IPaddr')]],
   ['from a template', ['rsc_template t ocf:heartbeat:IPaddr2 params ip=10.0.0.5', 'primitive b @t', A]],
   ['from a group', [A, 'primitive b ocf:heartbeat:IPaddr2', 'group g b params ip=10.0.0.5']],
