@@ -44,13 +44,14 @@ async function runOnce(): Promise<string | undefined> {
   });
 }
 
-let result: ScriptResult | undefined;
+function publish(next: ScriptResult): void {
+  for (const file of new Set([settings.resultFile, settings.readyFile])) writeRunFile(file, next);
+}
+
+let result = settings.firstResult;
 /** Number of consecutive runs that contradict the result. */
 let contrary = 0;
-if (settings.startsDown) {
-  result = 'down';
-  writeRunFile(settings.readyFile, result);
-}
+if (result !== undefined) publish(result);
 for (;;) {
   const startMs = performance.now();
   const problem = await runOnce();
@@ -61,7 +62,7 @@ for (;;) {
   if (result === undefined || contrary >= needed) {
     result = seen;
     contrary = 0;
-    writeRunFile(settings.readyFile, result);
+    publish(result);
     console.log(`${new Date().toISOString()} ${result}${problem === undefined ? '' : `: ${problem}`}`);
   }
   // Runs never overlap: one that outlasts the interval skips the starts that it has missed.

@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import {
+  type AgentContext,
   defineAgent,
   NotConfiguredError,
   NotInstalledError,
@@ -7,8 +8,15 @@ import {
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
 import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
-import { resultFile, type ScriptResult, writeRunFile } from '../../shared/processes/run-files.ts';
+import {
+  readIfPresent,
+  resultFile,
+  type ScriptResult,
+  writeRunFile,
+} from '../../shared/processes/run-files.ts';
 import { resolveScript, type Script } from '../../shared/scripts/script.ts';
+
+const reloadable = true;
 
 const PARAMETERS = {
   name: parameter.string({
@@ -20,38 +28,63 @@ const PARAMETERS = {
   command: parameter.string({
     text: 'Program and arguments',
     longText: 'The program and its arguments, quoted as in a shell. It exits with 0 if the node is healthy.',
+    reloadable,
   }),
   user: parameter.string({
     text: 'USER or USER:GROUP that runs the command',
     longText:
       'USER or USER:GROUP. Default: keepalived_script if it exists, otherwise the user of the daemon.',
+    reloadable,
   }),
-  secure: parameter.boolean({ text: 'Refuse a root script that other users can replace', default: false }),
-  interval: parameter.time({ text: 'Time between the starts of two runs', default: 1000 }),
-  timeout: parameter.time({ text: 'Time after which a run fails', longText: 'Default: the interval.' }),
-  rise: parameter.integer({ text: 'Consecutive successes after which the script is up', default: 1, min: 1 }),
+  secure: parameter.boolean({
+    text: 'Refuse a root script that other users can replace',
+    default: false,
+    reloadable,
+  }),
+  interval: parameter.time({ text: 'Time between the starts of two runs', default: 1000, reloadable }),
+  timeout: parameter.time({
+    text: 'Time after which a run fails',
+    longText: 'Default: the interval.',
+    reloadable,
+  }),
+  rise: parameter.integer({
+    text: 'Consecutive successes after which the script is up',
+    default: 1,
+    min: 1,
+    reloadable,
+  }),
   fall: parameter.integer({
     text: 'Consecutive failures after which the script is down',
     default: 1,
     min: 1,
+    reloadable,
   }),
-  init_fail: parameter.boolean({ text: 'Whether the script is down until it has risen', default: false }),
+  init_fail: parameter.boolean({
+    text: 'Whether the script is down until it has risen',
+    default: false,
+    reloadable,
+  }),
   stops_keepalived: parameter.boolean({
     text: 'Whether the command is a shell script that stops keepalived to give up the virtual IP',
     default: false,
+    reloadable,
   }),
 };
 
+type Context = AgentContext<typeof PARAMETERS>;
+
 /** The settings of the background process that runs the script. */
 export interface TrackScriptSettings {
-  /** The file that receives the result. */
+  readonly resultFile: string;
+  /** Receives the first result. It is `resultFile` unless that exists already. */
   readonly readyFile: string;
   readonly script: Script;
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly rise: number;
   readonly fall: number;
-  readonly startsDown: boolean;
+  /** The result before the first run. Without one, the first run decides. */
+  readonly firstResult: ScriptResult | undefined;
 }
 
 const STOP_GRACE_MS = 2000;
@@ -73,9 +106,8 @@ export const trackScript = defineAgent({
     monitor: { timeoutMs: 20_000, intervalMs: 60_000 },
   },
 
-  async validate({ parameters: { interval, timeout } }) {
-    if (interval <= 0 || (timeout ?? interval) <= 0)
-      throw new NotConfiguredError('parameters interval and timeout must be greater than 0');
+  async validate(context) {
+    requireTiming(context);
   },
 
   async monitor(context) {
@@ -83,28 +115,18 @@ export const trackScript = defineAgent({
   },
 
   async start(context) {
-    const { name, command, user, secure, interval, timeout, rise, fall, init_fail } = context.parameters;
-    if (command === undefined) throw new NotConfiguredError('parameter command is required');
-    const readyFile = resultFile(context.runFolder, name);
-    const script = await resolveScript(context, command, user, secure).catch((error: unknown) => {
-      if (!(error instanceof NotInstalledError)) throw error;
-      // keepalived ignores such a script. The failed start makes that visible in the status.
-      writeRunFile(readyFile, 'disabled' satisfies ScriptResult);
-      throw new NotInstalledError(`the check is ignored on this node: ${error.message}`);
-    });
-    const timing = { intervalMs: interval, timeoutMs: timeout ?? interval };
-    const stopsKeepalived = context.parameters.stops_keepalived;
-    // Without bash, every run would fail, and a small weight would hide that.
-    if (stopsKeepalived) await resolveScript(context, 'bash', user, false);
-    const settings: TrackScriptSettings = {
-      readyFile,
-      script: { ...script, stopsKeepalived },
-      ...timing,
-      rise,
-      fall,
-      startsDown: init_fail,
-    };
-    await startKeeper(context, import.meta.url, settings);
+    await startKeeper(context, import.meta.url, await settingsOf(context));
+  },
+
+  /** Replaces the background process. The result stays in place, and changes only as `rise` and `fall` allow. */
+  async reload(context) {
+    requireTiming(context);
+    const settings = await settingsOf(context);
+    await new SupervisedProcess(context).stop({ graceMs: STOP_GRACE_MS });
+    const firstResult = readIfPresent(settings.resultFile) as ScriptResult | undefined;
+    const readyFile = context.pidFile.replace(/pid$/, 'ready');
+    const resumed: TrackScriptSettings = { ...settings, readyFile, firstResult };
+    await startKeeper(context, import.meta.url, resumed);
   },
 
   async stop(context) {
@@ -112,3 +134,33 @@ export const trackScript = defineAgent({
     rmSync(resultFile(context.runFolder, context.parameters.name), { force: true });
   },
 });
+
+function requireTiming({ parameters: { interval, timeout } }: Context): void {
+  if (interval <= 0 || (timeout ?? interval) <= 0)
+    throw new NotConfiguredError('parameters interval and timeout must be greater than 0');
+}
+
+async function settingsOf(context: Context): Promise<TrackScriptSettings> {
+  const { name, command, user, secure, interval, timeout, rise, fall, init_fail } = context.parameters;
+  if (command === undefined) throw new NotConfiguredError('parameter command is required');
+  const readyFile = resultFile(context.runFolder, name);
+  const script = await resolveScript(context, command, user, secure).catch((error: unknown) => {
+    if (!(error instanceof NotInstalledError)) throw error;
+    // keepalived ignores such a script. The failed start makes that visible in the status.
+    writeRunFile(readyFile, 'disabled' satisfies ScriptResult);
+    throw new NotInstalledError(`the check is ignored on this node: ${error.message}`);
+  });
+  const timing = { intervalMs: interval, timeoutMs: timeout ?? interval };
+  const stopsKeepalived = context.parameters.stops_keepalived;
+  // Without bash, every run would fail, and a small weight would hide that.
+  if (stopsKeepalived) await resolveScript(context, 'bash', user, false);
+  return {
+    readyFile,
+    resultFile: readyFile,
+    script: { ...script, stopsKeepalived },
+    ...timing,
+    rise,
+    fall,
+    firstResult: init_fail ? 'down' : undefined,
+  };
+}

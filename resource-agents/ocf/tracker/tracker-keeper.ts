@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
-import { writeRunFile } from '../../shared/processes/run-files.ts';
-import { type Script, spawnScript } from '../../shared/scripts/script.ts';
+import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
+import { NotifyQueue } from './notify-queue.ts';
+import { ScriptResults } from './script-results.ts';
 import type { TrackerSettings } from './tracker.ts';
 import { type Health, readHealth } from './tracks.ts';
 
@@ -16,9 +17,11 @@ const POLL_MS = 250;
 const REFRESH_MS = 30_000;
 const PUBLISH_TIMEOUT_MS = 10_000;
 
-const settings = JSON.parse(process.env.HOLDFAST_KEEPER_SETTINGS ?? '') as TrackerSettings;
-const read = (tracks = settings.tracks) => readHealth(tracks, settings.priority, settings.runFolder);
+let settings = JSON.parse(process.env.HOLDFAST_KEEPER_SETTINGS ?? '') as TrackerSettings;
+const results = new ScriptResults(settings.runFolder);
+const read = (tracks = settings.tracks) => readHealth(tracks, settings.priority, (name) => results.of(name));
 const log = (message: string) => console.log(`${new Date().toISOString()} ${message}`);
+const notifications = new NotifyQueue(log);
 
 let health = read();
 let state: State | undefined;
@@ -26,17 +29,15 @@ let state: State | undefined;
 let improvedAtMs = performance.now();
 let published: { readonly score: string; readonly failing: string; readonly atMs: number } | undefined;
 
-function run(script: Script | undefined, args: readonly string[] = []): void {
-  if (script !== undefined) spawnScript(script, args).once('error', (error) => log(error.message));
-}
-
-/** Enters a state and starts its scripts. Like keepalived, it does not wait for them. */
+/** Enters a state and queues its scripts. The score does not wait for them, so a slow one delays no failover. */
 function enter(next: State, priority = health.priority): void {
-  const { scripts, kind, name } = settings;
+  const { scripts, kind, name, notifyTimeoutMs: timeoutMs } = settings;
   state = next;
   log(`${next} with priority ${priority}${health.faults.map((each) => `, ${each} has failed`).join('')}`);
-  run(scripts[`notify_${next.toLowerCase()}`]);
-  run(scripts.notify, [kind, name, next, String(kind === 'GROUP' ? 0 : priority)]);
+  const own = `notify_${next.toLowerCase()}`;
+  const args = [kind, name, next, String(kind === 'GROUP' ? 0 : priority)];
+  if (scripts[own]) notifications.add({ name: own, script: scripts[own], args: [], timeoutMs });
+  if (scripts.notify) notifications.add({ name: 'notify', script: scripts.notify, args, timeoutMs });
 }
 
 /** Follows the resources. A node is the master from the start of the last one until the stop of the last one. */
@@ -72,7 +73,7 @@ async function publish(): Promise<void> {
       return sleep(1000);
     }
   }
-  if (published === undefined) writeRunFile(settings.readyFile, '');
+  if (published === undefined) writeRunFile(settings.readyFile, settings.version);
   published = { score: value, failing, atMs: performance.now() };
 }
 
@@ -86,6 +87,19 @@ function accept(next: Health): void {
   health = next;
 }
 
+/** Applies the settings of a reload. The state stays, so no script runs unless the change has an effect. */
+function followReload(): void {
+  const text = readIfPresent(settings.reloadFile);
+  const next = text === undefined ? settings : (JSON.parse(text) as TrackerSettings);
+  if (next.version === settings.version) return;
+  const scriptsOf = ({ tracks }: TrackerSettings) =>
+    tracks.flatMap(({ kind, name }) => (kind === 'script' ? name : []));
+  for (const name of scriptsOf(next)) if (!scriptsOf(settings).includes(name)) results.awaitFirst(name);
+  settings = next;
+  log('reloaded');
+  writeRunFile(settings.readyFile, settings.version);
+}
+
 // The process exits by itself once the loop has ended and the stop scripts have exited.
 process.on('SIGTERM', () => state === 'STOP' || enter('STOP'));
 
@@ -96,6 +110,7 @@ const first = nextState();
 enter(first, awaitsScripts || first === 'MASTER' ? health.priority : read(others).priority);
 
 for (let previous = health; state !== 'STOP'; await sleep(POLL_MS)) {
+  followReload();
   const current = read();
   // A reading counts when it is repeated, because a tracked file is empty for a moment while it is rewritten.
   if (JSON.stringify(current) === JSON.stringify(previous)) accept(current);

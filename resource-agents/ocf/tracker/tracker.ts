@@ -1,5 +1,8 @@
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import {
   type AgentContext,
+  AgentError,
   defineAgent,
   NotConfiguredError,
   NotInstalledError,
@@ -9,12 +12,13 @@ import {
 import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
-import { heldFile } from '../../shared/processes/run-files.ts';
+import { heldFile, readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
 import { resolveScript, type Script } from '../../shared/scripts/script.ts';
 import { parseTracks, type Track } from './tracks.ts';
 
-const script = (when: string) => parameter.string({ text: `Command to run ${when}` });
-const user = (name: string) => parameter.string({ text: `USER or USER:GROUP that runs ${name}` });
+const reloadable = true;
+const script = (when: string) => parameter.string({ text: `Command to run ${when}`, reloadable });
+const user = (name: string) => parameter.string({ text: `USER or USER:GROUP that runs ${name}`, reloadable });
 
 const PARAMETERS = {
   attribute: parameter.string({
@@ -22,24 +26,38 @@ const PARAMETERS = {
     longText: 'Node attribute that receives the change of the priority, or -INFINITY during a fault.',
     uniqueGroup: 'attribute',
   }),
-  priority: parameter.integer({ text: 'Configured priority of this node', default: 100, min: 1, max: 255 }),
+  priority: parameter.integer({
+    text: 'Configured priority of this node',
+    default: 100,
+    min: 1,
+    max: 255,
+    reloadable,
+  }),
   track: parameter.string({
     text: 'Tracked scripts, interfaces and files',
     longText: 'Semicolon-separated entries of the form script|interface|file NAME [weight N] [reverse].',
     default: '',
+    reloadable,
   }),
   holds: parameter.string({
-    text: 'Virtual IPs and route sets that make this node the master',
+    text: 'Resources that make this node the master',
     longText:
-      'Space-separated addresses of ocf:holdfast:vip resources and names of ocf:holdfast:routes resources.',
+      'Space-separated names of ocf:holdfast:addresses and ocf:holdfast:routes resources, and addresses of ' +
+      'ocf:holdfast:vip resources.',
     default: '',
+    reloadable,
   }),
-  preempt_delay: parameter.time({ text: 'Time for which a recovered node does not preempt', default: 0 }),
-  nopreempt: parameter.boolean({ text: 'Whether this node never preempts', default: false }),
-  name: parameter.string({ text: 'Name that is passed to the notify command', default: '' }),
+  preempt_delay: parameter.time({
+    text: 'Time for which a recovered node does not preempt',
+    default: 0,
+    reloadable,
+  }),
+  nopreempt: parameter.boolean({ text: 'Whether this node never preempts', default: false, reloadable }),
+  name: parameter.string({ text: 'Name that is passed to the notify command', default: '', reloadable }),
   kind: parameter.select(['INSTANCE', 'GROUP'], {
     text: 'Kind passed to the notify command',
     default: 'INSTANCE',
+    reloadable,
   }),
   notify_master: script('when this node has acquired everything in holds'),
   notify_master_user: user('notify_master'),
@@ -51,7 +69,16 @@ const PARAMETERS = {
   notify_stop_user: user('notify_stop'),
   notify: script('at every change, with the kind, name, state and priority as further arguments'),
   notify_user: user('notify'),
-  secure: parameter.boolean({ text: 'Refuse root scripts that other users can replace', default: false }),
+  notify_timeout: parameter.time({
+    text: 'Time for which the next notify script waits for the previous one',
+    default: 60_000,
+    reloadable,
+  }),
+  secure: parameter.boolean({
+    text: 'Refuse root scripts that other users can replace',
+    default: false,
+    reloadable,
+  }),
 };
 
 type Context = AgentContext<typeof PARAMETERS>;
@@ -59,7 +86,11 @@ type Context = AgentContext<typeof PARAMETERS>;
 const SCRIPTS = ['notify_master', 'notify_backup', 'notify_fault', 'notify_stop', 'notify'] as const;
 
 export interface TrackerSettings {
+  /** The keeper writes `version` to this file when the settings are in effect. */
   readonly readyFile: string;
+  readonly version: string;
+  /** The file through which a reload passes new settings. */
+  readonly reloadFile: string;
   readonly runFolder: string;
   readonly attribute: string | undefined;
   readonly priority: number;
@@ -67,6 +98,7 @@ export interface TrackerSettings {
   readonly heldFiles: readonly string[];
   readonly preemptDelayMs: number;
   readonly noPreempt: boolean;
+  readonly notifyTimeoutMs: number;
   readonly name: string;
   readonly kind: string;
   /** The notify scripts by parameter name. */
@@ -101,28 +133,26 @@ export const tracker = defineAgent({
     return keeperState(context);
   },
 
-  async start(context) {
-    const { attribute, priority, holds, preempt_delay, nopreempt, name, kind } = context.parameters;
-    const { runFolder } = context;
-    const held = holds.split(/\s+/).filter((each) => each !== '');
-    const settings: TrackerSettings = {
-      readyFile: context.pidFile.replace(/\.pid$/, '.ready'),
-      runFolder,
-      attribute,
-      priority,
-      tracks: tracksOf(context),
-      heldFiles: held.map((each) => heldFile(runFolder, canonicalAddress(each) ?? each)),
-      preemptDelayMs: preempt_delay,
-      noPreempt: nopreempt,
-      name,
-      kind,
-      scripts: await scriptsOf(context),
-    };
-    await startKeeper(context, import.meta.url, settings);
+  start: startTracker,
+
+  async reload(context) {
+    const settings = await settingsOf(context);
+    // A keeper of version 0.11.0 or earlier writes no version, and can only be replaced.
+    if (readIfPresent(settings.readyFile) === '') {
+      await new SupervisedProcess(context).stop({ graceMs: STOP_GRACE_MS });
+      return startTracker(context);
+    }
+    // The arguments of a script may contain a password.
+    writeRunFile(settings.reloadFile, JSON.stringify(settings), 0o600);
+    const isApplied = await context.waitUntil(
+      () => keeperState(context) === 'running' && readIfPresent(settings.readyFile) === settings.version,
+    );
+    if (!isApplied) throw new AgentError('the background process did not apply the change in time');
   },
 
   async stop(context) {
     await new SupervisedProcess(context).stop({ graceMs: STOP_GRACE_MS });
+    rmSync(fileOf(context, 'reload'), { force: true });
     const { attribute } = context.parameters;
     if (attribute === undefined) return;
     // A failed stop would get the node fenced, which a stale score does not justify.
@@ -132,6 +162,37 @@ export const tracker = defineAgent({
     }
   },
 });
+
+async function startTracker(context: Context): Promise<void> {
+  rmSync(fileOf(context, 'reload'), { force: true });
+  await startKeeper(context, import.meta.url, await settingsOf(context));
+}
+
+async function settingsOf(context: Context): Promise<TrackerSettings> {
+  const { parameters, runFolder } = context;
+  const { attribute, priority, holds, preempt_delay, nopreempt, notify_timeout, name, kind } = parameters;
+  const held = holds.split(/\s+/).filter((each) => each !== '');
+  return {
+    readyFile: fileOf(context, 'ready'),
+    version: randomUUID(),
+    reloadFile: fileOf(context, 'reload'),
+    runFolder,
+    attribute,
+    priority,
+    tracks: tracksOf(context),
+    heldFiles: held.map((each) => heldFile(runFolder, canonicalAddress(each) ?? each)),
+    preemptDelayMs: preempt_delay,
+    noPreempt: nopreempt,
+    notifyTimeoutMs: notify_timeout,
+    name,
+    kind,
+    scripts: await scriptsOf(context),
+  };
+}
+
+function fileOf({ pidFile }: Context, extension: string): string {
+  return pidFile.replace(/pid$/, extension);
+}
 
 function tracksOf({ parameters: { track } }: Context): Track[] {
   const tracks = parseTracks(track);

@@ -1,4 +1,4 @@
-import { readIfPresent, resultFile } from '../../shared/processes/run-files.ts';
+import { readIfPresent } from '../../shared/processes/run-files.ts';
 
 /** A script, interface or file that a tracker follows. */
 export interface Track {
@@ -35,9 +35,12 @@ export function parseTracks(text: string): Track[] | undefined {
   }));
 }
 
+/** Returns the result of a tracked script, or undefined if it has none. */
+export type ResultOf = (name: string) => string | undefined;
+
 /** Reads the tracks and computes the effective priority by keepalived's rules. */
-export function readHealth(tracks: readonly Track[], base: number, runFolder: string): Health {
-  const effects = tracks.map((track) => ({ track, effect: effectOf(track, runFolder) }));
+export function readHealth(tracks: readonly Track[], base: number, resultOf: ResultOf): Health {
+  const effects = tracks.map((track) => ({ track, effect: effectOf(track, resultOf) }));
   const sum = effects.reduce((total, { effect }) => total + (effect === 'fault' ? 0 : effect), 0);
   return {
     priority: sum === 0 ? base : Math.min(MAX_PRIORITY, Math.max(MIN_PRIORITY, base + sum)),
@@ -54,7 +57,7 @@ function isFailing({ kind, weight, isReverse }: Track, effect: number | 'fault')
 }
 
 /** Returns the amount that a track adds to the priority, or `fault`. */
-function effectOf(track: Track, runFolder: string): number | 'fault' {
+function effectOf(track: Track, resultOf: ResultOf): number | 'fault' {
   const { kind, name, weight, isReverse } = track;
   if (kind === 'interface') {
     // Interfaces without carrier detection, such as tunnels, are "unknown" while they are up.
@@ -64,7 +67,7 @@ function effectOf(track: Track, runFolder: string): number | 'fault' {
     );
   }
   if (kind === 'script') {
-    const result = readIfPresent(resultFile(runFolder, name));
+    const result = resultOf(name);
     if (result === 'disabled') return 0;
     if (result === 'resigned') return 'fault';
     // A script that is not running says nothing in favour of the node, even if it is reversed.

@@ -13,7 +13,7 @@ export function resultFile(runFolder: string, name: string): string {
   return join(runFolder, `track-script-${encodeURIComponent(name)}.result`);
 }
 
-/** Returns the file that exists while this node holds a virtual IP or a named set of routes. */
+/** Returns the file that exists while this node holds a virtual IP, or a named set of addresses or routes. */
 export function heldFile(runFolder: string, name: string): string {
   return join(runFolder, `held-${encodeURIComponent(name)}`);
 }
@@ -26,9 +26,9 @@ export function recordHeld(runFolder: string, name: string, isHeld: boolean): vo
 }
 
 /** Writes a file atomically, because another process polls it. It is not synced, because a reboot discards it. */
-export function writeRunFile(path: string, text: string): void {
+export function writeRunFile(path: string, text: string, mode?: number): void {
   mkdirSync(dirname(path), { recursive: true });
-  replaceFileSync(path, text, { temporary: `${path}.${process.pid}`, flush: 'none' });
+  replaceFileSync(path, text, { temporary: `${path}.${process.pid}`, flush: 'none', ...(mode && { mode }) });
 }
 
 /** Returns the trimmed content of a file, or undefined if it cannot be read. */
