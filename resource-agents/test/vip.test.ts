@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findInConfiguration } from '../ocf/vip/host-address.ts';
+import { findInConfiguration } from '../shared/addresses/host-address.ts';
 import { canonicalAddress, isInNetwork } from '../shared/network/network.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
@@ -230,7 +230,13 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
   test('fails to start if another host has the IPv6 address', async () => {
     sh(`ip -n ${two} addr add fd08::80/64 dev eth0 nodad`);
     const result = await agents.expectCode(`${one}:vip`, 'start', { ip: 'fd08::80' }, 1);
-    expect(result.exitReason).toBe('fd08::80 is already in use by another host');
+    expect(result.exitReason).toContain(
+      `fd08::80 is already in use by another host: ${hardwareAddress(two)}`,
+    );
+    // Without the agent's check, the kernel's duplicate address detection finds the other host.
+    const unchecked = { ip: 'fd08::80', collision_detection: 'false' };
+    const { exitReason } = await agents.expectCode(`${one}:vip`, 'start', unchecked, 1);
+    expect(exitReason).toBe('fd08::80 is already in use by another host');
     await agents.expectCode(`${one}:vip`, 'monitor', { ip: 'fd08::80' }, 7);
   });
 

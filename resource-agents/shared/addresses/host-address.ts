@@ -1,7 +1,7 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type AgentContext, unlessAbsent } from '@holdfast/agent-sdk';
-import { canonicalAddress, type InterfaceAddress } from '../../shared/network/network.ts';
+import type { AgentContext } from '@holdfast/agent-sdk';
+import { canonicalAddress, type InterfaceAddress } from '../network/network.ts';
 
 /** Where Linux distributions configure a host's static addresses. Directories are read one level deep. */
 const CONFIGURATIONS = [
@@ -20,42 +20,14 @@ const NM_GENERATED = /^nm-generated\s*=\s*true/m;
 /** Files larger than this are not network configuration. */
 const MAX_BYTES = 1_000_000;
 
-/** Records, until the next boot, that this resource added its address. */
-export function recordAdded(context: AgentContext): void {
-  updateMarker(context, () => {
-    mkdirSync(context.runFolder, { recursive: true });
-    writeFileSync(markerPath(context), bootId());
-  });
-}
-
-/** Writes or removes a marker. The kernel holds the state of the address, so an unwritable disk must not fail it. */
-export function updateMarker(context: AgentContext, update: () => void): void {
-  try {
-    update();
-  } catch (error) {
-    context.log('warn', `cannot update a marker: ${(error as Error).message}`);
-  }
-}
-
-/** Whether this resource has added its address since the last boot. @throws AgentError if that is unknown */
-export function wasAdded(context: AgentContext): boolean {
-  return unlessAbsent(() => readFileSync(markerPath(context), 'utf8')) === bootId();
-}
-
-/** Clears the marker of `recordAdded`, so that an address added later is not attributed to this resource. */
-export function forgetAdded(context: AgentContext): void {
-  updateMarker(context, () => rmSync(markerPath(context), { force: true }));
-}
-
 /**
- * Returns the evidence that an address is the host's own, and therefore must not be removed. Returns undefined if this
- * resource added it, if there is no clear evidence, or if it is only a secondary address.
+ * Returns the evidence that an address is the host's own, and therefore must not be removed. Returns undefined if
+ * there is no clear evidence, or if it is only a secondary address.
  */
 export function hostAddressSource(
   context: AgentContext,
   { local, dynamic, secondary }: InterfaceAddress,
 ): string | undefined {
-  if (wasAdded(context)) return undefined;
   // Virtual IPs never expire, so an address with a lifetime comes from DHCP or a router.
   if (dynamic) return 'assigned by DHCP or a router';
   const location = findInConfiguration(local);
@@ -117,13 +89,4 @@ function readText(path: string): string {
   } catch {
     return '';
   }
-}
-
-function markerPath(context: AgentContext): string {
-  return join(context.runFolder, `vip-${context.instance}.added`);
-}
-
-/** Returns the boot id, which is needed because the run directory is not always cleared at boot. */
-export function bootId(): string {
-  return unlessAbsent(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) || 'this boot';
 }

@@ -1,8 +1,8 @@
 import { rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { type AgentContext, pathExists, SupervisedProcess } from '@holdfast/agent-sdk';
-import { writeRunFile } from '../../shared/processes/run-files.ts';
-import { updateMarker } from './host-address.ts';
+import { pathExists, SupervisedProcess } from '@holdfast/agent-sdk';
+import { writeRunFile } from '../processes/run-files.ts';
+import type { AddressSet } from './address-set.ts';
+import { runFile, updateMarker } from './set-record.ts';
 
 /** A start within this time after a failed monitor is taken to be the recovery from that failure. */
 const RECOVERY_MS = 60_000;
@@ -11,7 +11,7 @@ const RECOVERY_MS = 60_000;
 export const NEEDS_LINK = 'needs_link';
 
 /**
- * Waits until the address can be added, and then clears the failures of resource `$1` on node `$2`. The further arguments
+ * Waits until the addresses can be added, and then clears the failures of resource `$1` on node `$2`. The further arguments
  * are the agent's check, which exits with 2 until then. It starts Node.js, so it runs only once the interfaces have
  * changed and then stayed the same for a second. The cluster may be without a leader, so the cleanup is repeated.
  */
@@ -30,16 +30,16 @@ for pause in 1 2 4 8 15 30 60 120; do
   sleep $pause
 done`;
 
-/** Records that a monitor has found the address unusable. */
-export function recordLoss(context: AgentContext): void {
-  updateMarker(context, () => writeRunFile(runFile(context, 'lost'), ''));
+/** Records that a monitor has found an address unusable. */
+export function recordLoss(set: AddressSet): void {
+  updateMarker(set, () => writeRunFile(runFile(set, 'lost'), ''));
 }
 
 /** Returns whether this start follows `recordLoss`, and clears the record. */
-export function takeLoss(context: AgentContext): boolean {
-  const marker = statSync(runFile(context, 'lost'), { throwIfNoEntry: false });
+export function takeLoss(set: AddressSet): boolean {
+  const marker = statSync(runFile(set, 'lost'), { throwIfNoEntry: false });
   if (marker === undefined) return false;
-  updateMarker(context, () => rmSync(runFile(context, 'lost')));
+  updateMarker(set, () => rmSync(runFile(set, 'lost')));
   return Date.now() - marker.mtimeMs < RECOVERY_MS;
 }
 
@@ -47,7 +47,8 @@ export function takeLoss(context: AgentContext): boolean {
  * A failed start bans the resource from this node. Lifts that ban when the link returns, unless the configuration asks
  * for a failure to stay.
  */
-export async function clearFailureWhenLinkReturns(context: AgentContext): Promise<void> {
+export async function clearFailureWhenLinkReturns(set: AddressSet): Promise<void> {
+  const { context } = set;
   const { instance, nodeName, environment } = context;
   const isRetried = !/^0+[a-z]*$/.test(context.meta('start_retry_interval') ?? '');
   if (nodeName === undefined || !isRetried || (context.meta('on_fail') ?? 'restart') !== 'restart') return;
@@ -58,17 +59,13 @@ export async function clearFailureWhenLinkReturns(context: AgentContext): Promis
     OCF_RESKEY_CRM_meta_timeout: '20000',
     [`OCF_RESKEY_CRM_meta_${NEEDS_LINK}`]: 'true',
   };
-  await new SupervisedProcess({ pidFile: runFile(context, 'link.pid') })
+  await new SupervisedProcess({ pidFile: runFile(set, 'link.pid') })
     .start({ command: '/bin/sh', args, env, logFile: '/dev/null' })
     .catch((error: Error) => context.log('warn', `cannot wait for the link: ${error.message}`));
 }
 
 /** Ends the wait of `clearFailureWhenLinkReturns`, which must not clear the failures that follow a new start. */
-export async function stopWaitingForLink(context: AgentContext): Promise<void> {
-  const pidFile = runFile(context, 'link.pid');
+export async function stopWaitingForLink(set: AddressSet): Promise<void> {
+  const pidFile = runFile(set, 'link.pid');
   if (pathExists(pidFile)) await new SupervisedProcess({ pidFile }).stop({ signal: 'SIGKILL', graceMs: 0 });
-}
-
-function runFile(context: AgentContext, suffix: string): string {
-  return join(context.runFolder, `vip-${context.instance}.${suffix}`);
 }

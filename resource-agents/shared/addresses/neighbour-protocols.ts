@@ -1,21 +1,25 @@
 import { readFileSync } from 'node:fs';
-import { addressBytes, type NetworkInterface } from '../../shared/network/network.ts';
-import { RawSocket } from './raw-socket.ts';
+import { addressBytes, type NetworkInterface } from '../network/network.ts';
+import { type FilterInstruction, RawSocket } from './raw-socket.ts';
 
 /** ARP or neighbour discovery on one interface. */
 export interface NeighbourProtocol {
   /** Sends a probe for an address, which changes no neighbour's cache entry. */
   ask(address: string): void;
+  /** Like `ask`, and makes sure that another host which is probing for the address receives the probe. */
+  claim(address: string): void;
   /** Tells all neighbours that this host has the address. */
   announce(address: string): void;
   /** Returns the answers that have arrived since the last call. */
   answers(): Answer[];
 }
 
-/** A host's statement that it has an address. */
-interface Answer {
+/** A host's statement that it has an address, or is about to add it. */
+export interface Answer {
   readonly address: Buffer;
   readonly hardware: string;
+  /** Whether the host is only probing for the address. */
+  readonly isProbe: boolean;
 }
 
 // Constants of Linux. Its structures are in the host's byte order, which is little-endian on every supported platform.
@@ -24,21 +28,39 @@ const SOCK = { datagram: 2, raw: 3 } as const;
 const ETHERTYPE = { ipv4: 0x800, arp: 0x806 } as const;
 const ARP = { ethernet: 1, infiniband: 32, request: 1, headerBytes: 8 } as const;
 const IPV6 = { level: 41, multicastHops: 18, multicastLoop: 19 } as const;
-const ICMPV6 = { protocol: 58, filter: 1, solicitation: 135, advertisement: 136, headerBytes: 24 } as const;
+const ICMPV6 = { protocol: 58, solicitation: 135, advertisement: 136, headerBytes: 24 } as const;
 const FLAG = { router: 0x80, override: 0x20 } as const;
 const OPTION = { sourceHardware: 1, targetHardware: 2 } as const;
+const ALL_NODES = 'ff02::1';
+const BPF = { loadWord: 0x20, loadByte: 0x30, jumpIfEqual: 0x15, return: 0x06, ipHeader: -0x100000 } as const;
+
+/**
+ * Accepts advertisements, and the solicitations that `claim` sends to all nodes. A hop limit below 255 shows that a
+ * packet has passed a router, which makes it invalid (RFC 4861, section 7.1.2).
+ */
+const DISCOVERY_FILTER: readonly FilterInstruction[] = [
+  [BPF.loadByte, 0, 0, BPF.ipHeader + 7],
+  [BPF.jumpIfEqual, 0, 6, 255],
+  [BPF.loadByte, 0, 0, 0],
+  [BPF.jumpIfEqual, 3, 0, ICMPV6.advertisement],
+  [BPF.jumpIfEqual, 0, 3, ICMPV6.solicitation],
+  // The last word of the destination. That of an ordinary solicitation begins with 0xff.
+  [BPF.loadWord, 0, 0, BPF.ipHeader + 36],
+  [BPF.jumpIfEqual, 0, 1, 1],
+  [BPF.return, 0, 0, 0xffff],
+  [BPF.return, 0, 0, 0],
+];
 
 /** Whether hosts on this interface resolve addresses at all. They do not on a tunnel or the loopback interface. */
 export function hasNeighbours({ flags }: NetworkInterface): boolean {
   return !flags.some((flag) => ['NOARP', 'LOOPBACK', 'POINTOPOINT'].includes(flag));
 }
 
-/** Runs `use` with the protocol of an address's family. @throws AgentError */
+/** Runs `use` with the protocol of an address family on one interface. @throws AgentError */
 export async function withProtocol<T>(
-  { address, on }: { address: string; on: NetworkInterface },
+  { isIpv6, on }: { readonly isIpv6: boolean; readonly on: NetworkInterface },
   use: (protocol: NeighbourProtocol) => T | Promise<T>,
 ): Promise<T> {
-  const isIpv6 = address.includes(':');
   const socket = isIpv6
     ? new RawSocket(AF.inet6, SOCK.raw, ICMPV6.protocol)
     : new RawSocket(AF.packet, SOCK.datagram, 0);
@@ -69,13 +91,16 @@ function arp(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
   const senderAt = ARP.headerBytes + own.length;
   return {
     ask: (address) => request('0.0.0.0', address),
+    claim: (address) => request('0.0.0.0', address),
     announce: (address) => request(address, address),
     // A request shows as well as a reply that its sender has the address.
     answers: () =>
-      socket.receive().map((packet) => ({
-        address: packet.subarray(senderAt, senderAt + 4),
-        hardware: hardwareText(packet.subarray(ARP.headerBytes, senderAt)),
-      })),
+      socket.receive().map((packet) => {
+        const isProbe = packet.subarray(senderAt, senderAt + 4).every((byte) => byte === 0);
+        const at = isProbe ? senderAt + 4 + own.length : senderAt;
+        const hardware = hardwareText(packet.subarray(ARP.headerBytes, senderAt));
+        return { address: packet.subarray(at, at + 4), hardware, isProbe };
+      }),
   };
 }
 
@@ -86,9 +111,8 @@ function arp(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
 function neighbourDiscovery(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
   socket.setOption(IPV6.level, IPV6.multicastHops, Buffer.from([255, 0, 0, 0]));
   socket.setOption(IPV6.level, IPV6.multicastLoop, Buffer.alloc(4));
-  const blockedTypes = Buffer.alloc(32, 0xff);
-  blockedTypes.writeUInt8(0xff ^ (1 << (ICMPV6.advertisement & 7)), ICMPV6.advertisement >> 3);
-  socket.setOption(ICMPV6.protocol, ICMPV6.filter, blockedTypes);
+  socket.bindToDevice(on.ifname);
+  socket.attachFilter(DISCOVERY_FILTER);
   const own = hardwareBytes(on.address);
   // The hardware address ends its option, whose length is a multiple of 8 bytes.
   const optionBytes = Math.ceil((own.length + 2) / 8) * 8;
@@ -102,25 +126,35 @@ function neighbourDiscovery(socket: RawSocket, on: NetworkInterface): NeighbourP
     to.writeUInt32LE(on.ifindex, 24);
     socket.send(Buffer.concat([header, addressBytes(address), option, own]), to);
   };
+  const solicitation = { type: ICMPV6.solicitation, flags: 0, option: OPTION.sourceHardware };
+  const ask = (address: string) => {
+    const group = addressBytes('ff02::1:ff00:0');
+    addressBytes(address).copy(group, 13, 13);
+    send(solicitation, address, group);
+  };
+  const allNodes = addressBytes(ALL_NODES);
+  let isRouter: boolean | undefined;
   return {
-    ask(address) {
-      const group = addressBytes('ff02::1:ff00:0');
-      addressBytes(address).copy(group, 13, 13);
-      send({ type: ICMPV6.solicitation, flags: 0, option: OPTION.sourceHardware }, address, group);
+    ask,
+    claim(address) {
+      ask(address);
+      // A host joins the group of an address only when it adds the address.
+      send(solicitation, address, allNodes);
     },
     announce(address) {
       // Without the router flag, neighbours would drop their routes through the address.
-      const isRouter = readFileSync(`/proc/sys/net/ipv6/conf/${on.ifname}/forwarding`, 'utf8').trim() !== '0';
+      isRouter ??= readFileSync(`/proc/sys/net/ipv6/conf/${on.ifname}/forwarding`, 'utf8').trim() !== '0';
       const flags = FLAG.override | (isRouter ? FLAG.router : 0);
       const message = { type: ICMPV6.advertisement, flags, option: OPTION.targetHardware };
-      send(message, address, addressBytes('ff02::1'));
+      send(message, address, allNodes);
     },
     // A proxy does not set the override flag.
     answers: () =>
       socket
         .receive()
-        .filter((packet) => packet[0] === ICMPV6.advertisement && (packet[4] ?? 0) & FLAG.override)
+        .filter((packet) => packet[0] === ICMPV6.solicitation || (packet[4] ?? 0) & FLAG.override)
         .map((packet) => ({
+          isProbe: packet[0] === ICMPV6.solicitation,
           address: packet.subarray(8, ICMPV6.headerBytes),
           hardware: hardwareText(
             packet.subarray(ICMPV6.headerBytes).subarray(optionBytes - own.length, optionBytes),

@@ -1,9 +1,9 @@
-import { readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { type AgentContext, ArgumentError, unlessAbsent } from '@holdfast/agent-sdk';
-import { isInNetwork, type NetworkInterface } from '../../shared/network/network.ts';
-import { writeRunFile } from '../../shared/processes/run-files.ts';
-import { bootId, updateMarker } from './host-address.ts';
+import { ArgumentError } from '@holdfast/agent-sdk';
+import type { VirtualIp } from '@holdfast/model';
+import { isInNetwork, type NetworkInterface } from '../network/network.ts';
+
+/** How long to wait for a link, or for the host's own address on it. */
+export const LINK_TIMEOUT_MS = 5000;
 
 /** Where on this host an address belongs. */
 export interface Place {
@@ -13,16 +13,9 @@ export interface Place {
   readonly isInSubnet: boolean;
 }
 
-/** An address, with its interface and prefix length if they are configured. */
-export interface WantedPlace {
-  readonly address: string;
-  readonly nic: string | undefined;
-  readonly prefix: number | undefined;
-}
-
 /** Returns the interface and prefix length: as configured, or else those of the address's subnet. */
 export function findPlace(
-  { address, nic, prefix }: WantedPlace,
+  { address, nic, prefix }: VirtualIp,
   all: readonly NetworkInterface[],
 ): Place | ArgumentError {
   if (nic !== undefined && !all.some((each) => each.ifname === nic))
@@ -46,30 +39,4 @@ export function findPlace(
 /** Returns the names of the interfaces that are switched on but have no carrier. */
 export function withoutCarrier(all: readonly NetworkInterface[]): string[] {
   return all.filter(({ flags }) => flags.includes('NO-CARRIER')).map(({ ifname }) => ifname);
-}
-
-/** Records where a start has added the address. */
-export function recordPlace(context: AgentContext, place: Place): void {
-  updateMarker(context, () => writeRunFile(placeFile(context), JSON.stringify({ ...place, boot: bootId() })));
-}
-
-/** Returns where this resource has added its address, unless it has been stopped or the host has booted since. */
-export function recordedPlace(context: AgentContext): Place | undefined {
-  try {
-    const text = unlessAbsent(() => readFileSync(placeFile(context), 'utf8'));
-    const { boot, ...place } = JSON.parse(text ?? '{}') as Place & { readonly boot?: string };
-    return boot === bootId() ? place : undefined;
-  } catch (error) {
-    // Without the record, the address is recovered by a restart.
-    context.log('warn', `cannot read a marker: ${(error as Error).message}`);
-    return undefined;
-  }
-}
-
-export function forgetPlace(context: AgentContext): void {
-  updateMarker(context, () => rmSync(placeFile(context), { force: true }));
-}
-
-function placeFile(context: AgentContext): string {
-  return join(context.runFolder, `vip-${context.instance}.place`);
 }

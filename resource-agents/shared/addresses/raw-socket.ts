@@ -8,14 +8,25 @@ const DECLARATIONS = {
   socket: 'int socket(int, int, int)',
   bind: 'int bind(int, const uint8_t *, int)',
   setsockopt: 'int setsockopt(int, int, int, const uint8_t *, int)',
+  attachFilter: 'int setsockopt(int, int, int, const sock_fprog *, int)',
   sendto: 'long sendto(int, const uint8_t *, size_t, int, const uint8_t *, int)',
   recv: 'long recv(int, _Out_ uint8_t *, size_t, int)',
 } as const;
 const NONBLOCK_CLOEXEC = 0x800 | 0x80000;
 const MAX_PACKET_BYTES = 256;
+const SOCKET_OPTION = { level: 1, bindToDevice: 25, attachFilter: 26 } as const;
+/** The sizes of `struct sock_filter` and, on a 64-bit host, of `struct sock_fprog`. */
+const INSTRUCTION_BYTES = 8;
+const PROGRAM_BYTES = 16;
+/** How long a packet waits for room in the queue of an interface, which hundreds of announcements can fill. */
+const SEND_WAIT_MS = 100;
+
+/** An instruction of classic BPF: its code, the jumps if true and if false, and its constant. */
+export type FilterInstruction = readonly [code: number, ifTrue: number, ifFalse: number, constant: number];
 
 type Name = keyof typeof DECLARATIONS;
-type Call = (...values: readonly (number | Buffer)[]) => number;
+type Value = number | Buffer | { readonly length: number; readonly instructions: Buffer };
+type Call = (...values: readonly Value[]) => number;
 type Library = Record<Name, Call> & { errno(): number };
 
 let library: Library | undefined;
@@ -25,15 +36,17 @@ export function loadSocketCalls(): Library {
   if (library) return library;
   const koffi = createRequire(import.meta.url)('koffi') as {
     load(path: null): { func(declaration: string): Call };
+    struct(name: string, members: Readonly<Record<string, string>>): unknown;
     errno(): number;
   };
+  koffi.struct('sock_fprog', { length: 'uint16_t', instructions: 'const uint8_t *' });
   const libc = koffi.load(null);
   const calls = Object.entries(DECLARATIONS).map(([name, declaration]) => [name, libc.func(declaration)]);
   library = { ...Object.fromEntries(calls), errno: () => koffi.errno() } as Library;
   return library;
 }
 
-/** A socket that never blocks. Requires CAP_NET_RAW. Every method throws AgentError if the kernel refuses. */
+/** A socket that never waits for a packet. Requires CAP_NET_RAW. Every method throws AgentError if the kernel refuses. */
 export class RawSocket {
   readonly #descriptor: number;
 
@@ -49,8 +62,40 @@ export class RawSocket {
     call('setsockopt', this.#descriptor, level, name, value, value.length);
   }
 
+  /** Receives only the packets of one interface. */
+  bindToDevice(name: string): void {
+    this.setOption(SOCKET_OPTION.level, SOCKET_OPTION.bindToDevice, Buffer.from(name));
+  }
+
+  /** Receives only the packets that a program accepts. */
+  attachFilter(program: readonly FilterInstruction[]): void {
+    const instructions = Buffer.alloc(program.length * INSTRUCTION_BYTES);
+    for (const [index, [code, ifTrue, ifFalse, constant]] of program.entries()) {
+      instructions.set([code, 0, ifTrue, ifFalse], index * INSTRUCTION_BYTES);
+      instructions.writeInt32LE(constant, index * INSTRUCTION_BYTES + 4);
+    }
+    const { level, attachFilter } = SOCKET_OPTION;
+    call(
+      'attachFilter',
+      this.#descriptor,
+      level,
+      attachFilter,
+      { length: program.length, instructions },
+      PROGRAM_BYTES,
+    );
+  }
+
   send(packet: Buffer, to: Buffer): void {
-    call('sendto', this.#descriptor, packet, packet.length, 0, to, to.length);
+    const { sendto, errno } = loadSocketCalls();
+    const { EAGAIN, ENOBUFS } = constants.errno;
+    for (
+      let waitedMs = 0;
+      sendto(this.#descriptor, packet, packet.length, 0, to, to.length) < 0;
+      waitedMs++
+    ) {
+      if (![EAGAIN, ENOBUFS].includes(errno()) || waitedMs === SEND_WAIT_MS) throw failure('sendto');
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+    }
   }
 
   /** Returns the packets that have arrived. */
@@ -71,7 +116,7 @@ export class RawSocket {
   }
 }
 
-function call(name: Name, ...values: readonly (number | Buffer)[]): number {
+function call(name: Name, ...values: readonly Value[]): number {
   const result = Number(loadSocketCalls()[name](...values));
   if (result < 0) throw failure(name);
   return result;

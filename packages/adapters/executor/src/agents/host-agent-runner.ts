@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorLineIn, OCF, OP_STATUS } from '@holdfast/model';
+import { errorLineIn, isOwnAddressAgent, OCF, OP_STATUS } from '@holdfast/model';
 import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger } from '@holdfast/ports';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
 import { type ResolvedParameters, referencesOf } from '../secrets/resolve-secrets.ts';
@@ -64,7 +64,7 @@ const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'p
 const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
-/** Actions of `ocf:holdfast:vip` that the daemon runs for any address with `guarantee=availability`. */
+/** Actions of Holdfast's address agents that the daemon runs for any address with `guarantee=availability`. */
 const ADDRESS_ACTIONS = new Set(['probe-address', 'announce']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
 const STATELESS = new Set(['meta-data', 'validate-all', ...ADDRESS_ACTIONS]);
@@ -272,6 +272,7 @@ export class HostAgentRunner implements AgentRunner {
   #isHosted(run: AgentRun): boolean {
     if (run.operation !== 'monitor' || run.intervalMs === 0 || run.attributes.trace_ra !== undefined)
       return false;
+    if (addsExclusiveRoutes(run)) return false;
     return this.#options.metadata.of(run)?.holdfast?.hosted === true;
   }
 
@@ -294,10 +295,12 @@ export class HostAgentRunner implements AgentRunner {
   }
 
   /** Starts the process that serves `probe-address` as soon as this node knows an address that may need it. */
-  #prepareAddressActions({ attributes, intervalMs }: AgentRun): void {
+  #prepareAddressActions(run: AgentRun): void {
+    const { attributes, intervalMs } = run;
     if (intervalMs > 0 || attributes.CRM_meta_guarantee !== 'availability') return;
-    if ((attributes.ip ?? attributes.ipv6addr) === undefined) return;
-    const file = this.#options.host.locator.ocf('holdfast', 'vip');
+    const isOwn = isOwnAddressAgent(run);
+    if (!isOwn && (attributes.ip ?? attributes.ipv6addr) === undefined) return;
+    const file = this.#options.host.locator.ocf('holdfast', isOwn ? run.type : 'vip');
     if (file !== undefined) this.#options.spawner.keepHost(file);
   }
 
@@ -430,14 +433,16 @@ function spawnFailure({ file, env }: Invocation, report: SpawnReport): SpawnFail
  * Returns true for a start or stop that the process kept for `probe-address` can serve, which is several times faster
  * than a new one. Only an address that may run twice qualifies, because an abandoned request can still take effect.
  */
-function isUrgentAddressChange({ provider, type, operation, attributes }: AgentRun): boolean {
+function isUrgentAddressChange(run: AgentRun): boolean {
+  const { operation, attributes } = run;
   const isAvailable = attributes.CRM_meta_guarantee === 'availability' && attributes.trace_ra === undefined;
-  return (
-    isAvailable &&
-    provider === 'holdfast' &&
-    type === 'vip' &&
-    (operation === 'start' || operation === 'stop')
-  );
+  return isAvailable && isOwnAddressAgent(run) && (operation === 'start' || operation === 'stop');
+}
+
+/** Returns true if a monitor puts routes back, which an abandoned request could still do after the stop. */
+function addsExclusiveRoutes(run: AgentRun): boolean {
+  const { routes, rules, CRM_meta_guarantee: guarantee } = run.attributes;
+  return isOwnAddressAgent(run) && Boolean(routes || rules) && guarantee !== 'availability';
 }
 
 /** Longest `NAME=VALUE` that Linux accepts: MAX_ARG_STRLEN of execve(2) minus the terminating NUL. */

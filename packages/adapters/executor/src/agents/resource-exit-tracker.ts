@@ -1,5 +1,5 @@
 import { ocfEnvironment, pidFileOf } from '@holdfast/formats';
-import { OCF, OP_STATUS } from '@holdfast/model';
+import { OCF, OP_STATUS, virtualIpsOf } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import type { MetadataCache } from './metadata-cache.ts';
@@ -21,7 +21,7 @@ const SETTLING_MS = 5000;
 /**
  * Watches the main process of each systemd unit, and of each resource whose agent declares a pid file. An exit only
  * triggers an immediate monitor and is not itself a failure, because processes are also replaced on purpose. The
- * address of `ocf:holdfast:vip` is watched in the same way.
+ * addresses of Holdfast's address agents are watched in the same way.
  */
 export class ResourceExitTracker {
   readonly #options: ResourceExitTrackerOptions;
@@ -100,9 +100,8 @@ export class ResourceExitTracker {
 
   async #follow(run: AgentRun): Promise<void> {
     const { metadata, spawner } = this.#options;
-    const { ip: address } = run.attributes;
-    if (run.provider === 'holdfast' && run.type === 'vip' && address !== undefined)
-      spawner.watch(run.resource, { address });
+    const addresses = virtualIpsOf(run, run.attributes).map(({ address, nic }) => ({ address, nic }));
+    if (addresses.length > 0) spawner.watch(run.resource, { addresses });
     this.#following.set(run.resource, run);
     const described = await metadata.read(run);
     // Do not set up the watch if a newer operation has started in the meantime, as it may have stopped the service.

@@ -12,6 +12,11 @@ import {
 
 /** Response timeout in milliseconds. A fifth of the operation's timeout is used if that is shorter. */
 const RESPONSE_TIMEOUT_MS = 1000;
+/**
+ * Response timeout of the actions of a failover, or half of their timeout if that is shorter. On an overloaded host a
+ * new process is slower still, so they are repeated only if the long-lived one seems to hang.
+ */
+const URGENT_RESPONSE_TIMEOUT_MS = 3000;
 /** Monitors per minute of one agent at which a long-lived process (about 50 MiB) starts to pay off. */
 const MIN_MONITOR_RATE = 60;
 const MINUTE_MS = 60_000;
@@ -68,7 +73,9 @@ export class HostedAgents {
   run(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
     if (request.keepsHost || this.#kept.has(request.file)) this.keep(request);
     const resource = `${request.file} ${request.env.OCF_RESOURCE_INSTANCE}`;
-    const responseMs = Math.min(RESPONSE_TIMEOUT_MS, request.timeoutMs / 5);
+    const responseMs = request.keepsHost
+      ? Math.min(URGENT_RESPONSE_TIMEOUT_MS, request.timeoutMs / 2)
+      : Math.min(RESPONSE_TIMEOUT_MS, request.timeoutMs / 5);
     const fork = (spentMs: number) =>
       this.#options.fork({ ...request, timeoutMs: request.timeoutMs - spentMs }, (report) => {
         const { code, execTimeMs } = report;

@@ -47,7 +47,7 @@ export interface PrestartRequest {
 export type WatchTarget =
   | { readonly pidFile: string }
   | { readonly pid: number }
-  | { readonly address: string };
+  | { readonly addresses: readonly WatchedAddress[] };
 
 export type ToSpawner =
   | {
@@ -62,7 +62,7 @@ export type ToSpawner =
   | { readonly type: 'keepHost'; readonly file: string; readonly mark: string }
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
-  /** Requests a report when the process exits or the address becomes unusable. */
+  /** Requests a report when the process exits or an address becomes unusable. */
   | ({ readonly type: 'watch'; readonly resource: string } & WatchTarget)
   | { readonly type: 'unwatch'; readonly resource: string };
 
@@ -132,4 +132,10 @@ export function marksOf({ mark, hosted, prestarted }: SpawnRequest): readonly st
     ...(hosted ? [hostedMark(mark), hostMark(mark)] : []),
     ...(prestarted ? [prestartMark(mark)] : []),
   ];
+}
+
+/** A virtual IP, and its interface if that is configured. */
+export interface WatchedAddress {
+  readonly address: string;
+  readonly nic?: string | undefined;
 }

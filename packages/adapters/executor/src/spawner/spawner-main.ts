@@ -85,7 +85,7 @@ function handle(frame: ToSpawner): void {
       reap(frame.marks, REAP_ROUNDS);
       return;
     case 'watch':
-      if ('address' in frame) addresses.watch(frame.resource, frame.address);
+      if ('addresses' in frame) addresses.watch(frame.resource, frame.addresses);
       else if ('pid' in frame) watcher.watchPid(frame.resource, frame.pid);
       else watcher.watch(frame.resource, frame.pidFile);
       return;

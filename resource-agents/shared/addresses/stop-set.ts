@@ -1,0 +1,86 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { deleteRouting } from '../network/routing.ts';
+import type { AddressSet } from './address-set.ts';
+import { announcer } from './announcer.ts';
+import { hostAddressSource } from './host-address.ts';
+import {
+  addressFinder,
+  changeAddresses,
+  type FoundAddress,
+  listInterfaces,
+  replaceListing,
+  withoutAddresses,
+} from './host-interfaces.ts';
+import { addedTest, forgetRecord, readRecord, type SetRecord } from './set-record.ts';
+
+/** The messages of `ip` for an address that is gone. A concurrent stop under an old name may have removed it. */
+const GONE = /Cannot assign requested address|ddress not found|Cannot find device/;
+
+/** Removes the routes and addresses, also those that only the record names. @throws AgentError */
+export async function stopSet(set: AddressSet): Promise<void> {
+  // Kill the announcer first, or it could direct neighbours back to this node after the addresses have moved.
+  if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
+  const record = readRecord(set);
+  await deleteRouting(set.context, record?.routing ?? []);
+  replaceListing(set);
+  const all = await listInterfaces(set);
+  const found = await findRemovable(set, record);
+  await deleteAddresses(set, found);
+  // The kernel has confirmed the removal, and the next node is waiting. Other entries for an address stay listed.
+  replaceListing(set, withoutAddresses(all, found));
+  forgetRecord(set);
+}
+
+/** Returns the addresses that a stop has to remove. */
+export async function findRemovable(set: AddressSet, record: SetRecord | undefined): Promise<FoundAddress[]> {
+  const find = addressFinder(await listInterfaces(set));
+  const recorded = record?.addresses.map(({ ip: { address }, nic }) => ({ address, nic })) ?? [];
+  return withoutHostAddresses(set, [
+    ...new Set([...recorded, ...set.addresses].flatMap((ip) => find(ip) ?? [])),
+  ]);
+}
+
+/** Omits the host's own addresses, which may be the only way to the host. */
+export function withoutHostAddresses(set: AddressSet, found: readonly FoundAddress[]): FoundAddress[] {
+  const wasAdded = addedTest(set);
+  return found.filter(({ address, on, listed }) => {
+    const owner = wasAdded(address, on.ifname) ? undefined : hostAddressSource(set.context, listed);
+    if (owner === undefined) return true;
+    set.context.log(
+      'error',
+      `not removing ${address} because it is this node's own address (${owner}): configure the resource with ` +
+        'an unused address',
+    );
+    return false;
+  });
+}
+
+/** Deletes addresses in one batch, without taking any other with them. @throws AgentError */
+export async function deleteAddresses(set: AddressSet, found: readonly FoundAddress[]): Promise<void> {
+  const primary = found.filter(({ listed }) => !listed.secondary);
+  const subnets = primary.filter(({ address, listed }) => !address.includes(':') && listed.prefixlen < 32);
+  for (const nic of new Set(subnets.map(({ on }) => on.ifname))) promoteSecondaries(set, nic);
+  // The secondary addresses go first, which spares the kernel the promotion of each.
+  const ordered = [...found.filter(({ listed }) => listed.secondary), ...primary];
+  await changeAddresses(set, ordered.map(deletion), GONE);
+}
+
+/**
+ * Without this setting, the kernel deletes the whole subnet with its first IPv4 address. It stays on, because turning
+ * it off again could fall between another resource's check and its deletion.
+ */
+function promoteSecondaries({ context }: AddressSet, nic: string): void {
+  const pathOf = (name: string) => `/proc/sys/net/ipv4/conf/${name}/promote_secondaries`;
+  try {
+    if (['all', nic].every((name) => readFileSync(pathOf(name), 'utf8').trim() === '0'))
+      writeFileSync(pathOf(nic), '1');
+  } catch (error) {
+    context.log('warn', `other addresses of the subnet may be deleted too: ${(error as Error).message}`);
+  }
+}
+
+/** Returns the arguments of `ip` that remove an address. The kernel matches an address together with its peer. */
+function deletion({ on, listed: { local, address: peer, prefixlen } }: FoundAddress): string[] {
+  const which = peer === undefined ? [`${local}/${prefixlen}`] : [local, 'peer', `${peer}/${prefixlen}`];
+  return ['address', 'del', ...which, 'dev', on.ifname];
+}

@@ -1,0 +1,192 @@
+// @module-tag system
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { heldFile } from '../shared/processes/run-files.ts';
+import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
+
+// vip.test.ts covers the code that a set shares with a single address.
+const skipped = isMissing(
+  { root: isRoot, ip: existsSync('/usr/sbin/ip') || existsSync('/sbin/ip') },
+  'a set of addresses',
+);
+const agents = new BuiltAgents();
+const id = `hfset${process.pid}`;
+const [one, two, client] = [`${id}a`, `${id}b`, `${id}c`];
+const inside = (host: string, command: string) => sh(`ip netns exec ${host} ${command}`);
+type Values = Record<string, string>;
+
+/** Runs an action on a host. The hosts share the run directory, so each has its own resource. */
+async function run(host: string, action: string, values: Values, code: number, intervalMs = 0) {
+  const result = await agents.run(`${host}:addresses`, action, values, { resource: host, intervalMs });
+  expect(result, `${action}: ${result.exitReason}`).toMatchObject({ rcCode: code, opStatus: 0 });
+  return result;
+}
+
+/** Returns the addresses of a host besides its own, as `INTERFACE ADDRESS/LENGTH`. */
+function virtualIps(host: string): string[] {
+  const lines = inside(host, 'ip -o address').matchAll(/^\d+: (eth\d) +inet6? (\S+)/gm);
+  const all = [...lines].map(([, nic, address]) => `${nic} ${address}`);
+  return all.filter((each) => !/ (10\.\d\.0\.\d|fd0\d::\d)\/|ff:fe/.test(each)).sort();
+}
+const routesOf = (host: string) =>
+  sh(`for f in 4 6; do ip -n ${host} -$f route show protocol 199; done`).match(/^\S+/gm) ?? [];
+
+describe.skipIf(skipped)('a set of addresses with two servers and a client on two networks', () => {
+  beforeAll(async () => {
+    await agents.start();
+    for (const host of [client, one, two])
+      sh(`ip netns add ${host}; ip netns exec ${host} sysctl -qw net.ipv6.conf.default.accept_dad=0`);
+    for (const net of [0, 1]) {
+      sh(`ip -n ${client} link add eth${net} up type bridge mcast_snooping 0`);
+      for (const [at, host] of [client, one, two].entries()) {
+        const peer = `name eth${net} address 02:00:00:00:0${net}:0${at} netns ${host}`;
+        if (at > 0) sh(`ip -n ${client} link add p${net}${at} up master eth${net} type veth peer ${peer}`);
+        sh(
+          `ip -n ${host} link set eth${net} up; ip -n ${host} addr add 10.${net}.0.${at + 1}/16 dev eth${net}`,
+        );
+        sh(`ip -n ${host} addr add fd0${net}::${at + 1}/64 dev eth${net} nodad`);
+        agents.wrap(host, 'addresses', `ip netns exec ${host}`);
+      }
+    }
+  });
+
+  afterEach(async () => {
+    // The record alone tells a stop what to remove.
+    await Promise.all([one, two].map((host) => run(host, 'stop', {}, 0)));
+    expect([one, two].flatMap((host) => [...virtualIps(host), ...routesOf(host)])).toEqual([]);
+  });
+
+  afterAll(async () => {
+    for (const host of [one, two, client]) sh(`ip netns del ${host}`);
+    await agents.stop();
+  });
+
+  test('moves 400 addresses of both families, with fe80::1 on each network, and redirects the client', async () => {
+    const numbers = Array.from({ length: 99 }, (_, at) => at + 1);
+    const list = [0, 1].flatMap((net) => [
+      ...[...numbers, 100].map((each) => `10.${net}.1.${each}`),
+      ...numbers.map((each) => `fd0${net}::1:${each}`),
+      `fe80::1/64 dev eth${net}`,
+    ]);
+    const values = { addresses: list.join('; '), arp_count: '1' };
+    const samples = ['10.0.1.1', '10.1.1.100', 'fd01::1:99', 'fe80::1%eth0', 'fe80::1%eth1'];
+    await run(one, 'start', values, 0);
+    expect(virtualIps(one)).toHaveLength(400);
+    for (const each of samples) inside(client, `ping -c 1 -W 2 ${each}`);
+    await run(two, 'probe-address', values, 0);
+    await run(one, 'stop', values, 0);
+    await run(two, 'probe-address', values, 7);
+    await run(two, 'start', values, 0);
+    // The client has sent nothing since, so only announcements can have updated its neighbour cache.
+    const learned = () => inside(client, 'ip neigh').match(/^(10\.\d\.1\.|fd01::1:|fe80::1 ).*:02 /gm);
+    await expect.poll(learned).toHaveLength(samples.length);
+  });
+
+  test('changes in place, without deleting an address or route that stays', async () => {
+    const kept = '10.5.0.11/24 dev eth0; fd00::1:1';
+    const before = {
+      addresses: `10.5.0.10/24 dev eth0; ${kept}; 10.1.1.1; 10.1.1.2`,
+      routes: '192.0.2.0/24 via 10.0.0.1; 198.51.100.0/24 via 10.0.0.1; 2001:db8::/64 via fd00::1',
+    };
+    inside(
+      one,
+      'sysctl -qw net.ipv4.conf.all.promote_secondaries=0 net.ipv4.conf.eth0.promote_secondaries=0',
+    );
+    await run(one, 'start', before, 0);
+    let events = '';
+    const monitor: ChildProcess = spawn('ip', ['-n', one, '-o', 'monitor', 'address', 'route']);
+    monitor.stdout?.on('data', (text) => {
+      events += text;
+    });
+    const mark = (metric: number) => {
+      sh(
+        `ip -n ${one} route add blackhole 203.0.113.0/24 metric ${metric}; ip -n ${one} route del 203.0.113.0/24`,
+      );
+      return events;
+    };
+    try {
+      await expect.poll(() => mark(1)).toContain('metric 1');
+      const after = {
+        addresses: `${kept}; 10.1.1.2/24; 10.1.1.3; fd01::1:1`,
+        routes: '192.0.2.0/24 via 10.0.0.1; 2001:db8::/64 via fd00::1; 198.18.0.0/24 via 10.1.0.1',
+      };
+      await run(one, 'reload-agent', after, 0);
+      await run(one, 'monitor', after, 0, 10_000);
+      await expect.poll(() => mark(2)).toContain('metric 2');
+    } finally {
+      monitor.kill();
+    }
+    const deleted = [...events.matchAll(/^Deleted (?:\d+: \S+ +inet6? (\S+)|(\S+) via)/gm)];
+    expect(deleted.map(([, address, route]) => address ?? route).sort()).toEqual([
+      '10.1.1.1/16',
+      '10.1.1.2/16',
+      '10.5.0.10/24',
+      '198.51.100.0/24',
+    ]);
+    expect(virtualIps(one)).toEqual([
+      'eth0 10.5.0.11/24',
+      'eth0 fd00::1:1/64',
+      'eth1 10.1.1.2/24',
+      'eth1 10.1.1.3/16',
+      'eth1 fd01::1:1/64',
+    ]);
+    expect(routesOf(one)).toEqual(['192.0.2.0/24', '198.18.0.0/24', '2001:db8::/64']);
+  });
+
+  test('is stopped completely with its old parameters after a reload has failed halfway', async () => {
+    const before = { addresses: '10.0.1.1' };
+    await run(one, 'start', before, 0);
+    const routes = 'blackhole 192.0.2.0/24; 198.18.0.0/24 via 203.0.113.1; blackhole 198.51.100.0/24';
+    const { exitReason } = await run(one, 'reload-agent', { addresses: '10.0.1.1; 10.0.1.2', routes }, 1);
+    expect(exitReason).toContain('cannot add the route "198.18.0.0/24 via 203.0.113.1"');
+    expect((await run(one, 'monitor', before, 1)).exitReason).toContain('10.0.1.2 is no longer configured');
+    await run(one, 'stop', before, 0);
+    expect([virtualIps(one), routesOf(one)]).toEqual([[], []]);
+  });
+
+  test('is neither running nor stopped while a part is missing, and that part is restored', async () => {
+    const values = { addresses: '10.0.1.1; fd01::1:1', routes: '192.0.2.0/24 via 10.0.0.1 src 10.0.1.1' };
+    await run(one, 'start', values, 0);
+    sh(`ip -n ${one} address del 10.0.1.1/16 dev eth0`);
+    await run(one, 'monitor', values, 1);
+    await run(one, 'monitor', values, PARTLY_DELETED_EXIT_CODE, 10_000);
+    expect(existsSync(heldFile(join(agents.directory, 'run'), one))).toBe(true);
+    await run(one, 'start', { ...values, CRM_meta_restore: 'true' }, 0);
+    expect([virtualIps(one).length, routesOf(one)]).toEqual([2, ['192.0.2.0/24']]);
+  });
+
+  test('does not take fe80::1 on another network for a conflict', async () => {
+    await run(two, 'start', { addresses: 'fe80::1/64 dev eth1' }, 0);
+    await run(one, 'probe-address', { addresses: 'fe80::1 dev eth0; fd01::1:1' }, 7);
+    // An answer counts although this host cannot ask for another address.
+    await run(one, 'probe-address', { addresses: '10.7.0.1 dev eth7; fe80::1 dev eth1' }, 0);
+  });
+
+  test('ignores an advertisement that has passed a router', async () => {
+    const values = { addresses: 'fd00::1:5' };
+    await run(two, 'start', values, 0);
+    const chain =
+      'chain out { type filter hook output priority 0; icmpv6 type nd-neighbor-advert ip6 hoplimit set 64; }';
+    inside(two, `nft 'table ip6 hops { ${chain}; }'`);
+    await run(one, 'probe-address', values, 7);
+    inside(two, 'nft flush ruleset');
+    await run(one, 'probe-address', values, 0);
+  });
+
+  test.each(['10.0.1.7', 'fd00::1:7'])(
+    '%s goes to one of two hosts that start at the same time',
+    async (addresses) => {
+      // The short timeout ends the loser's wait for the release of the address.
+      const values = { addresses, CRM_meta_timeout: '500' };
+      const results = await Promise.all(
+        [one, two].map((host) => agents.run(`${host}:addresses`, 'start', values, { resource: host })),
+      );
+      expect(results.map(({ rcCode }) => rcCode).sort()).toEqual([0, 1]);
+      expect([one, two].flatMap(virtualIps)).toHaveLength(1);
+    },
+  );
+});
