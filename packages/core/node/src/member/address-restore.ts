@@ -1,4 +1,4 @@
-import { OCF, OP_STATUS } from '@holdfast/model';
+import { isOwnAddressAgent, OCF, OP_STATUS, PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import { hasReportedFailure } from './job-result.ts';
 import type { ResourceSlot } from './resource-slot.ts';
@@ -20,16 +20,16 @@ const WINDOW_MS = 10 * 60_000;
 /** The meta attributes that describe the monitor, or that would let the start skip its conflict check or be hosted. */
 const NOT_PASSED_ON = /^CRM_meta_(name|interval|guarantee|address_probed|previous_node)$/;
 
-/** Returns true if the recurring monitor of a healthy `ocf:holdfast:vip` has just found its address deleted. */
+/** Returns true if the recurring monitor of a healthy virtual IP or set has just found an address deleted. */
 export function isDeletedAddress(
   slot: ResourceSlot,
   { job, restores }: Running,
   result: AgentResult,
 ): boolean {
-  const { provider, type } = slot.history.resource;
-  if (provider !== 'holdfast' || type !== 'vip' || restores) return false;
+  if (!isOwnAddressAgent(slot.history.resource) || restores) return false;
   if (job.operation !== 'monitor' || job.intervalMs === 0 || job.targetRc !== OCF.ok) return false;
-  if (result.opStatus !== OP_STATUS.done || result.rcCode !== OCF.notRunning) return false;
+  const isMissing = result.rcCode === OCF.notRunning || result.rcCode === PARTLY_DELETED_EXIT_CODE;
+  if (result.opStatus !== OP_STATUS.done || !isMissing) return false;
   // A stop removes the recurring operations as soon as it is admitted, and a reported failure is the leader's to handle.
   return slot.recurringOf(job) !== undefined && ![...slot.recurring.values()].some(hasReportedFailure);
 }
@@ -54,7 +54,7 @@ export function restoreRun(slot: ResourceSlot, { runId, job, attributes: ofMonit
     CRM_meta_timeout: String(timeoutMs),
     CRM_meta_restore: 'true',
   };
-  const agent = { class: 'ocf', provider: 'holdfast', type: 'vip' };
+  const agent = { class: 'ocf', provider: 'holdfast', type: slot.history.resource.type };
   return { runId, ...agent, resource: slot.id, operation: 'start', intervalMs: 0, timeoutMs, attributes };
 }
 

@@ -1,5 +1,5 @@
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
-import { OCF } from '@holdfast/model';
+import { OCF, PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 
 const shop = (meta = '') => `${FENCING}
@@ -50,6 +50,29 @@ describe('a deleted virtual IP', () => {
     expect(world.logged('operation-failed')[0]).toContain('monitor of vip');
     expect(world.takeOperations()).toContain('n1 stop vip');
     expect(world.where('vip')).toHaveLength(1);
+  });
+
+  test.each([
+    [OCF.ok, ['n1 start vip']],
+    [OCF.error, ['n1 start vip', 'n1 stop web', 'n1 stop vip']],
+  ])('in a set is restored, and the rest is stopped if that fails (%i)', (code, first) => {
+    const world = new Shop(shop().replace('vip params ip=', 'addresses params addresses='));
+    const agents: string[] = [];
+    world.onRun = (_, { attributes, type }) => {
+      if (!attributes.CRM_meta_restore) return;
+      agents.push(type);
+      world.faults.delete('n1 monitor vip');
+    };
+    world.faults.set('n1 monitor vip', PARTLY_DELETED_EXIT_CODE);
+    if (code !== OCF.ok) world.faults.set('n1 start vip', code);
+    world.run(4000);
+    expect(agents).toEqual(['addresses']);
+    expect(
+      world
+        .takeOperations()
+        .filter((line) => / (start|stop) /.test(line))
+        .slice(0, 3),
+    ).toEqual(first);
   });
 
   test('is a failure if it keeps being deleted', () => {
