@@ -439,10 +439,11 @@ export class InMemoryWorld {
       }
       if (!isCancelled) this.#takeEffect(host, run);
       const isAbsent = run.operation === 'monitor' && !host.active.has(this.#serviceOf(run));
-      const isPromoted = this.faults.get(`${host.name} ${run.operation} ${run.resource}`) === 8;
+      const fault = this.faults.get(`${host.name} ${run.operation} ${run.resource}`);
+      const isSilent = run.operation === 'probe-address' && fault === 7;
       const result = {
         runId: run.runId,
-        rcCode: isCancelled ? 1 : isAbsent ? 7 : isPromoted ? 8 : 0,
+        rcCode: isCancelled ? 1 : isAbsent || isSilent ? 7 : fault === 8 ? 8 : 0,
         opStatus: isCancelled ? 1 : 0,
         execTimeMs: 10,
         queueTimeMs: 0,

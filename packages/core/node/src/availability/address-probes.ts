@@ -17,11 +17,13 @@ interface Probe {
   finding?: 'answers' | 'silent' | 'unknown';
   atMs: number;
   errors?: number;
+  /** Whether the running probe began while the finding still counted. */
+  isFollowUp?: boolean;
 }
 
 /**
  * Asks on the client network whether another host has an address, and announces addresses. It always uses
- * `ocf:holdfast:vip` for both, so that they also work for the addresses of other agents.
+ * Holdfast's own agents for both, so that they also work for the addresses of other agents.
  */
 export class AddressProbes {
   readonly #context: NodeContext;
@@ -43,10 +45,14 @@ export class AddressProbes {
       if (!resource || !address) continue;
       const probe = this.#probes.get(resource.id) ?? { atMs: Number.NEGATIVE_INFINITY };
       this.#probes.set(resource.id, probe);
-      if (probe.runId === undefined && nowMs >= probe.atMs + PAUSE_MS)
+      const isFresh = nowMs < probe.atMs + VALID_MS;
+      if (probe.runId === undefined && nowMs >= probe.atMs + PAUSE_MS) {
         probe.runId = this.#run('probe-address', resource.id, address);
+        probe.isFollowUp = isFresh;
+      }
+      // A finding counts until the next one, or the findings of slow probes might never be fresh at the same instant.
       // If this node cannot ask, the resource's choice of availability decides.
-      areFree &&= probe.finding !== 'answers' && nowMs < probe.atMs + VALID_MS;
+      areFree &&= probe.finding !== 'answers' && (isFresh || probe.isFollowUp === true);
     }
     return areFree;
   }
@@ -86,7 +92,11 @@ export class AddressProbes {
 
   #run(operation: string, resource: string, attributes: Address): number {
     const runId = this.#runIds.next();
-    const agent = { class: 'ocf', provider: 'holdfast', type: 'vip' };
+    const agent = {
+      class: 'ocf',
+      provider: 'holdfast',
+      type: 'addresses' in attributes ? 'addresses' : 'vip',
+    };
     const run = { runId, ...agent, resource, operation, intervalMs: 0, timeoutMs: TIMEOUT_MS, attributes };
     this.#context.outbox.emit({ kind: 'runAgent', run });
     return runId;
