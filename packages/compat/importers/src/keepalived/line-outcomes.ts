@@ -21,7 +21,13 @@ export type ReportOutcome = (
 
 const SEVERITY = { kept: 0, changed: 1, dropped: 2 };
 /** Blocks that get one note as a whole, without notes for their lines. */
-const SINGLE_NOTE_BLOCKS = new Set(['authentication', 'unicast_peer', 'notification_email', 'group']);
+const SINGLE_NOTE_BLOCKS = new Set([
+  'authentication',
+  'auth_hmac',
+  'unicast_peer',
+  'notification_email',
+  'group',
+]);
 const TRANSLATED_LISTS =
   /^(virtual_(ipaddress(_excluded)?|routes|rules)|track_(script|interface|process|file))$/;
 
@@ -90,5 +96,5 @@ function subjectOf({ words }: KeepalivedStatement): string {
   const [keyword = '', value = ''] = words;
   if (/^(\w*script|process|misc_path|quorum_(up|down)|notify(_\w+)?)$/.test(keyword))
     return `${keyword} ${value.split(/\s/, 1)[0]}`.trim();
-  return isSecretName(keyword) || keyword.startsWith('auth') ? keyword : words.join(' ');
+  return isSecretName(keyword) || /^(auth|key$)/.test(keyword) ? keyword : words.join(' ');
 }

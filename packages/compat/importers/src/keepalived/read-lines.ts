@@ -31,6 +31,11 @@ const MAX_DEPTH = 64;
 const MAX_LINE_LENGTH = 4096;
 
 const INCLUDE = /^include[rmwba]?\s+(\S+)$/;
+/** An environment variable (keepalived 2.4). Its value is unknown here, and a default could change the master. */
+const VARIABLE = /\$\{_ENV\s[^}]*\}/;
+/** An environment variable as the value of a keyword that the import does not use. */
+const UNUSED_VARIABLE =
+  /((?:^|\s)(?:auth_pass|key\s+\d+|router_id|(?:uni|m)cast_src_ip)\s+[^\s$]*)\$\{_ENV\s[^}]*\}/g;
 const CONFLICT = /^(<{7}|={7}|>{7}|\|{7})( |$)/;
 
 /** Preprocesses one host's configuration and its includes. @throws HoldfastError CONFIG_SYNTAX with the line */
@@ -124,6 +129,14 @@ class LineReader {
       }
       text = first.trim();
     }
+    text = text.replace(UNUSED_VARIABLE, '$1_ENV');
+    const variable = VARIABLE.exec(text)?.[0];
+    if (variable !== undefined)
+      refuse(
+        position.file,
+        position.line,
+        `${variable} comes from the environment of keepalived on ${this.#host.name}: replace it with its value`,
+      );
     this.lines.push({ text, ...position });
   }
 }

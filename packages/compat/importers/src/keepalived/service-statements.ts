@@ -1,3 +1,4 @@
+import { isLinkLocal } from '@holdfast/model';
 import type { HealthChecks } from './health-checks.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneOnHosts, type Parameters, parametersByNode } from './node-parameters.ts';
@@ -5,7 +6,6 @@ import type { ParsedHost } from './parsed-host.ts';
 import { type Candidate, translatePreemption } from './preemption.ts';
 import { type FollowedServer, serverTracks } from './server-tracks.ts';
 import type { Service, SharedInstance } from './shared-instances.ts';
-import type { RoutingEntry } from './virtual-routes.ts';
 import { readTracks, trackParameter } from './vrrp-tracks.ts';
 
 /** The hosts being imported, and the state shared while their services are translated. */
@@ -22,16 +22,7 @@ export interface ServiceContext {
   readonly report: ReportOutcome;
 }
 
-/** A resource that moves with the service. */
-interface Member {
-  readonly id: string;
-  readonly agent: 'vip' | 'routes';
-  /** The name by which a tracker waits for the resource. */
-  readonly held: string;
-  readonly byHost: ReadonlyMap<string, Parameters>;
-}
-
-/** Translates a service to a group of virtual IPs and routes, the trackers of its instances, and its constraints. */
+/** Translates a service to a set of addresses and routes, the trackers of its instances, and its constraints. */
 export function serviceStatements(service: Service, context: ServiceContext): string[] {
   const { hosts, report } = context;
   const id = context.newId(service.name);
@@ -49,26 +40,15 @@ export function serviceStatements(service: Service, context: ServiceContext): st
     ];
     return [{ host: host.name, instances, priority, tracks }];
   });
-  const addresses = addressMembers(candidates, id, context);
-  const members = [...addresses, ...routeMembers(candidates, id, addresses.length === 0, context)];
+  const sets = new Map(candidates.map((each) => [each.host, setParameters(each, id, context)]));
   const { stays, byHost: preemption } = translatePreemption(candidates, report);
   reportService(service, id, candidates, context);
   const meta = `meta resource-stickiness=${stays ? 'INFINITY' : 0} ${context.meta}`;
-  const primitive = (name: string, { agent, byHost }: Member, more = '') =>
-    `primitive ${name} ocf:holdfast:${agent} ${parametersByNode(byHost)} ${more} op monitor interval=10s timeout=20s`;
-  // A single member needs no group and takes the name of the VRRP instance.
-  const resources =
-    members.length === 1
-      ? members.map((member) => primitive(id, member, meta))
-      : [
-          ...members.map((member) => primitive(member.id, member)),
-          `group ${id} ${members.map((each) => each.id).join(' ')} ${meta}`,
-        ];
-  const holds = members.map(({ held }) => held).join(' ');
+  // A single address becomes a set too, so that a second one can be added without a restart.
   return [
-    ...resources,
+    `primitive ${id} ocf:holdfast:addresses ${parametersByNode(sets)} ${meta} op monitor interval=10s timeout=20s`,
     ...candidates.map(({ host, priority }) => `location ${id}-on-${host} ${id} ${priority}: ${host}`),
-    ...trackerStatements(service, { id, candidates, holds, preemption }, context),
+    ...trackerStatements(service, { id, candidates, preemption }, context),
   ];
 }
 
@@ -103,60 +83,43 @@ function reportService(
   }
 }
 
-function addressMembers(candidates: readonly Candidate[], id: string, context: ServiceContext): Member[] {
-  const { addresses, newId, report } = context;
-  const byIp = new Map<string, Map<string, Parameters>>();
-  for (const { host, instances } of candidates)
-    for (const { ip, parameters, statement } of instances.flatMap((each) => each.addresses)) {
-      const byHost = byIp.get(ip) ?? new Map<string, Parameters>();
-      if (byHost.has(host) || (addresses.get(ip) ?? id) !== id) {
-        report(statement, ['dropped', `${addresses.get(ip)} already has this address`]);
-        continue;
+/** Returns one host's parameters of the set. The name lets the trackers find the set after a rename. */
+function setParameters({ host, instances }: Candidate, id: string, context: ServiceContext): Parameters {
+  const { addresses: owners, report } = context;
+  const seen = new Set<string>();
+  const addresses = instances
+    .flatMap((each) => each.addresses)
+    .filter(({ ip, nic, statement }) => {
+      // The hosts may have different names for the interface of a link.
+      const key = isLinkLocal(ip) ? `${ip}%${nic} on ${host}` : ip;
+      if (seen.has(`${ip} ${nic}`) || (owners.get(key) ?? id) !== id) {
+        report(statement, ['dropped', `${owners.get(key)} already has this address`]);
+        return false;
       }
-      addresses.set(ip, id);
-      byIp.set(ip, byHost.set(host, parameters));
-    }
-  return [...byIp].map(([ip, byHost]) => {
-    const nodes = byHost.size < candidates.length ? [...byHost.keys()].join(' ') : undefined;
-    return {
-      id: newId(`${id}-${ip.replace(/:/g, '.').replace(/^\.+|\.+$/g, '')}`),
-      agent: 'vip',
-      held: ip,
-      byHost: new Map([...byHost].map(([host, parameters]) => [host, { ...parameters, nodes }])),
-    };
-  });
-}
-
-/** Returns the resource for the routes and rules. An instance without addresses needs it even if it is empty. */
-function routeMembers(
-  candidates: readonly Candidate[],
-  id: string,
-  isNeeded: boolean,
-  { newId }: ServiceContext,
-): Member[] {
-  const join = (entries: readonly RoutingEntry[]) => entries.map(({ text }) => text).join('; ') || undefined;
-  const lists = candidates.map(({ host, instances }) => ({
-    host,
+      owners.set(key, id);
+      seen.add(`${ip} ${nic}`);
+      return true;
+    });
+  const join = (entries: readonly { text: string }[]) =>
+    entries.map(({ text }) => text).join('; ') || undefined;
+  return {
+    name: id,
+    addresses: join(addresses),
     routes: join(instances.flatMap((each) => each.routes)),
     rules: join(instances.flatMap((each) => each.rules)),
-  }));
-  if (!isNeeded && lists.every(({ routes, rules }) => (routes ?? rules) === undefined)) return [];
-  const name = newId(`${id}-routes`);
-  const byHost = new Map(lists.map(({ host, ...own }) => [host, { name, ...own }]));
-  return [{ id: name, agent: 'routes', held: name, byHost }];
+  };
 }
 
 interface TrackedService {
   readonly id: string;
   readonly candidates: readonly Candidate[];
-  readonly holds: string;
   readonly preemption: ReadonlyMap<string, Parameters>;
 }
 
 /** Returns the tracker that places the service, and one more for each member of a sync group that has scripts. */
 function trackerStatements(
   { group, instances }: Service,
-  { id, candidates, holds, preemption }: TrackedService,
+  { id, candidates, preemption }: TrackedService,
   { newId, meta }: ServiceContext,
 ): string[] {
   const scripts = candidates.flatMap(({ tracks }) => tracks.filter(({ kind }) => kind === 'script'));
@@ -166,7 +129,7 @@ function trackerStatements(
         const own = shared.find((each) => each.host.name === host);
         const isGroup = shared === group;
         const identity = own?.scripts.notify && { name: own.name, kind: isGroup ? 'GROUP' : undefined };
-        const base = { priority: String(isGroup ? priority : (own?.priority ?? priority)), holds };
+        const base = { priority: String(isGroup ? priority : (own?.priority ?? priority)), holds: id };
         return [
           host,
           { ...more(host), ...base, track: trackParameter(tracks), ...identity, ...own?.scripts },

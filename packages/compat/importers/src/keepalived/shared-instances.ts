@@ -1,3 +1,4 @@
+import { isLinkLocal } from '@holdfast/model';
 import type { ReportOutcome } from './line-outcomes.ts';
 import type { ParsedHost } from './parsed-host.ts';
 import { readInstance, type VrrpInstance } from './vrrp-instance.ts';
@@ -46,13 +47,17 @@ export function findServices(hosts: readonly ParsedHost[], report: ReportOutcome
 
 /**
  * Instances match if they have the same name and router id. They also match if they share an address, because separate
- * resources would configure it twice.
+ * resources would configure it twice. A link-local address is the weakest evidence: every link may have the same.
  */
 function matchInstances(parts: readonly VrrpInstance[], report: ReportOutcome): SharedInstance[] {
   const all: VrrpInstance[][] = [];
   const byKey = new Map<string, VrrpInstance[]>();
   for (const part of parts) {
-    const keys = [...part.addresses.map(({ ip }) => ip), `${part.routerId} ${part.name}`];
+    const keys = [
+      ...part.addresses.flatMap(({ ip }) => (isLinkLocal(ip) ? [] : ip)),
+      `${part.routerId} ${part.name}`,
+      ...part.addresses.flatMap(({ ip, nic }) => (isLinkLocal(ip) ? `${ip}%${nic}` : [])),
+    ];
     const same = keys
       .map((key) => byKey.get(key))
       .find((each) => each?.every(({ host }) => host !== part.host));

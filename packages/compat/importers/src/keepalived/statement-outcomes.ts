@@ -4,7 +4,10 @@ const ELECTION: Outcome = [
   'dropped',
   'applies only to VRRP: the cluster decides which node holds a virtual IP',
 ];
-const ANNOUNCED: Outcome = ['dropped', 'ocf:holdfast:vip sends gratuitous ARP when it starts (arp_count)'];
+const ANNOUNCED: Outcome = [
+  'dropped',
+  'ocf:holdfast:addresses sends gratuitous ARP when it starts (arp_count)',
+];
 const MEMBERS: Outcome = ['dropped', 'nodes learn their peers through holdfast cluster join'];
 const VIRTUAL_MAC: Outcome = [
   'dropped',
@@ -14,6 +17,11 @@ const VIRTUAL_MAC: Outcome = [
 const DETECTION: Outcome = [
   'dropped',
   'use holdfast cluster init --detection-timeout to set when a node counts as lost',
+];
+const BOOT_DELAY: Outcome = [
+  'dropped',
+  'a node takes part as soon as its daemon runs: set preempt_delay on the tracker to delay a failback, or start ' +
+    'holdfastd.service later',
 ];
 const DAEMON: Outcome = ['dropped', 'applies only to the keepalived process'];
 /** The import outcome of mail settings. */
@@ -35,8 +43,8 @@ export const TOP_LEVEL_OUTCOMES: Readonly<Record<string, Outcome>> = {
   static_ipaddress: FIXED,
   static_routes: FIXED,
   static_rules: FIXED,
-  linkbeat_interfaces: ['dropped', 'ocf:holdfast:vip monitors the link state of its interface'],
-  linkbeat_use_polling: ['dropped', 'ocf:holdfast:vip monitors the link state of its interface'],
+  linkbeat_interfaces: ['dropped', 'ocf:holdfast:addresses monitors the link state of its interface'],
+  linkbeat_use_polling: ['dropped', 'ocf:holdfast:addresses monitors the link state of its interface'],
   interface_up_down_delays: ['dropped', 'an interface counts as down as soon as a monitor finds it down'],
   vrrp_script: UNTRACKED,
   track_process: UNTRACKED,
@@ -59,6 +67,8 @@ export const GLOBAL_OUTCOMES: Readonly<Record<string, Outcome>> = {
   smtp_helo_name: ['dropped', 'not needed by the mail alert'],
   router_id: ['dropped', 'alert mails include the node name'],
   vrrp_strict: ['dropped', 'the node that holds the virtual IP always accepts packets for it'],
+  vrrp_startup_delay: BOOT_DELAY,
+  vrrp_delay_after_boot: BOOT_DELAY,
   startup_script: ['dropped', 'not run: call it from a systemd unit instead'],
   shutdown_script: ['dropped', 'not run: call it from a systemd unit instead'],
   lvs_id: ['dropped', 'alert mails include the node name'],
@@ -72,6 +82,7 @@ export const INSTANCE_OUTCOMES: Readonly<Record<string, Outcome>> = {
   down_timer_adverts: DETECTION,
   version: ELECTION,
   authentication: ['changed', 'links are always encrypted, and each node has its own key'],
+  auth_hmac: ['changed', 'links are always encrypted, and each node has its own key'],
   auth_type: ['changed', 'links are always encrypted, and each node has its own key'],
   auth_pass: ['changed', 'links are always encrypted, and each node has its own key'],
   unicast_peer: MEMBERS,
@@ -84,10 +95,10 @@ export const INSTANCE_OUTCOMES: Readonly<Record<string, Outcome>> = {
   track_bfd: ['dropped', 'BFD is not supported; heartbeats monitor every cluster link'],
   accept: ['kept', 'the node that holds the virtual IP accepts packets for it'],
   no_accept: ['dropped', 'the node that holds the virtual IP always accepts packets for it'],
-  dont_track_primary: ['dropped', 'ocf:holdfast:vip monitors the link state of its interface'],
+  dont_track_primary: ['dropped', 'ocf:holdfast:addresses monitors the link state of its interface'],
   global_tracking: ['dropped', 'deprecated: move checks with a weight to the vrrp_sync_group'],
   sync_group_tracking_weight: ['changed', 'the weights of all members add up for the whole group'],
-  promote_secondaries: ['dropped', 'set the sysctl net.ipv4.conf.all.promote_secondaries=1 instead'],
+  promote_secondaries: ['changed', 'always applied: removing an address never removes another'],
   native_ipv6: ELECTION,
   notify_deleted: ['dropped', 'a deleted resource is stopped like any other'],
   notify_master_rx_lower_pri: ELECTION,

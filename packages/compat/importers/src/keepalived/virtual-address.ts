@@ -1,14 +1,14 @@
-import { ipVersion } from '@holdfast/model';
+import { ipVersion, isLinkLocal } from '@holdfast/model';
 import type { ReportOutcome } from './line-outcomes.ts';
-import type { Parameters } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 
 /** A virtual IP of one host. */
 export interface VirtualAddress {
   /** The address in its canonical form. */
   readonly ip: string;
-  /** The parameters of `ocf:holdfast:vip`. */
-  readonly parameters: Parameters;
+  readonly nic: string | undefined;
+  /** The entry in the parameter `addresses` of `ocf:holdfast:addresses`. */
+  readonly text: string;
   readonly statement: KeepalivedStatement;
 }
 
@@ -20,6 +20,8 @@ export interface Prefix {
 }
 
 const MAX_LABEL_LENGTH = 15;
+/** A value that cannot end its entry in a list of addresses. */
+const LIST_WORD = /^[^\s;]+$/;
 const WITH_VALUE = /^(dev|label|brd|broadcast|scope|peer|preferred_lft|track_group)$/;
 
 /** Parses `ADDRESS[/LENGTH]`. Returns undefined for anything else. */
@@ -55,6 +57,8 @@ export function readAddress(
   for (let word = rest.shift(); word !== undefined; word = rest.shift())
     options.set(word === 'broadcast' ? 'brd' : word, WITH_VALUE.test(word) ? (rest.shift() ?? '') : 'true');
   const device = options.get('dev') || nic;
+  if (device === undefined ? isLinkLocal(prefix.ip) : !LIST_WORD.test(device))
+    return void report(statement, ['dropped', 'has no valid interface']);
   for (const [option, value] of options) {
     if (isCarriedOut(option, value, prefix, device)) continue;
     change(`added without "${WITH_VALUE.test(option) ? `${option} ${value}` : option}"`);
@@ -68,23 +72,20 @@ export function readAddress(
     change(
       'never the source of outgoing connections, unlike in keepalived: set preferred_lft=forever to allow it',
     );
-  report(statement, ['kept', 'converted to an ocf:holdfast:vip resource'], [...options.keys()]);
-  const parameters = {
-    ip: prefix.ip,
-    cidr_netmask: String(prefix.length),
-    nic: device,
-    label: options.get('label'),
-    // keepalived sets no broadcast address by default. The smallest networks have none anyway.
-    broadcast: options.get('brd') ?? (isIpv4 && prefix.length < 31 ? 'none' : undefined),
-    scope: options.get('scope'),
-    peer: options.get('peer'),
-    noprefixroute: options.get('noprefixroute'),
-    preferred_lft: options.get('preferred_lft'),
-  };
-  return { ip: prefix.ip, parameters, statement };
+  report(statement, ['kept', 'added to an ocf:holdfast:addresses resource'], [...options.keys()]);
+  const others = [...options].flatMap(([option, value]) => {
+    if (option === 'dev') return [];
+    return WITH_VALUE.test(option) ? [option, value] : [option];
+  });
+  const words = [
+    `${prefix.ip}/${prefix.length}`,
+    ...(device === undefined ? [] : ['dev', device]),
+    ...others,
+  ];
+  return { ip: prefix.ip, nic: device, text: words.join(' '), statement };
 }
 
-/** Returns true if `ocf:holdfast:vip` can give an option the effect that it has in keepalived. */
+/** Returns true if `ocf:holdfast:addresses` can give an option the effect that it has in keepalived. */
 function isCarriedOut(
   option: string,
   value: string,
@@ -97,7 +98,11 @@ function isCarriedOut(
       return value !== '';
     case 'label':
       return (
-        version === 4 && device !== undefined && value.startsWith(device) && value.length <= MAX_LABEL_LENGTH
+        version === 4 &&
+        device !== undefined &&
+        value.startsWith(device) &&
+        LIST_WORD.test(value) &&
+        value.length <= MAX_LABEL_LENGTH
       );
     case 'brd':
       return version === 4 && (/^[+-]$/.test(value) || ipVersion(value) === 4);

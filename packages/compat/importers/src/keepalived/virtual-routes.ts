@@ -41,7 +41,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
 };
 const ROUTE_TYPE = /^(unicast|blackhole|unreachable|prohibit|throw|local)$/;
 const EVERYTHING = /^(default6?|any|all)$/;
-/** Options that `ocf:holdfast:routes` does not carry out. */
+/** Options that `ocf:holdfast:addresses` does not carry out. */
 const IGNORED = /^(protocol|no_track|add|append)$/;
 /** Options that are not passed on as they are written. */
 const REWRITTEN = /^(to|default6?|any|all|inet6?|prepend)$/;
@@ -69,7 +69,7 @@ function parseOptions(
       const reason = `"${pattern ? `${word} ${value}` : word}" is not understood`;
       return void report(statement, [
         'dropped',
-        `${reason}: add the entry to an ocf:holdfast:routes resource`,
+        `${reason}: add the entry to an ocf:holdfast:addresses resource`,
       ]);
     }
     options.push([pattern === undefined ? '' : (SYNONYMS[word] ?? word), value]);
@@ -77,7 +77,7 @@ function parseOptions(
   for (const [name] of options)
     if (IGNORED.test(name)) report(statement, ['changed', `added without "${name}"`]);
   const names = options.map(([name]) => (name === 'preference' && grammar.has('via') ? 'metric' : name));
-  report(statement, ['kept', 'added to an ocf:holdfast:routes resource'], names.filter(Boolean));
+  report(statement, ['kept', 'added to an ocf:holdfast:addresses resource'], names.filter(Boolean));
   return options.filter(([name]) => !IGNORED.test(name));
 }
 

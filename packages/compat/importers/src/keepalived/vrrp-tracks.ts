@@ -31,11 +31,7 @@ export function readTracks(
   const tracks = new Map<string, Track>();
   // keepalived also tracks the interfaces of the instance, its addresses and its routes.
   for (const { nic, addresses, routes, settings } of instances) {
-    const nics = [
-      nic,
-      ...addresses.map(({ parameters }) => parameters.nic),
-      ...routes.map((each) => each.nic),
-    ];
+    const nics = [nic, ...addresses.map((each) => each.nic), ...routes.map((each) => each.nic)];
     for (const name of nics)
       if (
         name &&

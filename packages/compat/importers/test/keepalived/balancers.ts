@@ -191,7 +191,7 @@ ${real('10.0.0.75', 80)}}
 `,
     ),
     says: [
-      'group VI_1 VI_1-10.0.0.70 VI_1-10.0.0.71 VI_1-10.0.0.72',
+      'addresses="10.0.0.70/32 dev eth0; 10.0.0.71/32 dev eth0; 10.0.0.72/32 dev eth0"',
       'params ip=10.0.0.72 port=80',
       'params ip=10.0.0.70 port=443',
     ],
@@ -208,7 +208,7 @@ ${real('10.0.0.75', 80)}}
 ${real('10.0.0.81', 0, 'PING_CHECK {\n }')}}
 `,
     ),
-    says: ['primitive VI_1 ocf:holdfast:vip'],
+    says: ['primitive VI_1 ocf:holdfast:addresses'],
     tells: ['dropped virtual_server fwmark 1'],
   },
   {

@@ -42,8 +42,9 @@ export const SAMPLES: readonly Sample[] = [
     title: 'a pair with one address',
     hosts: { n1: instance('MASTER', 101), n2: instance('BACKUP', 100) },
     says: [
-      'primitive VI_1 ocf:holdfast:vip',
-      /ip=192.168.1.100 cidr_netmask=24 nic=eth0/,
+      'primitive VI_1 ocf:holdfast:addresses',
+      'name=VI_1 addresses="192.168.1.100/24 dev eth0"',
+      'holds=VI_1 ',
       'location VI_1-on-n1 VI_1 101: n1',
       'location VI_1-on-n2 VI_1 100: n2',
       'resource-stickiness=0',
@@ -132,7 +133,7 @@ vrrp_instance outside {
 }`,
     },
     says: [
-      'group VG1 VG1-10.0.0.1 VG1-203.0.113.1 VG1-routes',
+      'name=VG1 addresses="10.0.0.1/24 dev eth1; 203.0.113.1/29 dev eth0 label eth0:1" routes=',
       'notify_master="/etc/fw/master.sh now" notify_backup="/etc/fw/backup.sh"',
       'routes="0.0.0.0/0 via 203.0.113.6 dev eth0; blackhole 10.9.0.0/16"',
       /alert keepalived-mail mail.*server="mail.example.com:25".*to "ops@example.com"/s,
@@ -163,7 +164,7 @@ vrrp_instance shared {
 }`,
       ]),
     ),
-    says: ['shared 200: a', 'shared 150: b', 'shared 100: c', 'ip=10.1.1.1 '],
+    says: ['shared 200: a', 'shared 150: b', 'shared 100: c', 'addresses="10.1.1.1/24 '],
     tells: ['dropped unicast_peer'],
   },
   {
@@ -172,7 +173,7 @@ vrrp_instance shared {
       n1: `${instance('MASTER', 150)}${instance('BACKUP', 100, '', '192.168.1.101').replace('VI_1', 'VI_2').replace('51', '52')}`,
       n2: `${instance('BACKUP', 100)}${instance('MASTER', 150, '', '192.168.1.101').replace('VI_1', 'VI_2').replace('51', '52')}`,
     },
-    says: ['VI_1 150: n1', 'VI_1 100: n2', 'VI_2 100: n1', 'VI_2 150: n2', 'cidr_netmask=32'],
+    says: ['VI_1 150: n1', 'VI_1 100: n2', 'VI_2 100: n1', 'VI_2 150: n2', '192.168.1.101/32'],
   },
   {
     title: 'an address sequence, IPv6 alongside IPv4, and differing interface names',
@@ -198,9 +199,8 @@ vrrp_instance shared {
 }`,
     },
     says: [
-      /group many many-10.0.0.10 many-10.0.0.11 many-10.0.0.12 many-fd00..1.1/,
-      'params rule #uname eq n1 nic=eth0 params rule #uname eq n2 nic=ens3 params ip=10.0.0.10 ',
-      'ip="fd00::1:1" cidr_netmask=64 nic=eth0 nodes=n1',
+      'eq n1 addresses="10.0.0.10/24 dev eth0; 10.0.0.11/24 dev eth0; 10.0.0.12/24 dev eth0; fd00::1:1/64 dev eth0"',
+      'eq n2 addresses="10.0.0.10/24 dev ens3; 10.0.0.11/24 dev ens3; 10.0.0.12/24 dev ens3"',
     ],
     tells: [
       'kept 10.0.0.11/24',
@@ -320,10 +320,6 @@ $NUM=2
 $INSTANCE
 `,
     },
-    says: [
-      'ip=10.0.1.254 cidr_netmask=24 nic=eth0.1',
-      'ip=10.0.2.254 cidr_netmask=24 nic=eth0.2',
-      'VI_2 130: n1',
-    ],
+    says: ['10.0.1.254/24 dev eth0.1', '10.0.2.254/24 dev eth0.2', 'VI_2 130: n1'],
   },
 ];

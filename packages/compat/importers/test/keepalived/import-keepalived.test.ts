@@ -1,6 +1,6 @@
 import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { formatImportNotes, type ImportResult, importKeepalived } from '@holdfast/importers';
-import { poolProblem, primitivesOf, validateConfiguration } from '@holdfast/model';
+import { parseAddressList, poolProblem, primitivesOf, validateConfiguration } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { BALANCERS } from './balancers.ts';
 import { SAMPLES } from './configurations.ts';
@@ -41,6 +41,7 @@ test.each([...SAMPLES, ...BALANCERS])('$title', ({ hosts, says, tells = [] }) =>
   for (const { type, params } of configuration.resources.flatMap(primitivesOf)) {
     const value = (wanted: string) =>
       params.flatMap(({ pairs }) => pairs).find(({ name }) => name === wanted)?.value;
+    if (type === 'addresses') expect(parseAddressList(value('addresses') ?? '')).toBeInstanceOf(Array);
     if (type === 'pool') expect(poolProblem(value)).toBe(undefined);
   }
   expect(printConfiguration(readConfiguration(text))).toBe(text);
@@ -56,7 +57,7 @@ describe('configuration files', () => {
       { n1: 'include conf.d/*\n' },
       { 'conf.d/a': '# none', 'conf.d/b': address },
     );
-    expect(printConfiguration(configuration)).toContain('ip=10.0.0.1');
+    expect(printConfiguration(configuration)).toContain('addresses="10.0.0.1/32');
     expect(notes.find(({ subject }) => subject === '10.0.0.1')).toMatchObject({ file: 'conf.d/b', line: 4 });
   });
 
@@ -67,6 +68,7 @@ describe('configuration files', () => {
     ['totem {\n version: 2\n}\n', 1, 'not a keepalived configuration'],
     ['include me\n', 1, 'circular include'],
     ['$A=${A}x\n\npriority ${A}\n', 3, 'recursive parameter definition'],
+    ['vrrp_instance V {\n priority ${_ENV RANK}\n}\n', 2, 'environment of keepalived on n1'],
     ['~SEQ(A, 1, 0, 5) priority $A\n', 1, 'invalid sequence'],
     ['\n~SEQ(A, 1, 9999) ~SEQ(B, 1, 9999) ~SEQ(C, 1, 9999) priority $A\n', 2, 'more than 20000 lines'],
   ])('rejects %j and reports the line', (text, line, problem) => {
@@ -152,7 +154,7 @@ describe('hosts with differing configurations', () => {
       n2: instance('W', 52, '10.0.0.1/24'),
     });
     const text = printConfiguration(configuration);
-    expect(text.match(/ip=10\.0\.0\.1/g)).toHaveLength(1);
+    expect(text.match(/ocf:holdfast:addresses/g)).toHaveLength(1);
     expect(text).toContain('location V-on-n2 V 100: n2');
   });
 
@@ -168,4 +170,42 @@ describe('hosts with differing configurations', () => {
     const text = printConfiguration(imported({ n1: service(1), n2: service(2) }).configuration);
     expect(text).toMatch(/#uname eq n2 servers="10.0.0.2:80\*\d".* servers="10.0.0.2:80" /s);
   });
+});
+
+describe('fe80::1 on several interfaces', () => {
+  const instance = (id: number, nic: string) =>
+    `vrrp_instance V${id} {\n interface ${nic}\n virtual_router_id ${id}\n virtual_ipaddress {\n fe80::1/64\n }\n}\n`;
+  const convert = (hosts: Readonly<Record<string, string>>) => {
+    const { configuration, notes } = imported(hosts);
+    const dropped = notes.filter(({ subject, outcome }) => subject === 'fe80::1/64' && outcome === 'dropped');
+    return [printConfiguration(configuration).match(/(?<=addresses=")[^"]*/g), dropped.length];
+  };
+
+  test('stays on each in a sync group, but only once on one interface', () => {
+    const group = 'vrrp_sync_group G {\n group {\n V1\n V2\n V3\n }\n}\n';
+    const text = group + instance(1, 'eth1') + instance(2, 'eth2') + instance(3, 'eth2');
+    expect(convert({ n1: text, n2: text })).toEqual([['fe80::1/64 dev eth1; fe80::1/64 dev eth2'], 2]);
+  });
+
+  test('does not match the instances of different networks', () => {
+    const hosts = { n1: instance(1, 'a') + instance(2, 'b'), n2: instance(2, 'a') + instance(1, 'b') };
+    expect(convert(hosts)).toEqual([['a', 'b', 'b', 'a'].map((nic) => `fe80::1/64 dev ${nic}`), 0]);
+  });
+});
+
+test('the keywords of keepalived 2.4 are reported, without their secrets', () => {
+  const { notes } = imported({
+    n1: `global_defs {\n vrrp_delay_after_boot 30\n router_id \${_ENV HOST}\n}
+vrrp_instance V {
+  interface eth0
+  authentication { auth_pass \${_ENV PASSWORD} }
+  auth_hmac {\n key 1 hex:c0ffee\n key 2 \${_ENV KEY}\n active_key 1\n anti_replay time\n time_window 5\n mode permissive\n }
+  virtual_ipaddress {\n 10.0.0.1\n }
+}`,
+  });
+  const report = formatImportNotes(notes).join('\n');
+  expect(report).toMatch(/^changed .* auth_hmac: links are always encrypted/m);
+  expect(report).toMatch(/^dropped .* vrrp_delay_after_boot 30: .*preempt_delay/m);
+  expect(report).toMatch(/^kept .* 10\.0\.0\.1/m);
+  expect(report).not.toMatch(/c0ffee|unknown keyword/);
 });

@@ -21,10 +21,10 @@ const instance = (lines: string, name = 'V', ip = '10.0.0.1') =>
 const tracked = (lines: string) => `vrrp_script c { | ${lines} | } | ${instance('track_script { | c | }')}`;
 
 test.each([
-  ['virtual_ipaddress', '10.0.0.2/24 dev eth1 label eth1:1', 'kept', 'nic=eth1 label="eth1:1"'],
-  ['virtual_ipaddress', '10.0.0.2/24 label web', 'changed', 'nic=eth0 broadcast=none'],
-  ['virtual_ipaddress', '10.0.0.2/24 home', 'changed', 'ip=10.0.0.2 '],
-  ['virtual_ipaddress', '10.0.0.2/24 10.0.0.3/24', 'changed', 'ip=10.0.0.2 '],
+  ['virtual_ipaddress', '10.0.0.2/24 dev eth1 label eth1:1', 'kept', '10.0.0.2/24 dev eth1 label eth1:1"'],
+  ['virtual_ipaddress', '10.0.0.2/24 label web', 'changed', '10.0.0.2/24 dev eth0"'],
+  ['virtual_ipaddress', '10.0.0.2/24 home', 'changed', '10.0.0.2/24 dev eth0"'],
+  ['virtual_ipaddress', '10.0.0.2/24 10.0.0.3/24', 'changed', '10.0.0.2/24 dev eth0"'],
   ['virtual_ipaddress', '10.0.0.2/33', 'dropped', 'primitive V ocf'],
   ['virtual_ipaddress', 'fd00::1', 'dropped', 'primitive V ocf'],
   ['virtual_ipaddress_excluded', '10.0.0.1', 'dropped', 'primitive V ocf'],
