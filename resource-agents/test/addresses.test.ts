@@ -159,6 +159,15 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
     expect([virtualIps(one).length, routesOf(one)]).toEqual([2, ['192.0.2.0/24']]);
   });
 
+  test('leaves alone the same address on another interface', async () => {
+    const values = { addresses: '10.0.1.1' };
+    await run(one, 'start', values, 0);
+    sh(`ip -n ${one} address add 10.0.1.1/32 dev lo`);
+    await run(one, 'monitor', values, 0, 10_000);
+    await run(one, 'stop', values, 0);
+    sh(`ip -n ${one} address del 10.0.1.1/32 dev lo`);
+  });
+
   test('does not take fe80::1 on another network for a conflict', async () => {
     await run(two, 'start', { addresses: 'fe80::1/64 dev eth1' }, 0);
     await run(one, 'probe-address', { addresses: 'fe80::1 dev eth0; fd01::1:1' }, 7);

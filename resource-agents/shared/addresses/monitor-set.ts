@@ -18,6 +18,7 @@ import {
   readRecord,
   type SetRecord,
   updateMarker,
+  withRecordedNics,
   writeRecord,
 } from './set-record.ts';
 import { ensureRouting, routingDifference } from './set-routing.ts';
@@ -32,8 +33,9 @@ type Held = FoundAddress & { readonly ip: VirtualIp };
  * @throws AgentError
  */
 export async function monitorSet(set: AddressSet): Promise<State> {
-  const { context, addresses } = set;
+  const { context } = set;
   const record = readRecord(set);
+  const addresses = withRecordedNics(set, record);
   if (context.operation === 'stop') {
     const isLeft =
       (await findRemovable(set, record)).length > 0 || record?.isStarted || record?.routing.length;

@@ -65,6 +65,13 @@ export function addedTest(set: AddressSet): (address: string, nic?: string) => b
   }
 }
 
+/** Returns the configured addresses. One without an interface is only where it was added, not also on `lo`. */
+export function withRecordedNics({ addresses }: AddressSet, record: SetRecord | undefined): VirtualIp[] {
+  const unnamed = record?.addresses.filter(({ ip }) => ip.nic === undefined) ?? [];
+  const nics = new Map(unnamed.map(({ ip, nic }) => [ip.address, nic]));
+  return addresses.map((ip) => (ip.nic === undefined ? { ...ip, nic: nics.get(ip.address) } : ip));
+}
+
 /** Identifies an address together with its interface. */
 export function keyOf(address: string, nic = ''): string {
   return `${address} ${nic}`;

@@ -11,7 +11,7 @@ import {
   replaceListing,
   withoutAddresses,
 } from './host-interfaces.ts';
-import { addedTest, forgetRecord, readRecord, type SetRecord } from './set-record.ts';
+import { addedTest, forgetRecord, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
 
 /** The messages of `ip` for an address that is gone. A concurrent stop under an old name may have removed it. */
 const GONE = /Cannot assign requested address|ddress not found|Cannot find device/;
@@ -22,7 +22,6 @@ export async function stopSet(set: AddressSet): Promise<void> {
   if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
   const record = readRecord(set);
   await deleteRouting(set.context, record?.routing ?? []);
-  replaceListing(set);
   const all = await listInterfaces(set);
   const found = await findRemovable(set, record);
   await deleteAddresses(set, found);
@@ -36,7 +35,7 @@ export async function findRemovable(set: AddressSet, record: SetRecord | undefin
   const find = addressFinder(await listInterfaces(set));
   const recorded = record?.addresses.map(({ ip: { address }, nic }) => ({ address, nic })) ?? [];
   return withoutHostAddresses(set, [
-    ...new Set([...recorded, ...set.addresses].flatMap((ip) => find(ip) ?? [])),
+    ...new Set([...recorded, ...withRecordedNics(set, record)].flatMap((ip) => find(ip) ?? [])),
   ]);
 }
 
