@@ -1,6 +1,6 @@
 import { readIfPresent, resultFile, type ScriptResult } from '../../shared/processes/run-files.ts';
 
-/** How long the last result of a stopped check counts. A reload or the restart of the check follows within that time. */
+/** How long the last result of a stopped check counts. A reload or a restart follows within that time. */
 const STOPPED_MS = 10_000;
 /** How long a check that a reload has added is ignored while it has no result. Its start waits for its first run. */
 const FIRST_RESULT_MS = 60_000;

@@ -46,7 +46,7 @@ export function loadSocketCalls(): Library {
   return library;
 }
 
-/** A socket that never waits for a packet. Requires CAP_NET_RAW. Every method throws AgentError if the kernel refuses. */
+/** A socket that never waits for a packet. Requires CAP_NET_RAW. Methods throw AgentError if the kernel refuses. */
 export class RawSocket {
   readonly #descriptor: number;
 

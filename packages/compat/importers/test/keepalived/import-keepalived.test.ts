@@ -199,7 +199,8 @@ test('the keywords of keepalived 2.4 are reported, without their secrets', () =>
 vrrp_instance V {
   interface eth0
   authentication { auth_pass \${_ENV PASSWORD} }
-  auth_hmac {\n key 1 hex:c0ffee\n key 2 \${_ENV KEY}\n active_key 1\n anti_replay time\n time_window 5\n mode permissive\n }
+  auth_hmac {\n key 1 hex:c0ffee\n key 2 \${_ENV KEY}\n active_key 1
+    anti_replay time\n time_window 5\n mode permissive\n }
   virtual_ipaddress {\n 10.0.0.1\n }
 }`,
   });
