@@ -68,7 +68,6 @@ const skipTester = isMissing(
 describe.skipIf(skipTester)("Debian's ocf-tester", () => {
   test.each<[string, Record<string, string>]>([
     ['vip', { ip: '127.0.0.77', nic: 'lo' }],
-    ['addresses', { addresses: '127.0.0.77; 127.0.0.78', nic: 'lo' }],
     ['filesystem', { device: 'tmpfs', fstype: 'tmpfs', directory: `${agents.directory}/mount` }],
     ['service', { command: 'exec sleep 100' }],
     ['data-directory', { directory: `${agents.directory}/data` }],

@@ -120,6 +120,18 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     expect(inside('ip address').stdout).not.toContain('192.0.2.9');
   });
 
+  test('addresses: a stop fails if ip fails, and succeeds if only its record cannot be removed', () => {
+    const run = resource('addresses', { addresses: '192.0.2.8; 192.0.2.9', nic: 'lo' });
+    inside('ip link set lo up');
+    run('start', 0);
+    for (const script of FAILURES)
+      run('stop', 1, standIn('ip', `[ "$1" = -json ] && exec /usr/sbin/ip "$@"; ${script}`));
+    expect(inside(`mount --bind -o ro ${directory} ${directory}`).status).toBe(0);
+    run('stop', 0);
+    expect(inside('ip address').stdout).not.toContain('192.0.2.');
+    run('monitor', 7);
+  });
+
   test('routes: a stop fails if ip fails, and succeeds if the entries are gone', () => {
     inside('ip link add e0 up type veth; ip link set veth0 up; ip address add 192.0.2.1/24 dev e0');
     const routes =
@@ -173,7 +185,7 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     run('monitor', 7);
   });
 
-  test.each(['routes', 'direct-server', 'tracker', 'dlm', 'pool'])(
+  test.each(['addresses', 'routes', 'direct-server', 'tracker', 'dlm', 'pool'])(
     '%s: an unreadable run directory fails a probe',
     (agent) => {
       mkdirSync(`${directory}/run`, 0);

@@ -22,7 +22,7 @@ import {
   writeRecord,
 } from './set-record.ts';
 import { ensureRouting, routingDifference } from './set-routing.ts';
-import { findRemovable } from './stop-set.ts';
+import { needsStop } from './stop-set.ts';
 
 type State = 'running' | 'stopped';
 type Held = FoundAddress & { readonly ip: VirtualIp };
@@ -36,11 +36,7 @@ export async function monitorSet(set: AddressSet): Promise<State> {
   const { context } = set;
   const record = readRecord(set);
   const addresses = withRecordedNics(set, record);
-  if (context.operation === 'stop') {
-    const isLeft =
-      (await findRemovable(set, record)).length > 0 || record?.isStarted || record?.routing.length;
-    return isLeft ? 'running' : reportStopped(set);
-  }
+  if (context.operation === 'stop') return (await needsStop(set, record)) ? 'running' : reportStopped(set);
   const find = addressFinder(await listInterfaces(set));
   const held = addresses.flatMap((ip): Held[] => {
     const found = find(ip);

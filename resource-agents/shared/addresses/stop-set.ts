@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { AgentContext } from '@holdfast/agent-sdk';
 import { deleteRouting } from '../network/routing.ts';
 import type { AddressSet } from './address-set.ts';
 import { announcer } from './announcer.ts';
@@ -11,10 +12,13 @@ import {
   replaceListing,
   withoutAddresses,
 } from './host-interfaces.ts';
-import { addedTest, forgetRecord, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
+import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
 
 /** The messages of `ip` for an address that is gone. A concurrent stop under an old name may have removed it. */
 const GONE = /Cannot assign requested address|ddress not found|Cannot find device/;
+
+/** The actions whose stop has succeeded. The record cannot show that, because the disk may be read-only. */
+const completedStops = new WeakSet<AgentContext>();
 
 /** Removes the routes and addresses, also those that only the record names. @throws AgentError */
 export async function stopSet(set: AddressSet): Promise<void> {
@@ -27,11 +31,21 @@ export async function stopSet(set: AddressSet): Promise<void> {
   await deleteAddresses(set, found);
   // The kernel has confirmed the removal, and the next node is waiting. Other entries for an address stay listed.
   replaceListing(set, withoutAddresses(all, found));
-  forgetRecord(set);
+  completedStops.add(set.context);
+}
+
+/** Returns true if a stop has anything left to do. */
+export async function needsStop(set: AddressSet, record: SetRecord | undefined): Promise<boolean> {
+  if ((await findRemovable(set, record)).length > 0) return true;
+  return (
+    !completedStops.has(set.context) &&
+    record !== undefined &&
+    (record.isStarted || record.routing.length > 0)
+  );
 }
 
 /** Returns the addresses that a stop has to remove. */
-export async function findRemovable(set: AddressSet, record: SetRecord | undefined): Promise<FoundAddress[]> {
+async function findRemovable(set: AddressSet, record: SetRecord | undefined): Promise<FoundAddress[]> {
   const find = addressFinder(await listInterfaces(set));
   const recorded = record?.addresses.map(({ ip: { address }, nic }) => ({ address, nic })) ?? [];
   return withoutHostAddresses(set, [

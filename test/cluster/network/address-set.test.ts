@@ -12,9 +12,10 @@ if (skipReason) console.log(`skipped: an exclusive set of addresses: ${skipReaso
 
 const KEPT = ['10.77.2.101', '10.77.2.102', 'fd00:2::101', 'fe80::1'];
 /** The long interval shows that the daemon reacts to the kernel's reports. */
-const setOf = (addresses: readonly string[]) =>
+const shopOf = (addresses: readonly string[]) =>
   `primitive set ocf:holdfast:addresses params addresses="${addresses.join('; ')}" nic=eth2 ` +
-  'routes="192.0.2.0/24 via 10.77.2.254" op monitor interval=1h';
+  'routes="192.0.2.0/24 via 10.77.2.254" op monitor interval=1h\n' +
+  'primitive app ocf:pacemaker:Dummy\ngroup shop set app';
 
 test.skipIf(skipReason)(
   'an exclusive set changes in place, is restored, and leaves a dead link as a whole',
@@ -37,9 +38,7 @@ test.skipIf(skipReason)(
       );
     };
     await cluster.configure(`primitive fence stonith:fence_rack params socket="${cluster.powerSocket}" pcmk_host_list="m1 m2"
-${setOf([...KEPT, '10.77.2.103'])}
-primitive app ocf:pacemaker:Dummy
-group shop set app
+${shopOf([...KEPT, '10.77.2.103'])}
 location first shop 100: m1`);
     await awaitSet(first, '10.77.2.103');
     await cluster.settled();
@@ -53,7 +52,7 @@ location first shop 100: m1`);
     );
     onTestFinished(() => void monitor.kill('SIGKILL'));
 
-    await cluster.configure(setOf([...KEPT, '10.77.2.104']));
+    await cluster.configure(shopOf([...KEPT, '10.77.2.104']));
     await awaitSet(first, '10.77.2.104');
     await cluster.settled();
     await first.script('ip address del fe80::1/64 dev eth2');
