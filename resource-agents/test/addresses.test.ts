@@ -1,6 +1,7 @@
 // @module-tag system
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
@@ -17,6 +18,15 @@ const agents = new BuiltAgents();
 const id = `hfset${process.pid}`;
 const [one, two, client] = [`${id}a`, `${id}b`, `${id}c`];
 const inside = (host: string, command: string) => sh(`ip netns exec ${host} ${command}`);
+/** A program that keeps claiming an address on eth0, as the start of another cluster does before it adds it. */
+const CLAIM = `
+import { execSync } from 'node:child_process';
+import { withProtocol } from '${new URL('../shared/addresses/neighbour-protocols.ts', import.meta.url).href}';
+const [address, [on]] = [process.argv[1], JSON.parse(execSync('ip -json address show eth0'))];
+await withProtocol({ isIpv6: address.includes(':'), on }, (protocol) => {
+  console.log('ready');
+  return new Promise(() => setInterval(() => protocol.claim(address), 5));
+});`;
 type Values = Record<string, string>;
 
 /** Runs an action on a host. The hosts share the run directory, so each has its own resource. */
@@ -187,15 +197,29 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
   });
 
   test.each(['10.0.1.7', 'fd00::1:7'])(
-    '%s goes to one of two hosts that start at the same time',
-    async (addresses) => {
-      // The short timeout ends the loser's wait for the release of the address.
-      const values = { addresses, CRM_meta_timeout: '500' };
-      const results = await Promise.all(
-        [one, two].map((host) => agents.run(`${host}:addresses`, 'start', values, { resource: host })),
+    'yields %s to a host that claims it with a lower MAC address',
+    async (address) => {
+      // The short timeout ends the wait for the release of the address.
+      const values = { addresses: address, CRM_meta_timeout: '500' };
+      const rivals = [one, two].map((host) =>
+        spawn('ip', [
+          'netns',
+          'exec',
+          host,
+          process.execPath,
+          '--conditions=source',
+          '--eval',
+          CLAIM,
+          address,
+        ]),
       );
-      expect(results.map(({ rcCode }) => rcCode).sort()).toEqual([0, 1]);
-      expect([one, two].flatMap(virtualIps)).toHaveLength(1);
+      try {
+        await Promise.all(rivals.map(({ stdout }) => once(stdout, 'data')));
+        expect((await run(two, 'start', values, 1)).exitReason).toContain('another host: 02:00:00:00:00:01');
+        await run(one, 'start', values, 0);
+      } finally {
+        for (const each of rivals) each.kill('SIGKILL');
+      }
     },
   );
 });
