@@ -12,6 +12,7 @@ beforeAll(() => agents.start());
 afterAll(() => agents.stop());
 
 const NAMES = [
+  'addresses',
   'data-directory',
   'database',
   'direct-server',

@@ -22,7 +22,7 @@ export {
   withdrawnServices,
 } from './change/withdrawn-availability.ts';
 export * from './clock-skew.ts';
-export { addressParameters } from './configuration/address-agents.ts';
+export { addressParameters, isOwnAddressAgent, virtualIpsOf } from './configuration/address-agents.ts';
 export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
 export {
@@ -151,6 +151,7 @@ export { noEffectWarning, SETTINGS, type SettingKind } from './validate/settings
 export * from './validate/unsupported.ts';
 export { validateConfiguration } from './validate/validate-configuration.ts';
 export { valueProblem } from './validate/value-syntax.ts';
+export * from './values/address-list.ts';
 export * from './values/agent-name.ts';
 export * from './values/boolean.ts';
 export * from './values/control-characters.ts';
