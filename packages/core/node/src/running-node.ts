@@ -334,7 +334,12 @@ export class RunningNode {
         followed(timers, 'warm-up of the policy engine', warmup),
       ),
     ];
-    this.#offlineRoles = [followed(timers, 'notice of an outdated store', rollback), member, followed(timers, 'client requests', requests), shutdown];
+    this.#offlineRoles = [
+      followed(timers, 'notice of an outdated store', rollback),
+      member,
+      followed(timers, 'client requests', requests),
+      shutdown,
+    ];
     lifecycle.send('booted');
     if (outbox.isOffline) return;
     outbox.log('info', 'booted', `${self} started (incarnation ${incarnation})`, { node: self, incarnation });

@@ -1,4 +1,6 @@
+import { virtualIpsOf } from '../configuration/address-agents.ts';
 import type { ConfigurationFacts } from '../configuration/configuration-facts.ts';
+import { isLinkLocal } from '../values/address-list.ts';
 
 /** A service that no longer has `guarantee=availability`. A node with the old configuration may still start it. */
 export interface WithdrawnService {
@@ -50,5 +52,9 @@ function identitiesOf({ primitives, resolved }: ConfigurationFacts, id: string):
   const params = resolved.params(id);
   const address = (params.get('ip') ?? params.get('ipv6addr'))?.replace(/\/.*/, '').toLowerCase();
   const whole = JSON.stringify([primitive.class, primitive.provider, primitive.type, [...params].sort()]);
-  return address ? [whole, address] : [whole];
+  // A link-local address, such as fe80::1, may be on many networks.
+  const ofSet = params.has('addresses')
+    ? virtualIpsOf(primitive, Object.fromEntries(params)).map((each) => each.address)
+    : [];
+  return [whole, ...(address ? [address] : ofSet.filter((each) => !isLinkLocal(each)))];
 }

@@ -105,3 +105,13 @@ test.each([
 ])('a change to %j withdraws the availability of %s', (after, id) => {
   expect(withdrawnAvailability(factsOf(VIP), factsOf(after))).toBe(id);
 });
+
+test('an address that leaves a set with guarantee=availability is recognized as an exclusive virtual IP', () => {
+  const set = (addresses: string) =>
+    `primitive set ocf:holdfast:addresses params nic=eth0 addresses="${addresses}" meta guarantee=availability`;
+  const before = factsOf(set('192.0.2.1/24; 192.0.2.2/24'));
+  const withVip = (ip: string) =>
+    factsOf(`${set('192.0.2.1/24')}\nprimitive one ocf:holdfast:vip params ip=${ip}`);
+  expect(withdrawnAvailability(before, withVip('192.0.2.2'))).toBe('set');
+  expect(withdrawnAvailability(before, withVip('192.0.2.3'))).toBeUndefined();
+});
