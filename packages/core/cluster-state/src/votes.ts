@@ -28,7 +28,11 @@ export function witnessHasVeto(voters: readonly Voter[]): boolean {
 }
 
 /** Returns the number of reachable voters that campaign before this node when the leader fails. */
-export function campaignRank({ replica, membership, options }: ReadOnlyNode): number {
+export function campaignRank({
+  replica,
+  membership,
+  options,
+}: Pick<ReadOnlyNode, 'replica' | 'membership' | 'options'>): number {
   const { leader } = replica.consensus;
   let rank = 0;
   for (const { name, witness } of replica.consensus.members.members.voters) {

@@ -2,7 +2,9 @@ import { NEVER, type TransportPeer } from '@holdfast/ports';
 import type { MemberContact, RosterAsk, RosterNews } from '@holdfast/protocol';
 import { majorityContactMs } from './authority/majority-contact.ts';
 import type { FirstRecord } from './first-record.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
+
+type Context = Uses<'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'mesh' | 'nowMs'>;
 
 /** Detection timeouts without a leader after which a node asks its peers, in turn, for their member list. */
 const REQUEST_AFTER_FACTOR = 3;
@@ -20,7 +22,7 @@ const SEARCH_DELAY_ROUNDS = 7;
  * that reaches none of its peers asks other leaves, a few at a time, because all voters may have been replaced.
  */
 export class MemberList {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #first: FirstRecord;
   /** The newest peer id of every name that has been on the list. */
   readonly #identities = new Map<string, string>();
@@ -36,7 +38,7 @@ export class MemberList {
   #searched: readonly string[] = [];
   #searchRound = -SEARCH_DELAY_ROUNDS;
 
-  constructor(context: NodeContext, first: FirstRecord) {
+  constructor(context: Context, first: FirstRecord) {
     this.#context = context;
     this.#first = first;
   }

@@ -4,7 +4,21 @@ import type { LeaderSuspicion } from './authority/leader-suspicion.ts';
 import type { LeaseGranter } from './authority/lease-granter.ts';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { LeaderRole } from './leader/leader-role.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'incarnation'
+  | 'dirtyFlags'
+  | 'oneWayPeers'
+  | 'stalledReports'
+  | 'clock'
+  | 'nowMs'
+>;
 
 /** The components that consume membership events or piggyback on heartbeats. */
 export interface MembershipDriverParts {
@@ -23,10 +37,10 @@ const CONTACT_LOST: ReadonlySet<MembershipEvent['type']> = new Set([
 
 /** Sends the membership layer's heartbeats with piggybacked lease messages, and dispatches its events. */
 export class MembershipDriver {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #parts: MembershipDriverParts;
 
-  constructor(context: NodeContext, parts: MembershipDriverParts) {
+  constructor(context: Context, parts: MembershipDriverParts) {
     this.#context = context;
     this.#parts = parts;
   }

@@ -10,9 +10,21 @@ import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { LeaderRole } from './leader/leader-role.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { MemberList } from './member-list.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
 import type { ClientRequests, LeaderRequests } from './request-handlers.ts';
 import type { ShutdownController } from './shutdown-controller.ts';
+
+type Context = Uses<
+  | 'timing'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'incarnation'
+  | 'dirtyFlags'
+  | 'stalledReports'
+  | 'clock'
+  | 'nowMs'
+>;
 
 /** Raft replies that count towards the recipient's majority. */
 const SUPPORT: ReadonlySet<Message['type']> = new Set([
@@ -47,10 +59,10 @@ export interface Recipients {
 
 /** Routes the messages from peers, and from this node to itself, to the responsible component. */
 export class MessageRouter {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #to: Recipients;
 
-  constructor(context: NodeContext, recipients: Recipients) {
+  constructor(context: Context, recipients: Recipients) {
     this.#context = context;
     this.#to = recipients;
   }

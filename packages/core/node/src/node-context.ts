@@ -20,7 +20,7 @@ import type { Timers } from './timers.ts';
 import type { Timing } from './timing.ts';
 import type { Waits } from './waits.ts';
 
-/** State shared by the components of a running node. The clock values are those of the current input. */
+/** The services of a running node. Each part names those that it uses. The clock values are those of the current input. */
 export interface NodeContext {
   readonly options: NodeOptions;
   readonly timing: Timing;
@@ -52,10 +52,13 @@ export interface NodeContext {
   /** Whether this node manages the resources that prefer availability itself, instead of a leader (rule 30). */
   readonly availability: { isLocal: boolean };
   readonly clock: ClusterClock;
-  nowMs: number;
+  readonly nowMs: number;
   /** The cluster's time in epoch milliseconds; used for display, date rules, and everything that expires at a date. */
-  wallMs: number;
+  readonly wallMs: number;
 }
+
+/** The services that a part depends on. Without `replica` it cannot propose, and without `outbox` it cannot send. */
+export type Uses<Name extends keyof NodeContext> = Pick<NodeContext, Name>;
 
 /** Narrows the context for planning and status, so that they fail to compile if they ask for more. */
 export function readOnly(context: NodeContext): ReadOnlyNode {

@@ -2,18 +2,20 @@ import { findVoter } from '@holdfast/consensus';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { NodeInspection } from './io.ts';
 import type { LocalMember } from './member/local-member.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
+
+type Context = Uses<'options' | 'replica' | 'incarnation' | 'clock' | 'nowMs'>;
 
 /** A live view of a running node. Properties are read on access, so obtaining the view costs nothing. */
 export class NodeView implements NodeInspection {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #member: LocalMember;
   readonly #rollback: RollbackDetector;
   #votersOf: unknown;
   #voterNames: readonly string[] = [];
   #votes = false;
 
-  constructor(context: NodeContext, member: LocalMember, rollback: RollbackDetector) {
+  constructor(context: Context, member: LocalMember, rollback: RollbackDetector) {
     this.#rollback = rollback;
     this.#context = context;
     this.#member = member;

@@ -87,6 +87,9 @@ export interface RunningNodeInit {
   readonly raiseIncarnation: (to: number) => void;
 }
 
+/** Only this class moves the clock. */
+type ClockedContext = NodeContext & { nowMs: number; wallMs: number };
+
 /** Maximum iterations of `settle`. More would mean that two components keep waking each other. */
 const MAX_ROUNDS = 10_000;
 
@@ -103,7 +106,7 @@ const OFFLINE_INPUTS: ReadonlySet<NodeInput['kind']> = new Set([
 
 /** One incarnation of a node. Wires together Raft, membership and the node's roles. */
 export class RunningNode {
-  readonly #context: NodeContext;
+  readonly #context: ClockedContext;
   readonly #member: LocalMember;
   readonly #failover: LocalFailover;
   readonly #view: NodeView;
@@ -216,7 +219,7 @@ export class RunningNode {
       () => context.nowMs,
     );
     const parts = { clock, lifecycle, maintenanceScope, autonomy, fenceSetup, boundaries };
-    const context: NodeContext = { ...base, ...shared, stalledReports, ...parts };
+    const context: ClockedContext = { ...base, ...shared, stalledReports, ...parts };
     this.#context = context;
     const memory = new PersistedNodeState({
       records: stored.records,

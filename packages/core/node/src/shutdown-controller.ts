@@ -5,14 +5,30 @@ import { NEVER } from '@holdfast/ports';
 import { majorityContactMs } from './authority/majority-contact.ts';
 import type { LocalMember } from './member/local-member.ts';
 import { stopOrDemoteTimeoutMs } from './member/stop-timeout.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'incarnation'
+  | 'lifecycle'
+  | 'maintenanceScope'
+  | 'dirtyFlags'
+  | 'availability'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 /** Minimum time that a node is given to leave when the whole cluster stops, in milliseconds. */
 const STOP_ALL_MS = 60_000;
 
 /** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when it is fenced or excluded. */
 export class ShutdownController {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #member: LocalMember;
   /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly #raiseIncarnation: (to: number) => void;
@@ -26,7 +42,7 @@ export class ShutdownController {
   #waitsForOthers = false;
 
   constructor(
-    context: NodeContext,
+    context: Context,
     parts: { member: LocalMember; raiseIncarnation: (to: number) => void; isAnnouncing: () => boolean },
   ) {
     this.#context = context;

@@ -2,9 +2,9 @@ import { assert } from '@holdfast/ports';
 import type { NodeOutput } from './io.ts';
 import type { LocalMember } from './member/local-member.ts';
 import { STARTING } from './member/resource-slot.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
 
-type Parts = Pick<NodeContext, 'replica' | 'timing' | 'fenceRuns' | 'nowMs'>;
+type Parts = Uses<'replica' | 'timing' | 'fenceRuns' | 'nowMs'>;
 
 /**
  * Asserts the safety invariants that one node can check, whichever of its parts acts. A violation ends the daemon

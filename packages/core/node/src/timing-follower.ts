@@ -3,8 +3,12 @@ import { isSameTiming, timingFor } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
 import type { LocalMember } from './member/local-member.ts';
-import type { NodeContext } from './node-context.ts';
+import type { Uses } from './node-context.ts';
 import { consensusOptions, deriveTiming, toleranceOf } from './timing.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'dirtyFlags' | 'nowMs'
+>;
 
 /**
  * Keeps a running node's timing at what the log prescribes. The nodes apply a change at different times, so it takes
@@ -12,14 +16,14 @@ import { consensusOptions, deriveTiming, toleranceOf } from './timing.ts';
  * heartbeats follow when the peers have had time for the first step.
  */
 export class TimingFollower implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #member: LocalMember;
   #inForce: MemberTiming;
   #toleranceMs = 0;
   #hasS3Tiebreaker = false;
   #secondStepMs = NEVER;
 
-  constructor(context: NodeContext, member: LocalMember) {
+  constructor(context: Context, member: LocalMember) {
     this.#context = context;
     this.#member = member;
     this.#inForce = context.options;

@@ -1,6 +1,8 @@
 import { campaignRank } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'replica' | 'membership' | 'nowMs'>;
 
 /** Delay between successive voters' campaigns, in milliseconds. Covers a few round trips and fsyncs. */
 const STAGGER_MS = 40;
@@ -10,11 +12,11 @@ const STAGGER_MS = 40;
  * split the vote. Raft itself still waits for the leader lease to expire.
  */
 export class LeaderSuspicion {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   #suspected: string | undefined;
   #dueMs = NEVER;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -1,11 +1,13 @@
 import { majorityValue } from '@holdfast/consensus';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'replica' | 'membership' | 'nowMs'>;
 
 /**
  * Returns since when this node has been in two-way contact with a majority of the voters, with no gap long enough to
  * count as a node loss. Returns Infinity if it is not in contact now.
  */
-export function majoritySinceMs({ replica, membership }: NodeContext): number {
+export function majoritySinceMs({ replica, membership }: Context): number {
   const { self, members } = replica.consensus;
   return -majorityValue(members.members.voters, (name) =>
     name === self ? Number.POSITIVE_INFINITY : -membership.steadySinceMs(name),
@@ -18,7 +20,7 @@ export function majoritySinceMs({ replica, membership }: NodeContext): number {
  * This time is used only where recovering this node's resources needs a fencing confirmation, so how long they keep
  * running here does not affect safety (S1, S2).
  */
-export function majorityContactMs({ replica, membership, nowMs }: NodeContext): number {
+export function majorityContactMs({ replica, membership, nowMs }: Context): number {
   const { self, members, leader, lastLeaderContactMs = Number.NEGATIVE_INFINITY } = replica.consensus;
   const lastContactMs = majorityValue(members.members.voters, (name) =>
     name === self ? nowMs : membership.contactMs(name),

@@ -1,8 +1,10 @@
 import { REACHED, STORE_ATTRIBUTE, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import type { TransientAttributes } from '../member/transient-attributes.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { DEGRADED_POLL_MS, POLL_MS } from './witness-objects.ts';
+
+type Context = Uses<'timers' | 'outbox' | 'replica' | 'witnessObjects' | 'wonObjects' | 'nowMs'>;
 
 const VANISHED = 'the tiebreaker object was deleted from the object store and is being replaced';
 
@@ -11,10 +13,10 @@ const VANISHED = 'the tiebreaker object was deleted from the object store and is
  * found before a tie occurs.
  */
 export class ObjectStoreMonitor implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #attributes: TransientAttributes;
 
-  constructor(context: NodeContext, attributes: TransientAttributes) {
+  constructor(context: Context, attributes: TransientAttributes) {
     this.#context = context;
     this.#attributes = attributes;
   }

@@ -1,15 +1,17 @@
 import { type DeviceLevel, type FenceDevice, targetName, variantsOf } from '@holdfast/fencing';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'outbox' | 'fenceSetup'>;
 
 /** Tells the daemon which host it may have to probe in a tie, so that it can test the probe while all is well. */
 export class PeerWatcher {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #levelsOf: (target: string) => readonly DeviceLevel[];
   #known: { readonly pair: unknown; readonly devices: readonly FenceDevice[] } | undefined;
   /** Whether the daemon can be asked to probe the peer. */
   isWatching = false;
 
-  constructor(context: NodeContext, levelsOf: (target: string) => readonly DeviceLevel[]) {
+  constructor(context: Context, levelsOf: (target: string) => readonly DeviceLevel[]) {
     this.#context = context;
     this.#levelsOf = levelsOf;
   }

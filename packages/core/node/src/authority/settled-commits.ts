@@ -1,4 +1,6 @@
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'replica' | 'nowMs'>;
 
 /** Tracks, on the leader, which commits its peer knows of. Each heartbeat of the leader carries the commit index. */
 export class SettledCommits {
@@ -6,7 +8,7 @@ export class SettledCommits {
   index = 0;
   #newest = { index: 0, sinceMs: 0 };
 
-  update({ replica, nowMs }: NodeContext, peer: string): void {
+  update({ replica, nowMs }: Context, peer: string): void {
     if (!replica.isLeader) return;
     const { index, sinceMs } = this.#newest;
     const { commitIndex } = replica.consensus;

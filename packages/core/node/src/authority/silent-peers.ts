@@ -1,8 +1,21 @@
 import { campaignRank, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter, isMajority } from '@holdfast/consensus';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import type { TieEvidence } from './tie-evidence.ts';
 import type { TieFencing } from './tie-fencing.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'fenceSetup'
+  | 'autonomy'
+  | 'dirtyFlags'
+  | 'nowMs'
+>;
 
 /** The number of nodes whose power is queried at the same time. Each query is a process. */
 const MAX_QUERIED = 8;
@@ -12,16 +25,12 @@ const MAX_QUERIED = 8;
  * the leader, its likely successor, or the other of two voters. The evidence confirms nothing (rule 14).
  */
 export class SilentPeers implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #newEvidence: () => TieEvidence;
   readonly #devices: Pick<TieFencing, 'queriedLevels'>;
   readonly #queries = new Map<string, TieEvidence>();
 
-  constructor(
-    context: NodeContext,
-    newEvidence: () => TieEvidence,
-    devices: Pick<TieFencing, 'queriedLevels'>,
-  ) {
+  constructor(context: Context, newEvidence: () => TieEvidence, devices: Pick<TieFencing, 'queriedLevels'>) {
     this.#context = context;
     this.#newEvidence = newEvidence;
     this.#devices = devices;
@@ -80,6 +89,6 @@ export class SilentPeers implements TimedPart {
 }
 
 /** Returns the time from which the loss of a silent peer is imminent, so that a tie begins to use the devices. */
-export function toleranceEndingMs({ membership, timing }: NodeContext, peer: string): number {
+export function toleranceEndingMs({ membership, timing }: Context, peer: string): number {
   return membership.toleratedUntilMs(peer) - timing.detectionMs / 2;
 }

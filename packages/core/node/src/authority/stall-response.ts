@@ -13,8 +13,22 @@ import { NEVER } from '@holdfast/ports';
 import type { LeaderRole } from '../leader/leader-role.ts';
 import type { ResourceSlot } from '../member/resource-slot.ts';
 import type { ResourceSlots } from '../member/resource-slots.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { WAITS } from '../waits.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'fenceSetup'
+  | 'autonomy'
+  | 'stalledReports'
+  | 'nowMs'
+>;
 
 /** How long a resource waits for a stalled node before that node yields. It outlasts a multipath failover. */
 const PATIENCE_MS = 30_000;
@@ -31,7 +45,7 @@ const YIELD_MS = 60_000;
  * Both are no more than a partition, which the safety rules allow at any time. Safety does not depend on this class.
  */
 export class StallResponse implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #slots: ResourceSlots;
   readonly #leaderRole: LeaderRole;
   #blockedBy: string | undefined;
@@ -39,7 +53,7 @@ export class StallResponse implements TimedPart {
   #yieldsUntilMs = Number.NEGATIVE_INFINITY;
   #hasTestedLinks = false;
 
-  constructor(context: NodeContext, slots: ResourceSlots, leaderRole: LeaderRole) {
+  constructor(context: Context, slots: ResourceSlots, leaderRole: LeaderRole) {
     this.#context = context;
     this.#slots = slots;
     this.#leaderRole = leaderRole;

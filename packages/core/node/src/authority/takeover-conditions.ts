@@ -1,5 +1,7 @@
 import { canFence, variantsOf } from '@holdfast/fencing';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'replica' | 'fenceSetup'>;
 
 /** Lowest feature level at which a forced recovery clears the watchdog timeouts recorded in the log. */
 const RECOVERY_CLEARS_WATCHDOGS_LEVEL = 2;
@@ -12,9 +14,9 @@ const UNSAFE_SUSPENDED_LEVEL = 7;
  * service away from clients that can still reach it.
  */
 export class TakeoverConditions {
-  readonly #context: NodeContext;
+  readonly #context: Context;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -1,17 +1,33 @@
 import type { SoleVoterNeeds } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { CLAIM_TURN_MS, detectionTimeouts } from '../timing.ts';
 import { type TiePeer, tieTurn } from './tie-precedence.ts';
 import { RETRY_MS } from './witness-objects.ts';
 
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'fenceSetup'
+  | 'maintenanceScope'
+  | 'autonomy'
+  | 'witnessObjects'
+  | 'tie'
+  | 'nowMs'
+>;
+
 /** Creates the witness objects that decide a tie between this node and the other voter (rule 19). */
 export class TieClaim {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   /** When this node may start its claim, and why not sooner; undefined while there is no tie. */
   #turn: { readonly atMs: number; readonly reason: string } | undefined;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

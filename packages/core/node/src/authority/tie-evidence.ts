@@ -11,7 +11,9 @@ import {
 import { NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
 import type { RunIds } from '../member/run-ids.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'timing' | 'timers' | 'outbox' | 'dirtyFlags' | 'nowMs' | 'wallMs'>;
 
 /** Exit codes of a fence agent's `status` action. */
 const STATUS = { on: 0, off: 2 };
@@ -43,7 +45,7 @@ interface Round {
 export class TieEvidence {
   /** The last error of a query, while no device responds. */
   problem: TieProblem | undefined;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #runIds: RunIds;
   readonly #runs: AgentRuns;
   #round: Round | undefined;
@@ -57,7 +59,7 @@ export class TieEvidence {
   #first: number | PeerFinding | undefined;
   #wasPresent = false;
 
-  constructor(context: NodeContext, runIds: RunIds, runs: AgentRuns) {
+  constructor(context: Context, runIds: RunIds, runs: AgentRuns) {
     this.#runs = runs;
     this.#context = context;
     this.#runIds = runIds;

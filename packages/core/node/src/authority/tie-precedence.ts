@@ -11,8 +11,12 @@ import {
 } from '@holdfast/fencing';
 import { FENCE_SBD, isTrue, ownershipSubject, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { detectionTimeouts } from '../timing.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'replica' | 'membership' | 'fenceSetup' | 'maintenanceScope' | 'autonomy'
+>;
 
 /** A device may carry out an accepted order after its agent has timed out, and a failed run is repeated. */
 const TIMEOUT_MARGIN = 1.5;
@@ -37,7 +41,7 @@ type Attributes = Readonly<Record<string, string>>;
  * @param ownLevels the levels that fence this node; empty if there is none, so the peer cannot go first
  */
 export function tieDelay(
-  context: NodeContext,
+  context: Context,
   peer: TiePeer,
   ownLevels: readonly DeviceLevel[],
   ownAttributes: Attributes,
@@ -60,7 +64,7 @@ export function tieDelay(
  * so its view decides: a follower that may lack one takes turn 1, and the leader goes either before or after that.
  */
 export function tieTurn(
-  context: NodeContext,
+  context: Context,
   { peer, wasLeader, settledIndex, mayHaveBeenSilent }: TiePeer,
   ownAttributes: Attributes,
 ): { readonly turn: number; readonly reason: string } {
@@ -85,7 +89,7 @@ export function tieTurn(
 }
 
 /** Returns the difference between the times at which two partitioned nodes notice the partition, at most. */
-export function detectionSkewMs({ replica, timing }: NodeContext): number {
+export function detectionSkewMs({ replica, timing }: Context): number {
   return Math.max(...detectionTimeouts(replica.state, timing));
 }
 
@@ -93,7 +97,7 @@ export function detectionSkewMs({ replica, timing }: NodeContext): number {
  * Returns how long the peer may need to fence this node. An earlier measurement says little, because a device is faster
  * for a host that is off, and a level may fail. Only SBD always takes the same time, its `msgwait`.
  */
-function longestFencingMs(context: NodeContext, levels: readonly DeviceLevel[]): number {
+function longestFencingMs(context: Context, levels: readonly DeviceLevel[]): number {
   const { replica, options, fenceSetup } = context;
   const [only, ...more] = levels.flat();
   const confirmation = replica.state.confirmations.get(options.name);
@@ -109,12 +113,12 @@ function longestFencingMs(context: NodeContext, levels: readonly DeviceLevel[]):
 }
 
 /** Returns false if this node would start nothing, because it is in standby, drained or in maintenance. */
-function canTakeOver(context: NodeContext, transient: Attributes): boolean {
+function canTakeOver(context: Context, transient: Attributes): boolean {
   const { name } = context.options;
   return !isStandby(context, name, transient) && !context.maintenanceScope.coversNode(name);
 }
 
-function isStandby({ replica }: NodeContext, name: string, transient: Attributes): boolean {
+function isStandby({ replica }: Context, name: string, transient: Attributes): boolean {
   const { drain, configuration } = replica.state;
   const node = configuration.configuration.nodes.find((each) => each.name === name);
   const permanent = plainValue(node?.attributes ?? [], 'standby');
@@ -122,7 +126,7 @@ function isStandby({ replica }: NodeContext, name: string, transient: Attributes
 }
 
 /** Returns true if the log shows that a node is to stop everything that it runs. */
-function isBeingVacated(context: NodeContext, name: string): boolean {
+function isBeingVacated(context: Context, name: string): boolean {
   const { attributes, ownershipRecords } = context.replica.state;
   return (
     isStandby(context, name, attributes.of(name)) &&
@@ -133,7 +137,7 @@ function isBeingVacated(context: NodeContext, name: string): boolean {
 }
 
 /** Returns the criterion by which the peer goes first, if it does. Given the same log, exactly one node goes first. */
-function whyPeerIsPreferred(context: NodeContext, peer: string, wasLeader: boolean): string | undefined {
+function whyPeerIsPreferred(context: Context, peer: string, wasLeader: boolean): string | undefined {
   const { replica, options, fenceSetup } = context;
   const { state, facts } = replica;
   const { holders, ownershipRecords, members } = state;
@@ -183,7 +187,7 @@ function headStartMs(devices: readonly FenceDevice[], target: string): number {
 }
 
 /** Returns true if a `ping` resource on this node reports that none of its targets responds. */
-function isCutOffFromClients({ replica }: NodeContext, attributes: Attributes): boolean {
+function isCutOffFromClients({ replica }: Context, attributes: Attributes): boolean {
   for (const { primitive } of replica.facts.primitives.values()) {
     if (primitive.type !== 'ping') continue;
     const name = replica.facts.resolved.params(primitive.id).get('name') ?? 'pingd';

@@ -1,18 +1,20 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { recordRequest } from '../replicated/authorship.ts';
+
+type Context = Uses<'outbox' | 'replica' | 'wallMs'>;
 
 export type FenceRequest = Extract<ApiRequest, { kind: 'fence' }>;
 
 /** The operators' requests to fence the other of two voters in a tie. They wait for the outcome. */
 export class TieRequests {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #waiting = new Map<number, FenceRequest>();
   /** Whether the fencing is confirmed, so that this node is about to be the leader. */
   #isConfirmed = false;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

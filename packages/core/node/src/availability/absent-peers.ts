@@ -1,6 +1,8 @@
 import { isMerelyExpired, type MemberRecord, type ReplicatedState } from '@holdfast/cluster-state';
 import type { PeerState } from '@holdfast/membership';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'membership' | 'nowMs'>;
 
 /** How long before a peer counts as absent this node prepares to take over: enough to plan and to probe an address. */
 const LEAD_MS = 300;
@@ -14,7 +16,7 @@ export interface Absence {
   readonly isImminent: boolean;
 }
 
-export function leadMs({ timing }: NodeContext): number {
+export function leadMs({ timing }: Context): number {
   return Math.min(LEAD_MS, timing.detectionMs / 2);
 }
 
@@ -24,7 +26,7 @@ export function leadMs({ timing }: NodeContext): number {
  * @param triedAtMs when this daemon has tried for long enough to reach a peer that it has never heard
  * @param hasAuthority whether the log is current; if not, a node that it shows as down may have booted since
  */
-export function findAbsent(context: NodeContext, triedAtMs: number, hasAuthority: boolean): Absence {
+export function findAbsent(context: Context, triedAtMs: number, hasAuthority: boolean): Absence {
   const { replica, membership, timing, nowMs, timers } = context;
   const absent: string[] = [];
   let isImminent = false;

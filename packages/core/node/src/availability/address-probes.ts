@@ -1,7 +1,9 @@
 import { addressParameters, type GraphAction, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { RunIds } from '../member/run-ids.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'outbox' | 'nowMs'>;
 
 /** The pause between two probes of an address, and how long a silence counts. */
 const PAUSE_MS = 200;
@@ -26,12 +28,12 @@ interface Probe {
  * Holdfast's own agents for both, so that they also work for the addresses of other agents.
  */
 export class AddressProbes {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #runIds: RunIds;
   /** By the id of the resource. */
   readonly #probes = new Map<string, Probe>();
 
-  constructor(context: NodeContext, runIds: RunIds) {
+  constructor(context: Context, runIds: RunIds) {
     this.#context = context;
     this.#runIds = runIds;
   }

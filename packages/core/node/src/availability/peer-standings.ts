@@ -1,9 +1,13 @@
 import type { TimedPart } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { leadMs } from './absent-peers.ts';
 import type { Candidate } from './election.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'mesh' | 'incarnation' | 'nowMs'
+>;
 
 /** How often a holder calls an absent peer, which bounds the time with two holders after a partition. */
 const CALL_INTERVAL_MS = 50;
@@ -27,7 +31,7 @@ export class PeerStandings {
     },
     nextDeadlineMs: () => this.#callAtMs,
   };
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #received = new Map<string, Received>();
   #sequence = 0;
   #own: Content | undefined;
@@ -36,7 +40,7 @@ export class PeerStandings {
   #repeatAtMs = NEVER;
   #callAtMs = NEVER;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -6,9 +6,21 @@ import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfas
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { LeaderRole } from '../leader/leader-role.ts';
 import type { MemberList } from '../member-list.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import type { IncarnationHistory } from './incarnation-history.ts';
 import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'incarnation'
+  | 'dirtyFlags'
+  | 'stalledReports'
+  | 'nowMs'
+>;
 
 /** Key of the record that marks this store as older than state that the node has acknowledged, with the reason. */
 export const OUTDATED_KEY = 'outdated';
@@ -61,7 +73,7 @@ export class RollbackDetector {
   readonly memory: PeerMemory;
   /** Whether this node's store is outdated. All incoming messages are then ignored. */
   isOutdated = false;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #parts: RollbackDetectorParts;
   readonly #seen = new Map<string, SeenIncarnation>();
   #lastPledge: Pledge | undefined;
@@ -70,7 +82,7 @@ export class RollbackDetector {
   #exitAtMs = NEVER;
   #beats = 0;
 
-  constructor(context: NodeContext, parts: RollbackDetectorParts) {
+  constructor(context: Context, parts: RollbackDetectorParts) {
     this.#context = context;
     this.#parts = parts;
     this.memory = new PeerMemory({ records: parts.records, persist: parts.persist });

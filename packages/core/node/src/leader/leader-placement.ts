@@ -1,9 +1,13 @@
 import type { TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { isPresent } from './members/voter-reconciler.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'
+>;
 
 const RECHECK_MS = 500;
 
@@ -12,12 +16,12 @@ const RECHECK_MS = 500;
  * successor must miss fewer nodes than this one, so the leadership cannot circle. It may be a witness.
  */
 export class LeaderPlacement implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   #keepsLeadership = false;
   #confirmedAtMs = NEVER;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -9,7 +9,9 @@ import {
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'nowMs' | 'wallMs'>;
 
 /** Lowest feature level at which every leader ends a timed maintenance. */
 const TIMED_MAINTENANCE_LEVEL = 7;
@@ -18,10 +20,10 @@ const RETRY_MS = 1000;
 
 /** Ends timed maintenance with a change of the configuration, so that every node sees the end in its log. */
 export class MaintenanceExpiry {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   #notBeforeMs: number;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
     // After a start of the whole cluster, the election can end before heartbeats have shown the other clocks.
     this.#notBeforeMs = context.nowMs + context.timing.detectionMs;

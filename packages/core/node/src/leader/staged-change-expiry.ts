@@ -1,4 +1,6 @@
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'timers' | 'replica'>;
 
 /** Idle time after which a staged change is abandoned, in milliseconds. A part normally takes one commit round. */
 const IDLE_TIMEOUT_MS = 60_000;
@@ -10,10 +12,10 @@ interface Seen {
 
 /** Expires staged changes whose client has stopped sending parts, so that all nodes discard them. */
 export class StagedChangeExpiry {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #seen = new Map<string, Seen>();
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

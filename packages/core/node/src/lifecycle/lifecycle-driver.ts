@@ -1,11 +1,13 @@
 import type { LeaderRole } from '../leader/leader-role.ts';
 import type { LocalMember } from '../member/local-member.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import type { Lifecycle, LifecycleState } from './lifecycle-machine.ts';
+
+type Context = Uses<'outbox' | 'lifecycle' | 'dirtyFlags' | 'nowMs'>;
 
 /** Feeds this node's admission, authority and leadership into the lifecycle statechart, and logs state changes. */
 export class LifecycleDriver {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #lifecycle: Lifecycle;
   readonly #member: LocalMember;
   readonly #leaderRole: LeaderRole;
@@ -13,7 +15,7 @@ export class LifecycleDriver {
   #lastFacts = -1;
   #lastState: LifecycleState = 'joining';
 
-  constructor(context: NodeContext, parts: { member: LocalMember; leaderRole: LeaderRole }) {
+  constructor(context: Context, parts: { member: LocalMember; leaderRole: LeaderRole }) {
     this.#context = context;
     this.#lifecycle = context.lifecycle;
     this.#member = parts.member;

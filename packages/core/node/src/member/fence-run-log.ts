@@ -1,5 +1,7 @@
 import type { FenceResult } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'outbox' | 'fenceAgents'>;
 
 const MAX_CHARS = 2000;
 
@@ -12,7 +14,7 @@ export interface FenceAgentRun {
 }
 
 /** Logs the result of a fence agent run to the cluster history. */
-export function logFenceRun(context: NodeContext, run: FenceAgentRun, result: FenceResult): void {
+export function logFenceRun(context: Context, run: FenceAgentRun, result: FenceResult): void {
   const { target, device, agent, action } = run;
   const isPowerOn = action === 'on' && context.fenceAgents.traitsOf(agent).switchesOn;
   const ok = result.rcCode === 0 && !result.timedOut;

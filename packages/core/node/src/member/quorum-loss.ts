@@ -1,11 +1,27 @@
 import { isLimited } from '@holdfast/cluster-state';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { overdueTicket, ticketTimeMs, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
 import { WAITS } from '../waits.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'maintenanceScope'
+  | 'autonomy'
+  | 'tie'
+  | 'clock'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 type Policy = 'stop' | 'demote' | 'leave' | 'fence';
 
@@ -24,7 +40,7 @@ export interface TakeoverChecks {
 
 /** Applies `no-quorum-policy` on this node's own initiative when it has lost its authority (rule 15). */
 export class QuorumLoss {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #operations: OperationExecutor;
   readonly #lease: AuthorityLease;
   readonly #takeover: TakeoverChecks;
@@ -39,7 +55,7 @@ export class QuorumLoss {
   hasFinished = false;
 
   constructor(
-    context: NodeContext,
+    context: Context,
     operations: OperationExecutor,
     lease: AuthorityLease,
     takeover: TakeoverChecks,

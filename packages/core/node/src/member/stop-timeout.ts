@@ -1,14 +1,12 @@
 import { utcOffsetOf } from '@holdfast/cluster-state';
 import { ownershipSubject } from '@holdfast/model';
 import { endingTimeoutMs } from '@holdfast/policy-engine';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'replica' | 'wallMs'>;
 
 /** Returns the timeout that a transition would give a stop or demote of the instance, in milliseconds. */
-export function stopOrDemoteTimeoutMs(
-  context: NodeContext,
-  instance: string,
-  task: 'stop' | 'demote',
-): number {
+export function stopOrDemoteTimeoutMs(context: Context, instance: string, task: 'stop' | 'demote'): number {
   const { replica, wallMs } = context;
   const { resource } = ownershipSubject(instance);
   const nowSeconds = Math.floor(wallMs / 1000);

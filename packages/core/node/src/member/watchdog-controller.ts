@@ -1,8 +1,20 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { ELECTION_DETECTIONS, toleranceOf, WATCHDOG_FEEDINGS } from '../timing.ts';
 import type { ArmedWatchdogRecord } from './armed-watchdog-record.ts';
+
+type Context = Uses<
+  | 'timing'
+  | 'timers'
+  | 'outbox'
+  | 'replica'
+  | 'incarnation'
+  | 'maintenanceScope'
+  | 'autonomy'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
@@ -33,7 +45,7 @@ export interface WatchdogAnnouncement {
  * longer timeout, and makes up the difference by feeding the device for that long after its lease has expired.
  */
 export class WatchdogController {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #hooks: WatchdogHooks;
   readonly #stored: ArmedWatchdogRecord;
   /** The timeout of a device that a killed predecessor has left running, until this incarnation has opened it. */
@@ -52,7 +64,7 @@ export class WatchdogController {
   /** Whether the last feeding was withheld. The next one is then due as soon as it is allowed. */
   #isOverdue = false;
 
-  constructor(context: NodeContext, stored: ArmedWatchdogRecord, hooks: WatchdogHooks) {
+  constructor(context: Context, stored: ArmedWatchdogRecord, hooks: WatchdogHooks) {
     this.#stored = stored;
     this.#inheritedMs = stored.inheritedMs;
     this.#context = context;

@@ -1,6 +1,8 @@
 import { AUDITED_LEVEL } from '@holdfast/operator-state';
 import type { ApiRequest, Author } from '@holdfast/protocol';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'replica' | 'wallMs'>;
 
 const MAX_CHARS = 400;
 
@@ -13,7 +15,7 @@ export interface Authorship {
 }
 
 /** Returns the authorship for a log entry. The author is omitted below the feature level that supports it. */
-export function authorshipOf({ replica, wallMs: atMs }: NodeContext, request: ApiRequest): Authorship {
+export function authorshipOf({ replica, wallMs: atMs }: Context, request: ApiRequest): Authorship {
   const by = replica.state.featureLevel >= AUDITED_LEVEL ? readAuthor(request.by) : undefined;
   const names: readonly unknown[] = Array.isArray(request.privateNames) ? request.privateNames : [];
   const privateNames = names.filter((name) => typeof name === 'string');
@@ -21,7 +23,7 @@ export function authorshipOf({ replica, wallMs: atMs }: NodeContext, request: Ap
 }
 
 /** Writes an audit entry for a request that does not otherwise produce a log entry. */
-export function recordRequest(context: NodeContext, action: string, request: ApiRequest): void {
+export function recordRequest(context: Context, action: string, request: ApiRequest): void {
   const { by, atMs } = authorshipOf(context, request);
   if (by) context.replica.propose([{ kind: 'audit', action, who: by.user, reason: by.command, atMs, by }]);
 }

@@ -3,9 +3,11 @@ import { NEVER } from '@holdfast/ports';
 import type { LocalMember } from '../member/local-member.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from '../member/stop-timeout.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { ticketTimeMs, withdrawnTicketUses } from './lost-tickets.ts';
 import { resourcesUnorderedWith } from './unordered-resources.ts';
+
+type Context = Uses<'options' | 'timers' | 'outbox' | 'replica' | 'autonomy' | 'clock' | 'nowMs' | 'wallMs'>;
 
 /** How long the leader may leave this node without a stop or demotion before the node acts by itself. */
 const LEADER_GRACE_MS = 5000;
@@ -16,14 +18,14 @@ const POLL_MS = 500;
  * waiting for a fencing, a report or a blocked resource, but the other site waits for none of them.
  */
 export class ExpiryEnforcer {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #operations: OperationExecutor;
   readonly #lease: LocalMember['lease'];
   /** The operations that this node has run by itself, such as `stop web`. Each is tried once. */
   readonly #tried = new Set<string>();
   #actAtMs = NEVER;
 
-  constructor(context: NodeContext, { operations, lease }: Pick<LocalMember, 'operations' | 'lease'>) {
+  constructor(context: Context, { operations, lease }: Pick<LocalMember, 'operations' | 'lease'>) {
     this.#lease = lease;
     this.#context = context;
     this.#operations = operations;

@@ -8,13 +8,15 @@ import {
 } from '@holdfast/model';
 import { readCluster, type TicketNeed } from '@holdfast/policy-engine';
 import type { ResourceSlots } from '../member/resource-slots.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
+
+type Context = Uses<'options' | 'replica' | 'autonomy' | 'clock' | 'nowMs' | 'wallMs'>;
 
 /**
  * Returns the time by which tickets expire. Unless a majority decides, it is the later of the cluster's time and this
  * host's, because a ticket that is held too long lets two sites run its resources.
  */
-export function ticketTimeMs({ clock, nowMs, wallMs }: NodeContext): number {
+export function ticketTimeMs({ clock, nowMs, wallMs }: Context): number {
   return clock.isOutvoted ? wallMs : Math.max(wallMs, clock.hostTimeAt(nowMs));
 }
 
@@ -38,7 +40,7 @@ export interface TicketUse extends TicketNeed {
 
 /** Returns the managed instances here that need a ticket which the site has given up, most recently started first. */
 export function withdrawnTicketUses(
-  context: NodeContext,
+  context: Context,
   slots: Pick<ResourceSlots, 'possiblyActive' | 'mayBePromoted'>,
   { hasLease }: { readonly hasLease: boolean },
 ): TicketUse[] {

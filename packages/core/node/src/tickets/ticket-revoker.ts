@@ -10,9 +10,23 @@ import {
 import { NEVER } from '@holdfast/ports';
 import type { Hello, MemberReport } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
-import type { NodeContext } from '../node-context.ts';
+import type { Uses } from '../node-context.ts';
 import { WAITS } from '../waits.ts';
 import { ticketTimeMs } from './lost-tickets.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'autonomy'
+  | 'clock'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 export interface RevokerParts {
   /** True if a node that has reported to this leader runs a resource in a role that requires the ticket. */
@@ -41,7 +55,7 @@ const REASONS: Readonly<Record<TicketLapse, string>> = {
  * changes.
  */
 export class TicketRevoker {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #parts: RevokerParts;
   readonly #electedMs: number;
   /** Nodes that have reported or asked for admission in this term. */
@@ -52,7 +66,7 @@ export class TicketRevoker {
   #isSettled = false;
   #isRevoking = false;
 
-  constructor(context: NodeContext, parts: RevokerParts) {
+  constructor(context: Context, parts: RevokerParts) {
     this.#context = context;
     this.#parts = parts;
     this.#electedMs = context.nowMs;

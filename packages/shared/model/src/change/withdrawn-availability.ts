@@ -54,7 +54,9 @@ function identitiesOf({ primitives, resolved }: ConfigurationFacts, id: string):
   const whole = JSON.stringify([primitive.class, primitive.provider, primitive.type, [...params].sort()]);
   // A link-local address, such as fe80::1, may be on many networks.
   const ofSet = params.has('addresses')
-    ? virtualIpsOf(primitive, Object.fromEntries(params)).map((each) => each.address)
+    ? virtualIpsOf({ ...primitive, type: primitive.type ?? '' }, Object.fromEntries(params)).map(
+        (each) => each.address,
+      )
     : [];
   return [whole, ...(address ? [address] : ofSet.filter((each) => !isLinkLocal(each)))];
 }

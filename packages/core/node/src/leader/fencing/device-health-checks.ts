@@ -9,11 +9,24 @@ import {
 } from '@holdfast/fencing';
 import { redactOutput, secretParameterValues } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { mayCheckDevices } from '../../node-fencing.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 import type { FenceHosts } from './fence-hosts.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'random'
+  | 'fenceSetup'
+  | 'dirtyFlags'
+  | 'nowMs'
+>;
 
 /** Minimum interval between starting two checks, and between scans for a due one. Milliseconds. */
 const PACE_MS = 1000;
@@ -44,7 +57,7 @@ interface RunningCheck {
  * from those that hang, and only while the leader is idle. Fencing neither waits for a check nor depends on its result.
  */
 export class DeviceHealthChecks implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #sources: HealthCheckSources;
   /** Checks in flight, by device id. */
   readonly #running = new Map<string, RunningCheck>();
@@ -52,7 +65,7 @@ export class DeviceHealthChecks implements TimedPart {
   /** Nodes whose fence devices remain to be considered in this round. */
   #targets: string[] = [];
 
-  constructor(context: NodeContext, sources: HealthCheckSources) {
+  constructor(context: Context, sources: HealthCheckSources) {
     this.#context = context;
     this.#sources = sources;
   }

@@ -13,7 +13,7 @@ import { notBehindFabric } from '@holdfast/planning';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { mayCheckDevices } from '../../node-fencing.ts';
 import { WAITS } from '../../waits.ts';
 import type { FenceHosts } from './fence-hosts.ts';
@@ -21,6 +21,22 @@ import { PowerOn } from './power-on.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
 import { type FenceDone, WatchdogFencing } from './watchdog-fencing.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'random'
+  | 'fenceSetup'
+  | 'dirtyFlags'
+  | 'stalledReports'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 /** Fencing in progress for one target, with the callbacks that wait for it. */
 interface Work {
@@ -39,7 +55,7 @@ const PARTIAL_CONFIRMATION_LEVEL = 2;
 export class FenceCoordinator {
   readonly hosts: Pick<FenceHosts, 'of' | 'bans'>;
   readonly watchdogs: WatchdogFencing;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #service: FenceService;
   readonly #requester: Requester = {
     isTie: false,
@@ -57,7 +73,7 @@ export class FenceCoordinator {
 
   /** @param earlier the fencing history of the previous leader */
   constructor(
-    context: NodeContext,
+    context: Context,
     {
       hosts,
       leases,

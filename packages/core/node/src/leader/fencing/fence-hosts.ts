@@ -3,18 +3,20 @@ import { isCutOff } from '@holdfast/cluster-state';
 import { deviceOn, type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
 import { OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import type { FenceBans } from '@holdfast/planning';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { DeviceHealth } from './device-health.ts';
+
+type Context = Uses<'options' | 'timing' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'>;
 
 /** Selects the nodes that can run a fence agent: any node that reaches the device, not only the leader. */
 export class FenceHosts {
   bans: FenceBans = {};
   /** Health check results from nodes that do not monitor the device. */
   readonly health: DeviceHealth;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
 
-  constructor(context: NodeContext, reports: ReportRegistry, health: DeviceHealth) {
+  constructor(context: Context, reports: ReportRegistry, health: DeviceHealth) {
     this.#context = context;
     this.#reports = reports;
     this.health = health;

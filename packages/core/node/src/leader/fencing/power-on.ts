@@ -10,8 +10,10 @@ import {
   powerOnCommand,
 } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { FenceHosts } from './fence-hosts.ts';
+
+type Context = Uses<'timing' | 'timers' | 'outbox' | 'replica' | 'fenceSetup' | 'dirtyFlags' | 'nowMs'>;
 
 /** The progress of switching one node on. */
 interface Job {
@@ -32,14 +34,14 @@ interface Job {
  * so that a new leader completes it, but does not start a host that somebody has since begun to repair.
  */
 export class PowerOn {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #hosts: Pick<FenceHosts, 'of'>;
   readonly #runs: AgentRuns;
   readonly #jobs = new Map<string, Job>();
   /** Confirmations whose `powerOn` the log cannot record, because of the feature level. */
   readonly #unlogged = new Map<string, FencingConfirmation>();
 
-  constructor(context: NodeContext, hosts: Pick<FenceHosts, 'of'>, runs: AgentRuns) {
+  constructor(context: Context, hosts: Pick<FenceHosts, 'of'>, runs: AgentRuns) {
     this.#context = context;
     this.#hosts = hosts;
     this.#runs = runs;

@@ -1,5 +1,7 @@
 import type { FencingNote } from '@holdfast/protocol';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica' | 'nowMs'>;
 
 interface ReportedRun {
   readonly note: FencingNote;
@@ -12,10 +14,10 @@ interface ReportedRun {
  * itself have been the target. The current leader waits for them to finish and commits what they confirmed.
  */
 export class ReportedFenceRuns {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #runsByNode = new Map<string, readonly ReportedRun[]>();
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

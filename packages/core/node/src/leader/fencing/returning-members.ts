@@ -1,11 +1,13 @@
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'timing' | 'replica' | 'membership' | 'nowMs'>;
 
 /**
  * Tracks lost nodes that are reachable again. An unreachable fence device often comes back together with the links, and
  * would then reset a healthy node that is about to be admitted.
  */
 export class ReturningMembers {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #sinceMs = new Map<string, number>();
   /** Per node, its first two-way contact since the admission that began at `presentSinceMs` ended in a loss. */
   readonly #contacts = new Map<
@@ -13,7 +15,7 @@ export class ReturningMembers {
     { readonly presentSinceMs: number | undefined; readonly atMs: number }
   >();
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -1,9 +1,23 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { PolicyAnswer, TransitionSchedule } from '@holdfast/planning';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'fenceRuns'
+  | 'oneWayPeers'
+  | 'stalledReports'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 /**
  * Maximum number of times per incarnation that a leader that is to be fenced transfers leadership instead of ordering
@@ -21,7 +35,7 @@ const UNFENCED = '#node-unfenced';
  * failed.
  */
 export class TransitionFencing {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #fencing: FenceCoordinator;
   readonly #reports: ReportRegistry;
   readonly #schedule: TransitionSchedule;
@@ -30,7 +44,7 @@ export class TransitionFencing {
   #reasons: Readonly<Record<string, string>> = {};
 
   constructor(
-    context: NodeContext,
+    context: Context,
     parts: { fencing: FenceCoordinator; reports: ReportRegistry; schedule: TransitionSchedule },
   ) {
     this.#context = context;

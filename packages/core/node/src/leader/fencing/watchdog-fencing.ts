@@ -5,10 +5,23 @@ import type { ConfigurationFacts } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { stoppedByWatchdogMs } from '../../permissions/may-release.ts';
 import { WAITS } from '../../waits.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'replica'
+  | 'membership'
+  | 'dirtyFlags'
+  | 'stalledReports'
+  | 'nowMs'
+  | 'wallMs'
+>;
 
 /** Lowest feature level at which a node can be ordered to reset itself. */
 const RESET_LEVEL = 8;
@@ -32,7 +45,7 @@ interface Request {
 export class WatchdogFencing {
   /** The nodes that a transition wanted to have fenced, for as long as there is an `obstacle`. */
   readonly withheld = new Set<string>();
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #onReset: (order: FenceOrder) => void;
   readonly #requests = new Map<string, Request>();
   /** Per lost node, a time by which its last lease had begun, and when the node acknowledged an order to reset. */
@@ -43,7 +56,7 @@ export class WatchdogFencing {
   #list = { index: -1, sinceMs: NEVER };
 
   constructor(
-    context: NodeContext,
+    context: Context,
     leases: Pick<LeaseGranter, 'newestGrantMs'>,
     onReset: (order: FenceOrder) => void,
   ) {

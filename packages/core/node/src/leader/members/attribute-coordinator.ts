@@ -1,7 +1,9 @@
 import { attributeChanges, type OwnAttributes, type ReportRegistry } from '@holdfast/cluster-state';
 import { pendingAttribute } from '@holdfast/model';
 import { mattersForPlacement, type TransitionSchedule } from '@holdfast/planning';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'timers' | 'replica' | 'nowMs'>;
 
 /** Lowest feature level at which transient node attributes are replicated in the log. */
 const LEVEL = 2;
@@ -20,14 +22,14 @@ interface Waiting {
  * and replicates the values so that agents on every node can read them.
  */
 export class AttributeCoordinator {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #schedule: TransitionSchedule;
   readonly #waiting = new Map<string, Waiting>();
   #proposing = false;
   #seen = '';
 
-  constructor(context: NodeContext, reports: ReportRegistry, schedule: TransitionSchedule) {
+  constructor(context: Context, reports: ReportRegistry, schedule: TransitionSchedule) {
     this.#context = context;
     this.#reports = reports;
     this.#schedule = schedule;

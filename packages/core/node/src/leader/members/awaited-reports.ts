@@ -1,16 +1,18 @@
 import { isLimited, type ReportRegistry } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { WAITS } from '../../waits.ts';
+
+type Context = Uses<'timing' | 'waits' | 'replica' | 'nowMs'>;
 
 /** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
 export class AwaitedReports {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   /** Per node incarnation, when the wait started. */
   readonly #sinceMs = new Map<string, number>();
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }

@@ -1,16 +1,18 @@
 import { commonFeatureLevel } from '@holdfast/cluster-state';
 import type { Hello } from '@holdfast/protocol';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'outbox' | 'replica'>;
 
 /** Raises the cluster's feature level once every node supports a newer one (S14). */
 export class FeatureLevels {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   /** The level whose log entry is in flight, or 0. */
   #proposed = 0;
   /** Incarnations that were refused, so that each is logged only once. */
   readonly #refused = new Set<string>();
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -1,7 +1,9 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { FenceReport } from '@holdfast/protocol';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'timing' | 'replica' | 'membership' | 'nowMs' | 'wallMs'>;
 
 /** The numbers of failures from which a node counts as flapping. */
 const LIMITS = {
@@ -33,11 +35,11 @@ interface Sources {
  * is reset all the same is admitted only once it has been stable; until then it owns nothing, and needs no fencing.
  */
 export class Flapping {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #sources: Sources;
   readonly #failures = new Map<string, Failures>();
 
-  constructor(context: NodeContext, sources: Sources) {
+  constructor(context: Context, sources: Sources) {
     this.#context = context;
     this.#sources = sources;
   }

@@ -1,12 +1,14 @@
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
+
+type Context = Uses<'options' | 'replica' | 'wallMs'>;
 
 /** Adds the node that bootstrapped the cluster to the member list, and records the cluster's first tolerance. */
 export class Founder {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   #proposedIn = 0;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -2,10 +2,24 @@ import type { MemberRecord } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import { majoritySinceMs } from '../../authority/majority-contact.ts';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { stoppedWithoutFencingMs } from '../../permissions/may-release.ts';
 import type { Flapping } from './flapping.ts';
 import { type AbsentPeer, type Grace, graceOf } from './grace-periods.ts';
+
+type Context = Uses<
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'waits'
+  | 'replica'
+  | 'membership'
+  | 'mesh'
+  | 'incarnation'
+  | 'fenceSetup'
+  | 'tie'
+  | 'nowMs'
+>;
 
 /** A period in which a node is unreachable, with the facts as of its start. */
 interface Silence {
@@ -22,7 +36,7 @@ interface Silence {
 
 /** Decides when an unreachable node may be declared lost, and whether its lease may be extended (rules 11, 17). */
 export class NodeLossPolicy {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #leases: LeaseGranter;
   readonly #silences = new Map<string, Silence>();
   /** Per node, whether its links have been unhealthy ever since this leader became able to decide. */
@@ -34,7 +48,7 @@ export class NodeLossPolicy {
   readonly #haveAllBooted: boolean;
   readonly #flapping: Flapping;
 
-  constructor(context: NodeContext, leases: LeaseGranter, flapping: Flapping) {
+  constructor(context: Context, leases: LeaseGranter, flapping: Flapping) {
     this.#context = context;
     this.#leases = leases;
     this.#sinceMs = context.nowMs;
@@ -214,7 +228,7 @@ export class NodeLossPolicy {
 }
 
 /** Returns true if every reachable node has an incarnation that the log does not record yet, so all have restarted. */
-function haveAllBooted({ replica, membership, options, incarnation: own }: NodeContext): boolean {
+function haveAllBooted({ replica, membership, options, incarnation: own }: Context): boolean {
   return [...replica.state.members.values()].every(({ name, incarnation }) => {
     if (name === options.name) return own !== incarnation;
     return membership.stateOf(name) !== 'alive' || membership.peer(name)?.incarnation !== incarnation;

@@ -1,17 +1,19 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica'>;
 
 /**
  * Removes the DLM controller of a node that has rebooted without being fenced (rule 26). The other members of its
  * lockspaces would otherwise wait for its locks until the node starts a new controller, which it may never do.
  */
 export class RebootedDlmMembers {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   /** The nodes whose removal is in flight. */
   readonly #dropping = new Set<string>();
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }

@@ -1,6 +1,8 @@
 import type { ReportRegistry, TimedPart } from '@holdfast/cluster-state';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+
+type Context = Uses<'timers' | 'outbox' | 'replica' | 'nowMs'>;
 
 /** Each node is resynchronized once per round. A longer round hides a missed update for longer. Milliseconds. */
 const ROUND_MS = 5 * 60_000;
@@ -10,13 +12,13 @@ const ROUND_MS = 5 * 60_000;
  * would leave a service unmonitored while the status shows it as healthy.
  */
 export class ReportResync implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #current: ActiveTransitions;
   #dueMs: number;
   #turn = 0;
 
-  constructor(context: NodeContext, reports: ReportRegistry, current: ActiveTransitions) {
+  constructor(context: Context, reports: ReportRegistry, current: ActiveTransitions) {
     this.#context = context;
     this.#reports = reports;
     this.#current = current;

@@ -1,10 +1,12 @@
 import { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from '@holdfast/cluster-state';
 import type { TransitionSchedule } from '@holdfast/planning';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica' | 'wallMs'>;
 
 /** Returns the command that locks the resources of a node that begins to shut down, if they are to be locked. */
-export function lockCommands({ replica, wallMs }: NodeContext, node: string): ReplicatedCommand[] {
+export function lockCommands({ replica, wallMs }: Context, node: string): ReplicatedCommand[] {
   const { state, facts } = replica;
   if (!facts.value('shutdown-lock') || state.stopAll || state.featureLevel < SHUTDOWN_LOCK_LEVEL) return [];
   const resources = [...state.ownershipRecords.heldAt(node)].filter((id) => isLockable(facts, id));
@@ -14,7 +16,7 @@ export function lockCommands({ replica, wallMs }: NodeContext, node: string): Re
 
 /** Returns the command that ends a node's locks on the selected resources, if it has any. */
 export function unlockCommands(
-  { replica }: NodeContext,
+  { replica }: Context,
   node: string,
   isSelected: (resource: string) => boolean,
 ): ReplicatedCommand[] {
@@ -25,11 +27,11 @@ export function unlockCommands(
 
 /** Removes the shutdown locks that have served their purpose, so that none can come into effect again. */
 export class ShutdownLocks {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #schedule: TransitionSchedule;
   #isProposing = false;
 
-  constructor(context: NodeContext, schedule: TransitionSchedule) {
+  constructor(context: Context, schedule: TransitionSchedule) {
     this.#context = context;
     this.#schedule = schedule;
   }

@@ -1,5 +1,7 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica'>;
 
 /**
  * Commits an entry once every admitted node has applied a change to `unsafe-recovery` or its delay. The option (rule
@@ -7,11 +9,11 @@ import type { NodeContext } from '../../node-context.ts';
  * setting. A node that joins or rejoins later knows the setting by the time its probes are recorded.
  */
 export class UnsafeRecoveryAcks {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   #proposedIndex = -1;
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }

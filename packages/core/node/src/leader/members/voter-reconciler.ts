@@ -1,32 +1,34 @@
 import { type MemberRecord, stallOf, witnessHasVeto } from '@holdfast/cluster-state';
 import { findVoter, isMajority, type Voter } from '@holdfast/consensus';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'>;
 
 /** Timeout for removing the previous identity of a node name, in milliseconds. */
 const REPLACE_MS = 10_000;
 
 /** Returns true if a node is admitted, reachable and stores the log. Only then can it lead or make a majority. */
-export function isPresent(context: NodeContext, name: string): boolean {
+export function isPresent(context: Context, name: string): boolean {
   const isAdmitted = context.replica.state.members.get(name)?.status === 'admitted';
   return isAdmitted && context.membership.stateOf(name) === 'alive' && !stallOf(context, name);
 }
 
 /** Returns the voters that remain after a node's vote, and all others that an operator has taken, are gone. */
-function remainingVoters({ replica }: NodeContext, without: string): Voter[] {
+function remainingVoters({ replica }: Context, without: string): Voter[] {
   const { consensus, state } = replica;
   return consensus.members.members.voters.filter(
     ({ name }) => name !== without && !state.members.get(name)?.isVoteTaken,
   );
 }
 
-function isStaying(context: NodeContext, name: string): boolean {
+function isStaying(context: Context, name: string): boolean {
   const { consensus, state } = context.replica;
   const record = state.members.get(name);
   return record !== undefined && !record.leaving && (name === consensus.self || isPresent(context, name));
 }
 
 /** Returns why an operator's request to take a voter's vote cannot be carried out now, if it cannot. */
-export function demotionProblem(context: NodeContext, { name, status }: MemberRecord): string | undefined {
+export function demotionProblem(context: Context, { name, status }: MemberRecord): string | undefined {
   const rest = remainingVoters(context, name);
   const another = 'give another node a vote first';
   if (rest.length === 0) return `it is the last voter; ${another}`;
@@ -40,13 +42,13 @@ export function demotionProblem(context: NodeContext, { name, status }: MemberRe
 
 /** Reconciles the Raft voter list with the node records, one change at a time (rules 4, 12, 13, 16). */
 export class VoterReconciler {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #replacing = new Map<
     string,
     { readonly done: (removed: boolean) => void; readonly untilMs: number }
   >();
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

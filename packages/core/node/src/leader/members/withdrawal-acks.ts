@@ -1,6 +1,6 @@
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 
-type Parts = Pick<NodeContext, 'replica' | 'membership' | 'timers' | 'timing'>;
+type Parts = Uses<'replica' | 'membership' | 'timers' | 'timing'>;
 
 /**
  * Commits an entry once no node can start a service that has lost `guarantee=availability` (rule 30). Until then, the

@@ -2,7 +2,9 @@ import { type TimedPart, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '@hol
 import type { WitnessObject } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import { POLL_MS } from '../../authority/witness-objects.ts';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'options' | 'timers' | 'outbox' | 'replica' | 'witnessObjects' | 'nowMs'>;
 
 /** How long the result of an `If-None-Match` test of the object store stays valid, in milliseconds. */
 const TEST_VALID_MS = 3_600_000;
@@ -13,13 +15,13 @@ const RECHECK_MS = 1000;
  * for it. A claimed object is replaced, because it would let only its owner win the next tie.
  */
 export class WitnessObjectRotation implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   /** The object whose markers are being created. */
   #next: WitnessObject | undefined;
   /** Name of the last object whose deletion was logged. */
   #vanished = '';
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

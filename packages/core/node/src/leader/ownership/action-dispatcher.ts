@@ -3,11 +3,15 @@ import type { GraphAction } from '@holdfast/model';
 import type { TransitionSchedule } from '@holdfast/planning';
 import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { CommandSender } from './command-sender.ts';
 import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
 import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'
+>;
 
 /** The leader components that the dispatcher uses. */
 export interface DispatchParts {
@@ -39,7 +43,7 @@ const DELETES_HISTORY: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
 export class ActionDispatcher {
   readonly commands: CommandSender;
   readonly #transition: number;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #ownership: OwnershipTracker;
   readonly #survey: ProbeTracker;
@@ -52,7 +56,7 @@ export class ActionDispatcher {
   /** Whether the log is known to accept entries. */
   #logCheck: 'due' | 'pending' | 'passed' = 'due';
 
-  constructor(context: NodeContext, transition: number, parts: DispatchParts) {
+  constructor(context: Context, transition: number, parts: DispatchParts) {
     this.#transition = transition;
     this.#context = context;
     this.#reports = parts.reports;

@@ -1,14 +1,16 @@
 import { assessOwnership, type Claim, type ReportRegistry } from '@holdfast/cluster-state';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica'>;
 
 /** Releases a claim once the node's reports prove that the instance that made it has stopped. */
 export class ClaimExpiry {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   /** Log indexes of the claims whose release is in flight. */
   readonly #releasing = new Set<number>();
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }

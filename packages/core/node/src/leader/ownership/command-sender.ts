@@ -1,7 +1,11 @@
 import { storesNothing } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { Command } from '@holdfast/protocol';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'
+>;
 
 interface Outstanding {
   readonly to: string;
@@ -20,10 +24,10 @@ const RESEND_AFTER_ACK_LEVEL = 2;
  * command, repeats the result of a finished one, and starts or refuses one that it never received.
  */
 export class CommandSender {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #outstanding = new Map<number, Outstanding>();
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -9,9 +9,11 @@ import {
 import { ownershipSubject, promotedOwnership, type ResourceHistory } from '@holdfast/model';
 import { RUNNING_TWICE } from '@holdfast/operator-state';
 import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { ownershipRecordName } from './migration-targets.ts';
 import type { OwnershipTracker } from './ownership-tracker.ts';
+
+type Context = Uses<'outbox' | 'replica' | 'wallMs'>;
 
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
@@ -19,14 +21,14 @@ import type { OwnershipTracker } from './ownership-tracker.ts';
  * elsewhere without fencing once the node is lost.
  */
 export class DiscoveredInstances {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #granting = new Set<string>();
   /** Duplicate instances that have been audited, until the log names their node as an owner. */
   readonly #audited = new Set<string>();
   readonly #ownership: OwnershipTracker;
 
-  constructor(context: NodeContext, reports: ReportRegistry, ownership: OwnershipTracker) {
+  constructor(context: Context, reports: ReportRegistry, ownership: OwnershipTracker) {
     this.#context = context;
     this.#reports = reports;
     this.#ownership = ownership;

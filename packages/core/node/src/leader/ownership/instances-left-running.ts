@@ -7,9 +7,11 @@ import {
   type ReportRegistry,
 } from '@holdfast/cluster-state';
 import { ownershipSubject, promotedOwnership } from '@holdfast/model';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
+
+type Context = Uses<'replica'>;
 
 /** Lowest feature level at which the log can record that a node left with its services still running. */
 const LEAVE_RUNNING_LEVEL = 2;
@@ -27,7 +29,7 @@ export interface LeftRunningParts {
  */
 export function instancesLeftRunning(
   member: MemberRecord,
-  { replica }: NodeContext,
+  { replica }: Context,
   { reports, current, planner }: LeftRunningParts,
 ): readonly string[] | undefined {
   const { name, incarnation } = member;

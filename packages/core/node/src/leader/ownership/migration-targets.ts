@@ -23,9 +23,11 @@ import {
 } from '@holdfast/cluster-state';
 import type { ResourceHistory } from '@holdfast/model';
 import type { OwnershipRecord } from '@holdfast/protocol/log';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { sendReprobe } from '../transitions/resource-cleanup.ts';
+
+type Context = Uses<'timing' | 'timers' | 'outbox' | 'replica' | 'maintenanceScope' | 'nowMs'>;
 
 /**
  * Tracks what may have arrived on the targets of live migrations. `migrate_to` runs on the source, so a virtual machine
@@ -34,7 +36,7 @@ import { sendReprobe } from '../transitions/resource-cleanup.ts';
  * progress any more. If there is none, the target is reprobed.
  */
 export class MigrationTargets {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #current: ActiveTransitions;
   /** Per ownership record name, the last transition that dispatched an action for it. */
@@ -44,7 +46,7 @@ export class MigrationTargets {
   readonly #reprobeAtMs = new Map<string, number>();
 
   constructor(
-    context: NodeContext,
+    context: Context,
     parts: { reports: ReportRegistry; current: ActiveTransitions; dispatched: ReadonlyMap<string, number> },
   ) {
     this.#context = context;

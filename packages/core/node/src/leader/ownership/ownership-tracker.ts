@@ -13,12 +13,14 @@ import {
 } from '@holdfast/cluster-state';
 import { type GraphAction, ownershipSubject, type ResourceHistory } from '@holdfast/model';
 import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import { assessReportedStop } from '../../permissions/may-release.ts';
 import { requiredOwnership, rivalsOf } from '../../permissions/may-start.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { MigrationTargets, ownershipRecordName } from './migration-targets.ts';
 import { PreviousOwners } from './previous-owners.ts';
+
+type Context = Uses<'timing' | 'timers' | 'outbox' | 'replica' | 'maintenanceScope' | 'nowMs'>;
 
 /** Operations that make a resource active somewhere and so need a grant in the log first (S2). */
 const NEEDS_GRANT: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_from', 'promote']);
@@ -42,7 +44,7 @@ interface Findings {
 export class OwnershipTracker {
   readonly arrivals: MigrationTargets;
   readonly previous: PreviousOwners;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #current: ActiveTransitions;
   /** Per ownership record name, the last transition that dispatched a start for it. */
@@ -55,7 +57,7 @@ export class OwnershipTracker {
   readonly #held = new WeakSet<ResourceHistory>();
   #reviewed = '';
 
-  constructor(context: NodeContext, reports: ReportRegistry, current: ActiveTransitions) {
+  constructor(context: Context, reports: ReportRegistry, current: ActiveTransitions) {
     this.#context = context;
     this.#reports = reports;
     this.#current = current;

@@ -3,7 +3,9 @@ import { breaksTie } from '@holdfast/fencing';
 import { type ActionGraph, type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
 import { operationDigests } from '../../member/operation-digests.ts';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica' | 'nowMs'>;
 
 /** How long an instance may have been stopped, in milliseconds. A move of a database takes several transitions. */
 const RECENT_MS = 10_000;
@@ -22,13 +24,13 @@ interface Owner {
  * Nothing in the cluster's safety depends on it.
  */
 export class PreviousOwners {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   readonly #owners = new Map<string, Owner>();
   /** Per lost node, the log index of the configuration in the first transition after its loss. */
   readonly #lostWith = new Map<string, number>();
 
-  constructor(context: NodeContext, reports: ReportRegistry) {
+  constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }

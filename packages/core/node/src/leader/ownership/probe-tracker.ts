@@ -1,18 +1,20 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { executingNode, type GraphWalker, isProbe } from '@holdfast/transition';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica'>;
 
 /** Commits `probed` once all probes of an incarnation are recorded. Only then may it start resources (rule 6). */
 export class ProbeTracker {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #reports: ReportRegistry;
   /** The nodes, with their incarnation, whose probes are part of the current transition. */
   readonly #unprobed = new Map<string, number>();
   readonly #onRefused: () => void;
   #recording = 0;
 
-  constructor(context: NodeContext, reports: ReportRegistry, onRefused: () => void) {
+  constructor(context: Context, reports: ReportRegistry, onRefused: () => void) {
     this.#onRefused = onRefused;
     this.#context = context;
     this.#reports = reports;

@@ -1,17 +1,19 @@
 import type { TimedPart } from '@holdfast/cluster-state';
 import { findUnsupported } from '@holdfast/model';
 import type { OwnershipRecord } from '@holdfast/protocol/log';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'replica'>;
 
 /**
  * Releases the ownership records that an earlier version granted for connections to remote nodes. A connection is not a
  * process and is never probed, so nothing else would release its record, and its owner could not leave the cluster.
  */
 export class RemoteConnectionCleanup implements TimedPart {
-  readonly #context: NodeContext;
+  readonly #context: Context;
   #isDone = false;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -1,7 +1,9 @@
 import type { GraphAction } from '@holdfast/model';
 import type { CommandResult } from '@holdfast/protocol';
 import { ActionDelays, type GraphWalker, InFlightCounts } from '@holdfast/transition';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'outbox' | 'replica'>;
 
 /** A transition in progress, as seen by the components that handle its actions. */
 export interface ActiveTransition {
@@ -31,9 +33,9 @@ export class ActiveTransitions {
   readonly refused = new Map<string, string>();
   /** The refused instances whose last refusal aborted its transition. */
   readonly barred = new Set<string>();
-  readonly #context: NodeContext;
+  readonly #context: Context;
 
-  constructor(context: NodeContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

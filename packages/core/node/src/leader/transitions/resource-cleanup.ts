@@ -1,6 +1,8 @@
 import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
 import { OP_STATUS, ownershipSubject, type ResourceHistory } from '@holdfast/model';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
+
+type Context = Uses<'outbox' | 'replica' | 'maintenanceScope'>;
 
 /** Selects the failures to clear. */
 export interface CleanupScope {
@@ -17,7 +19,7 @@ export interface CleanupScope {
  * unique clone has its own id.
  */
 export function historyIdsOf(
-  { replica }: NodeContext,
+  { replica }: Context,
   reports: ReportRegistry,
   resource: string,
 ): readonly string[] {
@@ -33,7 +35,7 @@ export function historyIdsOf(
 }
 
 /** Orders nodes to clear failures, so that the failed resources may be tried there again. */
-export function clearFailures(context: NodeContext, { resource, operation, node }: CleanupScope): void {
+export function clearFailures(context: Context, { resource, operation, node }: CleanupScope): void {
   const { replica, outbox } = context;
   const { term } = replica.consensus;
   for (const { name, status } of replica.state.members.values()) {
@@ -48,7 +50,7 @@ export function clearFailures(context: NodeContext, { resource, operation, node 
  * started. Nothing starts until all nodes have done so. An active instance is reprobed only if it has no recurring
  * monitor, and is exclusive or in maintenance mode. Its ownership record keeps its dependents running meanwhile.
  */
-export function orderReprobe(context: NodeContext, reports: ReportRegistry, choice: CleanupScope): void {
+export function orderReprobe(context: Context, reports: ReportRegistry, choice: CleanupScope): void {
   const { replica, maintenanceScope } = context;
   for (const { name, status } of replica.state.members.values()) {
     if (status !== 'admitted' || (choice.node !== undefined && choice.node !== name)) continue;
@@ -66,7 +68,7 @@ export function orderReprobe(context: NodeContext, reports: ReportRegistry, choi
 }
 
 /** Orders a node to probe a resource again. */
-export function sendReprobe({ replica, outbox }: NodeContext, node: string, resource: string): void {
+export function sendReprobe({ replica, outbox }: Context, node: string, resource: string): void {
   const { term } = replica.consensus;
   outbox.send(node, {
     kind: 'records',
@@ -89,7 +91,7 @@ function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
 }
 
 /** Returns whether an id names a configured resource or one of its instances, or a deleted one that has left traces. */
-export function isKnownResource({ replica }: NodeContext, reports: ReportRegistry, id: string): boolean {
+export function isKnownResource({ replica }: Context, reports: ReportRegistry, id: string): boolean {
   const { facts, state } = replica;
   const { resource } = ownershipSubject(id);
   return (

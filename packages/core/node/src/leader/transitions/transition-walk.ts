@@ -2,10 +2,14 @@ import type { GraphAction } from '@holdfast/model';
 import { type PolicyAnswer, promotesAgain, type TransitionOutcome } from '@holdfast/planning';
 import type { CommandResult } from '@holdfast/protocol';
 import { executingNode, GraphWalker, isProbe } from '@holdfast/transition';
-import type { NodeContext } from '../../node-context.ts';
+import type { Uses } from '../../node-context.ts';
 import type { TransitionFencing } from '../fencing/transition-fencing.ts';
 import { ActionDispatcher, type DispatchParts } from '../ownership/action-dispatcher.ts';
 import type { ActiveTransition } from './active-transitions.ts';
+
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'
+>;
 
 /** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {
@@ -28,7 +32,7 @@ const MAX_LOGGED_STARTS = 200;
 export class TransitionWalk implements ActiveTransition {
   readonly number: number;
   readonly walker: GraphWalker;
-  readonly #context: NodeContext;
+  readonly #context: Context;
   readonly #parts: WalkParts;
   readonly #dispatcher: ActionDispatcher;
   readonly #startedAtMs: number;
@@ -37,11 +41,7 @@ export class TransitionWalk implements ActiveTransition {
   #progress = 0;
   #hasWaited = false;
 
-  constructor(
-    context: NodeContext,
-    parts: WalkParts,
-    plan: { number: number; graph: PolicyAnswer['graph'] },
-  ) {
+  constructor(context: Context, parts: WalkParts, plan: { number: number; graph: PolicyAnswer['graph'] }) {
     const { number, graph } = plan;
     const { replica, options } = context;
     const { facts } = replica;
