@@ -43,7 +43,7 @@ interface Ordered {
   resendAtMs: number;
 }
 
-/** Has fence agents run, on any node for a leader or on this node without one. Each run ends with exactly one result. */
+/** Has fence agents run, on any node for a leader or on this node without one. Each run has exactly one result. */
 export class AgentRuns {
   readonly #ports: RunPorts;
   readonly #ordered = new Map<number, Ordered>();

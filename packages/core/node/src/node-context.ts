@@ -20,7 +20,7 @@ import type { Timers } from './timers.ts';
 import type { Timing } from './timing.ts';
 import type { Waits } from './waits.ts';
 
-/** The services of a running node. Each part names those that it uses. The clock values are those of the current input. */
+/** The services of a running node. The clock values are those of the current input. */
 export interface NodeContext {
   readonly options: NodeOptions;
   readonly timing: Timing;

@@ -29,8 +29,8 @@ export class LocalFailover implements TimedPart {
   readonly #member: LocalMember;
   readonly #probes: AddressProbes;
   /**
-   * Until when a new daemon tries to reach its peers, which takes name lookups, handshakes and perhaps a second dial. Its
-   * configuration may be outdated, so it does nothing by itself before that.
+   * Until when a new daemon tries to reach its peers, which takes name lookups, handshakes and perhaps a second dial.
+   * Its configuration may be outdated, so it does nothing by itself before that.
    */
   readonly #triedAtMs: number;
   #families: readonly LocalFamily[] = [];

@@ -339,7 +339,7 @@ export class FenceCoordinator {
     this.#finish(order.target, false, reason);
   }
 
-  /** After one failure the retry follows soon. After several, the network was probably down, and its links need time. */
+  /** After one failure the retry follows soon. After several, the network was probably down and needs time. */
   #retryAtMs(target: string): number {
     const { detectionMs, linksReturnMs } = this.#context.timing;
     const graceMs = this.backOff.failures(target) > 1 ? linksReturnMs : detectionMs;
