@@ -144,6 +144,7 @@ export class RollbackDetector {
   /** Discards what was seen of a name that now belongs to a new node, whose incarnations start over. */
   forget(name: string): void {
     this.#seen.delete(name);
+    this.#parts.leases.forget(name);
   }
 
   /** Records the durable state that a verified peer acknowledges in an append reply or a vote. */

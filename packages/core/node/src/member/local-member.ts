@@ -161,7 +161,11 @@ export class LocalMember implements MemberFacts {
   /** Applies a lease grant and returns whether it extended the lease. */
   grant(grant: LeaseGrant): boolean {
     // Ignore a grant for another incarnation (late, or from an uninformed leader): its times refer to another clock.
-    return grant.incarnation === this.#context.incarnation && this.lease.extend(leaseBaseMs(grant));
+    // A node that this one has replaced may have had the same number, so a time that has not come is ignored too.
+    const { incarnation, nowMs } = this.#context;
+    return (
+      grant.incarnation === incarnation && grant.sentAtMs <= nowMs && this.lease.extend(leaseBaseMs(grant))
+    );
   }
 
   command(from: string, command: Command): void {

@@ -1,4 +1,11 @@
-import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import {
+  bootCluster,
+  CrmCluster,
+  fenceDevice,
+  type InMemoryHost,
+  InMemoryWorld,
+  primitive,
+} from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 import { AuthorityLease } from '../../src/authority/authority-lease.ts';
 import { LeaseGranter, leaseBaseMs } from '../../src/authority/lease-granter.ts';
@@ -104,4 +111,17 @@ describe('rule 15: a partition without quorum', () => {
     const world = isolated('freeze');
     expect([world.where('a').length, world.where('b').length]).toEqual([1, 1]);
   });
+});
+
+test('a grant that echoes a time which has not come, as that of a replaced node may, gives no lease', () => {
+  const cluster = new CrmCluster('');
+  const follower = [...cluster.hosts.values()].find((host) => host !== cluster.leader()) as InMemoryHost;
+  cluster.decode = (to, envelope) => ({
+    ...envelope,
+    parts: envelope.parts.map((part) =>
+      to === follower && part.kind === 'lease' ? { ...part, sentAtMs: part.sentAtMs + 60_000 } : part,
+    ),
+  });
+  cluster.run(2000);
+  expect(follower.node?.inspect().authority).toBe(false);
 });
