@@ -2,7 +2,7 @@ import { isMerelyExpired, type MemberRecord, type ReplicatedState } from '@holdf
 import type { PeerState } from '@holdfast/membership';
 import type { Uses } from '../node-context.ts';
 
-type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'membership' | 'nowMs'>;
+type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'membership' | 'nowMs' | 'wallMs'>;
 
 /** How long before a peer counts as absent this node prepares to take over: enough to plan and to probe an address. */
 const LEAD_MS = 300;
@@ -33,9 +33,7 @@ export function findAbsent(context: Context, triedAtMs: number, hasAuthority: bo
   for (const member of replica.state.members.values()) {
     const { name, witness, status } = member;
     if (name === context.options.name || witness || status === 'new') continue;
-    // A node that has booted again may have started resources before it reached the others.
-    const hasBooted = (membership.peer(name)?.incarnation ?? 0) > member.incarnation;
-    if (hasAuthority && isDown(replica.state, member) && !hasBooted) continue;
+    if (hasAuthority && isDown(replica.state, member) && !hasBooted(context, member)) continue;
     const state = membership.stateOf(name);
     const contactMs = membership.contactMs(name);
     const isUntried = contactMs === Number.NEGATIVE_INFINITY && nowMs < triedAtMs;
@@ -60,4 +58,18 @@ function isDown({ confirmations }: ReplicatedState, { name, status, incarnation 
   const confirmation = confirmations.get(name);
   if (confirmation === undefined || confirmation.targetIncarnation < incarnation) return false;
   return confirmation.method !== 'fabric' && !isMerelyExpired(confirmation);
+}
+
+/**
+ * Returns true if a node has booted since it was last fenced. It may have started resources before it reached the
+ * others. The log does not know such an incarnation, so only the times tell whether a later fencing has ended it.
+ */
+function hasBooted(
+  { membership, replica, nowMs, wallMs }: Context,
+  { name, incarnation }: MemberRecord,
+): boolean {
+  const peer = membership.peer(name);
+  if ((peer?.incarnation ?? 0) <= incarnation) return false;
+  const heardAtWallMs = wallMs - (nowMs - (peer?.lastHeardMs ?? nowMs));
+  return (replica.state.confirmations.get(name)?.atMs ?? 0) <= heardAtWallMs;
 }
