@@ -35,8 +35,17 @@ export interface Requester {
   readonly isTie: boolean;
   /** Returns the nodes that can run a step against a target, best first. */
   hostsOf(step: FenceStep, target: string): readonly string[];
+  /** Whether an order goes on after an agent has failed, with a retry or the next level. Default: it does. */
+  mayRetry?(): boolean;
   /** Receives the outcome of each order that has not been cancelled. */
   ended(outcome: FenceOutcome): void;
+}
+
+interface OpenOrder {
+  readonly requester: Requester;
+  run?: AgentRun;
+  /** Whether the latest agent has failed. */
+  hasFailed?: boolean;
 }
 
 /** The checks of a target's devices that precede a retry. */
@@ -55,7 +64,7 @@ export class FenceService {
   readonly runs: AgentRuns;
   readonly #ports: ServicePorts;
   readonly #scheduler: FenceScheduler;
-  readonly #orders = new Map<string, { readonly requester: Requester; run?: AgentRun }>();
+  readonly #orders = new Map<string, OpenOrder>();
   readonly #checks = new Map<string, Check>();
 
   constructor(ports: ServicePorts) {
@@ -63,7 +72,11 @@ export class FenceService {
     this.runs = new AgentRuns(ports);
     this.#scheduler = new FenceScheduler({
       random: ports.random,
-      hostsOf: (step, target) => this.#orders.get(target)?.requester.hostsOf(step, target) ?? [],
+      hostsOf: (step, target) => {
+        const { requester, hasFailed } = this.#orders.get(target) ?? {};
+        if (!requester || (hasFailed && requester.mayRetry?.() === false)) return [];
+        return requester.hostsOf(step, target);
+      },
     });
   }
 
@@ -129,9 +142,10 @@ export class FenceService {
     for (const attempt of this.#scheduler.takeAttempts(this.#ports.nowMs())) {
       const order = this.#orders.get(attempt.target);
       if (!order) continue;
-      order.run = this.#run(order.requester, attempt.host, attemptCommand(attempt), ({ ok, problem }) =>
-        this.#scheduler.handleResult(attempt.attemptId, ok, problem, this.#ports.nowMs()),
-      );
+      order.run = this.#run(order.requester, attempt.host, attemptCommand(attempt), ({ ok, problem }) => {
+        order.hasFailed = !ok;
+        this.#scheduler.handleResult(attempt.attemptId, ok, problem, this.#ports.nowMs());
+      });
     }
     for (const outcome of this.#scheduler.takeOutcomes()) {
       const { requester } = this.#orders.get(outcome.order.target) ?? {};

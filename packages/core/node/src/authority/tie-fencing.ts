@@ -38,6 +38,7 @@ export class TieFencing {
   readonly #requester: Requester = {
     isTie: true,
     hostsOf: ({ device }) => (this.#mayRun(device) ? [this.#context.options.name] : []),
+    mayRetry: () => !this.#isWindingDown,
     ended: (outcome) => this.#ended(outcome),
   };
   /** The nodes from which each device is banned. Cached until the next entry, which a tie cannot commit. */
@@ -46,6 +47,7 @@ export class TieFencing {
   #outcome: FenceOutcome | undefined;
   /** Set while an order is in flight. */
   #isOrdered = false;
+  #isWindingDown = false;
   /** Set from a failure until the devices respond again and the peer has had time to return. */
   #mustCheck = false;
   #notBeforeMs = 0;
@@ -100,6 +102,7 @@ export class TieFencing {
   advance(target: string, makeOrder: () => TieOrder): FenceOutcome | undefined {
     const outcome = this.#outcome;
     this.#target = target;
+    this.#isWindingDown = false;
     this.#outcome = undefined;
     // The caller must handle the outcome first, or a node that was just fenced would be fenced twice.
     if (outcome) this.#context.dirtyFlags.dirty = true;
@@ -116,7 +119,7 @@ export class TieFencing {
   /**
    * Winds down fencing after the tie is over. Returns true while that is still in progress. An order that is waiting
    * for its turn is dropped. An order in flight is awaited, because it cannot be recalled from the device, and without
-   * its result the peer would be reset a second time.
+   * its result the peer would be reset a second time. If its agent fails, no other agent is started.
    *
    * An agent that runs for longer than its device normally takes is cancelled: it has probably not reached the device,
    * and would fence a healthy node once it does. In case it did reach the device, the next order is delayed to let the
@@ -125,6 +128,7 @@ export class TieFencing {
   windDown(): boolean {
     const { nowMs, timers } = this.#context;
     const wasOrdered = this.#isOrdered;
+    this.#isWindingDown = true;
     if (wasOrdered && !timers.hasPassed('tie', this.#usualEndMs())) return true;
     this.cancelAll();
     if (wasOrdered) this.#notBeforeMs = nowMs + LATE_EXECUTION_MS;

@@ -6,7 +6,16 @@ import { leadMs } from './absent-peers.ts';
 import type { Candidate } from './election.ts';
 
 type Context = Uses<
-  'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'mesh' | 'incarnation' | 'nowMs'
+  | 'options'
+  | 'timing'
+  | 'timers'
+  | 'outbox'
+  | 'replica'
+  | 'membership'
+  | 'mesh'
+  | 'incarnation'
+  | 'nowMs'
+  | 'wallMs'
 >;
 
 /** How often a holder calls an absent peer, which bounds the time with two holders after a partition. */
