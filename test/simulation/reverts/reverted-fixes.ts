@@ -26,16 +26,22 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'tie-topology': {
     patches: [
       expression(
-        'core/node/src/fence-setup.ts',
-        'this.#attributesOf(order.target)',
-        "order.id.startsWith('tie-') ? new Map() : this.#attributesOf(order.target)",
+        'core/fencing/src/fence-service.ts',
+        'this.#ports.setup.attributesOf(target)',
+        'requester.isTie ? new Map() : this.#ports.setup.attributesOf(target)',
       ),
     ],
     finding: RUNS_TWICE,
     seed: 8,
   },
   'maintenance-dependents': {
-    patches: [expression('core/planning/src/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
+    patches: [
+      expression(
+        'core/planning/src/engine-input/cluster-view.ts',
+        'unattendedState(state, options.facts, name)',
+        'offlineState(name)',
+      ),
+    ],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
     seed: 23,
   },
@@ -84,7 +90,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
-      expression('core/node/src/authority/tie-precedence.ts', 'leaves(peer) - leaves(options.name)', '0'),
+      expression('core/node/src/authority/tie-precedence.ts', 'members.get(name)?.leaving !== true', 'true'),
     ],
     finding: /^L6-reset-cause: .* is shutting down/,
     seed: 12,
@@ -261,7 +267,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'recorded-timing': {
     patches: [
-      expression(WATCHDOG_FENCING, 'leaseOf(replica.state, name, timing)', 'timing.leaseMs'),
+      expression(
+        'core/node/src/permissions/may-release.ts',
+        'sinceMs + leaseOf(state, name, timing)',
+        'sinceMs + timing.leaseMs',
+      ),
       // The lengthened watchdog timeout also covers a longer lease.
       expression(
         'core/node/src/member/watchdog-controller.ts',
