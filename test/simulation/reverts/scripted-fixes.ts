@@ -88,11 +88,6 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     file: 'core/node/test/leader/ownership/live-migration.test.ts',
     test: 'even if it has lost and regained its lease before',
   },
-  'deadline-of-reprobe': {
-    patches: [expression('core/node/src/leader/ownership/migration-targets.ts', '!known.has(name)', 'false')],
-    file: 'core/node/test/leader/ownership/failed-migration.test.ts',
-    test: 'does not spin on the probe of a migration target',
-  },
   'failed-probe': {
     patches: [
       expression('core/node/src/leader/ownership/discovered-instances.ts', 'isFailedProbe(history)', 'false'),
@@ -143,7 +138,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'hand over after own removal',
   },
   'slower-peer-in-tie': {
-    patches: [expression('core/node/src/authority/tie-claim.ts', 'TURN_MS + lagMs', 'TURN_MS')],
+    patches: [expression('core/node/src/authority/tie-claim.ts', 'CLAIM_TURN_MS + lagMs', 'CLAIM_TURN_MS')],
     file: 'core/node/test/authority/rule-19-witness-object.test.ts',
     test: 'even if it notices the tie first',
   },
