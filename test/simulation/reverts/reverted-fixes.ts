@@ -106,7 +106,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: /^L6-reset-cause: .* runs nothing, and its shutdown failed/,
-    seed: 75,
+    seed: 90,
   },
   'stop-all': {
     patches: [
@@ -118,7 +118,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('core/node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
     ],
     finding: /^L6-reset-cause: .* fences .* code 0/,
-    seed: 9,
+    seed: 130,
   },
   'witness-not-atomic': {
     patches: [
@@ -135,7 +135,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: RUNS_TWICE,
-    seed: 185,
+    seed: 211,
   },
   'witness-deleted': {
     patches: [
@@ -291,7 +291,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S[12]-/,
-    seed: 55,
+    seed: 74,
   },
   'inherited-instances': {
     patches: [expression('core/node/src/member/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
