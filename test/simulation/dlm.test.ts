@@ -27,7 +27,7 @@ describe('the DLM controller', () => {
   });
 
   // The last episodes of these seeds are node maintenance, the removal of a node, and `cluster stop --all`.
-  it.each([1, 35, 15])('withstands the procedures of an operator (seed %i)', (seed) => {
+  it.each([1, 35, 130])('withstands the procedures of an operator (seed %i)', (seed) => {
     const { findings, dlm } = operatorSeed(seed, { dlm: true });
     expect(findings).toEqual([]);
     expect(dlm?.grantedAfterWaiting).toBeGreaterThan(0);
