@@ -73,7 +73,7 @@ describe.skipIf(reason)('a daemon that restarts on a read-only disk (rule 15)', 
     expect(await node.client.daemon()).toMatchObject({ pid });
   });
 
-  test('stops its resources after an I/O error too, and then exits when it is told to', async () => {
+  test('stops its resources after an I/O error too, and then exits on request', async () => {
     const { node, disk } = await startPair();
     await disk.turnReadOnly();
     await killDaemon(node);

@@ -88,7 +88,7 @@ export class ShutdownController {
     this.exit(true, 'left the cluster', unconfirmed);
   }
 
-  /** Takes the node offline for good, because it was removed, replaced or barred, or its store is outdated. */
+  /** Takes the node offline permanently, because it was removed, replaced or barred, or its store is outdated. */
   excluded(error: HoldfastError): void {
     this.#exclusion ??= error;
     this.#context.outbox.isOffline = true;

@@ -14,7 +14,7 @@ import { type Candidate, elect, PINNED_SCORE } from './election.ts';
 import { LocalFamily } from './local-family.ts';
 import { PeerStandings } from './peer-standings.ts';
 
-/** Lowest feature level at which every leader, even a witness, tells the others when to act. */
+/** Lowest feature level at which every leader, even a witness, notifies the others when to act. */
 const LEADER_DECIDES_LEVEL = 9;
 /** The number of runs of the policy engine in one step, so that many services cannot delay a heartbeat. */
 const PLANS_PER_STEP = 4;
@@ -122,7 +122,7 @@ export class LocalFailover implements TimedPart {
     const more = isCoordinated && (isLeader ? { holders: this.peers.holders() } : { isDelegated });
     if (wasIdle) this.#askedMs = nowMs;
     if (this.#member.record?.witness !== false) {
-      // A witness runs nothing, but as the leader it tells the others when to act.
+      // A witness runs nothing, but as the leader it notifies the others when to act.
       const services = this.#services().map(({ id }) => ({ id, holds: false, score: null }));
       this.peers.send({ mode: this.#mode, services, ...more }, []);
       return;
