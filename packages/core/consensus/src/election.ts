@@ -14,6 +14,7 @@ import {
 import { mayCampaign, otherVoters, quorumTally } from './joint-quorum.ts';
 import { becomeLeader } from './leadership.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
+import type { VoteRefusal } from './outputs.ts';
 
 /** A disk is slow if persisting a vote takes longer than this fraction of the election timeout. */
 const SLOW_DISK_FRACTION = 0.25;
@@ -133,9 +134,28 @@ function countVotes(core: Core): void {
   else if (result === 'lost') becomeFollower(core, core.term, undefined);
 }
 
-export function onPreVoteRequest(core: Core, from: string, message: PreVoteRequest): void {
+export function reportRefusal(
+  { outEvents, log }: Core,
+  candidate: string,
+  { term, lastTerm, lastIndex }: PreVoteRequest | VoteRequest,
+  reason: VoteRefusal,
+): void {
+  const ownLog = { lastTerm: log.lastTerm, lastIndex: log.lastIndex };
+  outEvents.push({
+    type: 'vote-refused',
+    candidate,
+    term,
+    reason,
+    candidateLog: { lastTerm, lastIndex },
+    ownLog,
+  });
+}
+
+function preVoteRefusal(core: Core, message: PreVoteRequest): VoteRefusal | undefined {
   const { log } = core;
-  const inLease = inLeaderLease(core);
+  if (message.term <= core.term) return 'stale-term';
+  if (inLeaderLease(core)) return 'leader-lease';
+  if (!log.isUpToDate(message.lastTerm, message.lastIndex)) return 'older-log';
   // A data member refuses a witness with an equal log, since the data member is the better leader and will campaign
   // soon (rule 12; not needed for safety). The exception is while the member list may be uncommitted: the data member's
   // own campaign would then also need a majority of the previous list, and that majority may be gone.
@@ -146,11 +166,14 @@ export function onPreVoteRequest(core: Core, from: string, message: PreVoteReque
     log.members.index <= core.commitIndex &&
     message.lastTerm === log.lastTerm &&
     message.lastIndex === log.lastIndex;
-  const eligible =
-    message.term > core.term &&
-    !inLease &&
-    !outranksWitness &&
-    log.isUpToDate(message.lastTerm, message.lastIndex);
+  return outranksWitness ? 'witness' : undefined;
+}
+
+export function onPreVoteRequest(core: Core, from: string, message: PreVoteRequest): void {
+  const inLease = inLeaderLease(core);
+  const refusal = preVoteRefusal(core, message);
+  if (refusal) reportRefusal(core, from, message, refusal);
+  const eligible = refusal === undefined;
   // A pre-vote changes neither term nor vote, so a partitioned member cannot disrupt the cluster (Raft thesis §9.6).
   const turnInMs = eligible ? waitForTurnMs(core, from, message) : 0;
   const granted = eligible && turnInMs === 0;
@@ -186,6 +209,7 @@ export function onVoteRequest(core: Core, from: string, message: VoteRequest): v
   const canVote = core.votedFor === from || (core.votedFor === null && core.leader === undefined);
   // Election restriction: the candidate's log must be at least as up to date as this one (Raft thesis §3.6.1).
   const granted = canVote && core.log.isUpToDate(message.lastTerm, message.lastIndex);
+  if (!granted) reportRefusal(core, from, message, canVote ? 'older-log' : 'voted');
   const early = core.nowMs < core.maxLeaseExpiryMs;
   if (granted && core.votedFor === null) {
     becomeFollower(core, core.term, undefined);

@@ -13,6 +13,14 @@ export interface ReadState {
   readonly index: number | undefined;
 }
 
+interface LogEnd {
+  readonly lastTerm: number;
+  readonly lastIndex: number;
+}
+
+/** Why a member refuses a vote or a pre-vote. */
+export type VoteRefusal = 'stale-term' | 'leader-lease' | 'voted' | 'older-log' | 'witness';
+
 /** An event for the caller to handle or log. */
 export type ConsensusEvent =
   | { readonly type: 'role-changed'; readonly role: Role; readonly term: number }
@@ -25,6 +33,15 @@ export type ConsensusEvent =
   | { readonly type: 'members-changed'; readonly members: Members; readonly index: number }
   /** A member has lost entries that it acknowledged to this leader: its store was rolled back (rule 16). */
   | { readonly type: 'member-regressed'; readonly member: string; readonly acknowledged: number }
+  /** This member refused a candidate. Repeated requests are refused and reported again. */
+  | {
+      readonly type: 'vote-refused';
+      readonly candidate: string;
+      readonly term: number;
+      readonly reason: VoteRefusal;
+      readonly candidateLog: LogEnd;
+      readonly ownLog: LogEnd;
+    }
   | { readonly type: 'transfer-ended'; readonly to: string; readonly outcome: 'handed-over' | 'given-up' };
 
 /** Effects for the caller to execute. Those in one `Outputs` may start concurrently, in any order. */

@@ -6,6 +6,7 @@ import {
   onTimeoutNow,
   onVoteReply,
   onVoteRequest,
+  reportRefusal,
 } from './election.ts';
 import { onAppendRequest, onCommitNotice, onHeartbeat } from './follower.ts';
 import { maybeCommit, maybeTransferLeadership, onHeartbeatReply } from './leadership.ts';
@@ -39,8 +40,9 @@ function adoptTerm(core: Core, from: string, message: Message): boolean {
     case 'vote':
       // Ignore the request during the lease, or a member cut off from the leader could depose it (Raft thesis §4.2.3;
       // rule 5).
-      if (inLeaderLease(core) && !message.transfer) return false;
-      break;
+      if (!inLeaderLease(core) || message.transfer) break;
+      reportRefusal(core, from, message, 'leader-lease');
+      return false;
     default:
       break;
   }
@@ -61,6 +63,7 @@ function rejectStaleTerm(core: Core, from: string, message: Message): void {
       onPreVoteRequest(core, from, message);
       break;
     case 'vote':
+      reportRefusal(core, from, message, 'stale-term');
       emit(core, from, { type: 'vote-reply', term: core.term, granted: false });
       break;
     default:

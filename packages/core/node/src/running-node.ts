@@ -56,6 +56,7 @@ import { NodeView } from './node-view.ts';
 import { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
 import { seededRandom } from './random.ts';
+import { logRefusedVote } from './replicated/refused-votes.ts';
 import { Replica } from './replicated/replica.ts';
 import type { ClientRequests, RequestHandlers } from './request-handlers.ts';
 import { ShutdownController } from './shutdown-controller.ts';
@@ -126,6 +127,7 @@ export class RunningNode {
   readonly #roles: readonly TimedPart[];
   /** The components that replace both lists while the node is offline (`Outbox.isOffline`). */
   readonly #offlineRoles: readonly TimedPart[];
+  readonly #refusedVotes = new Map<string, string>();
   #leader: string | undefined;
   #dueMs = Number.NEGATIVE_INFINITY;
 
@@ -534,8 +536,9 @@ export class RunningNode {
     const { replica, outbox, dirtyFlags } = this.#context;
     const { consensus } = replica;
     if (replica.events.length > 0) {
-      dirtyFlags.dirty = true;
       for (const event of replica.events) {
+        if (event.type === 'vote-refused') logRefusedVote(outbox, this.#refusedVotes, event);
+        else dirtyFlags.dirty = true;
         if (event.type === 'disk-hung')
           outbox.log('error', event.type, 'disk writes to the store have stalled: stepping down as leader', {
             term: event.term,

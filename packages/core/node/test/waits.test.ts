@@ -42,6 +42,20 @@ describe('a wait', () => {
   });
 });
 
+describe('a refused vote', () => {
+  test('is logged once with its reason, although the candidate keeps asking', () => {
+    const cluster = new CrmCluster(`${FENCING}\n${service('db')}`);
+    cluster.submit({ kind: 'timing', toleranceMs: 5000, origin: 'test' });
+    cluster.run(2000);
+    expect(cluster.leader()?.name).toBe('n1');
+    cluster.cut('n1', 'n3');
+    cluster.run(4000);
+    expect(cluster.logged('vote-refused').filter((line) => line.includes('lease'))).toEqual([
+      expect.stringMatching(/refused to vote for n3 in term \d+, because the lease of the present leader/),
+    ]);
+  });
+});
+
 describe('the verdict on an absent node', () => {
   const lost: AbsentPeer = {
     nowMs: 100_000,

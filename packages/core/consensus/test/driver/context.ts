@@ -106,6 +106,9 @@ function describeEvent(event: ConsensusEvent): string | undefined {
       return event.role === 'leader' ? `leads term ${event.term}` : `is ${event.role}, term ${event.term}`;
     case 'leader-changed':
       return undefined;
+    case 'vote-refused':
+      // The scripts show the reply.
+      return undefined;
     case 'disk-hung':
       return 'has a hung disk and hands over';
     case 'quorum-lost':
