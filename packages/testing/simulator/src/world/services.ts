@@ -162,7 +162,7 @@ export class HostServices {
     const generation = this.#daemonGeneration;
     const startMs = queue.nowMs;
     let finished = false;
-    const finish = (rcCode: number, opStatus: number, output?: string) => {
+    const finish = (rcCode: number, opStatus: number, more: Partial<AgentResult> = {}) => {
       if (generation !== this.#daemonGeneration || finished) return;
       finished = true;
       this.#running.delete(run.runId);
@@ -176,15 +176,18 @@ export class HostServices {
         opStatus,
         execTimeMs: Math.round(queue.nowMs - startMs),
         queueTimeMs: 0,
-        ...(output === undefined ? {} : { output }),
+        ...more,
       });
     };
     if (this.uninstalled.has(run.resource)) {
-      this.#later(generation, 1, () => finish(OCF_NOT_INSTALLED, STATUS_NOT_INSTALLED));
+      // The executor reports a missing agent in this way.
+      const isJudged = run.operation !== 'meta-data' && run.operation !== 'notify';
+      const fault = { notExecuted: true, ...(isJudged && { agentFault: 'missing' as const }) };
+      this.#later(generation, 1, () => finish(OCF_NOT_INSTALLED, STATUS_NOT_INSTALLED, fault));
       return;
     }
     if (run.operation === 'meta-data') {
-      this.#printMetadata(run, (output) => finish(0, STATUS_DONE, output));
+      this.#printMetadata(run, (output) => finish(0, STATUS_DONE, { output }));
       return;
     }
     if (this.dlm && run.resource === DLM) {
