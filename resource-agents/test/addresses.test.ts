@@ -14,7 +14,7 @@ const skipped = isMissing(
   { root: isRoot, ip: existsSync('/usr/sbin/ip') || existsSync('/sbin/ip') },
   'a set of addresses',
 );
-const agents = new BuiltAgents();
+const agents = new BuiltAgents({ HOLDFAST_SOCKET: '/nonexistent' });
 const id = `hfset${process.pid}`;
 const [one, two, client] = [`${id}a`, `${id}b`, `${id}c`];
 const inside = (host: string, command: string) => sh(`ip netns exec ${host} ${command}`);
@@ -148,14 +148,53 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
   });
 
   test('is stopped completely with its old parameters after a reload has failed halfway', async () => {
-    const before = { addresses: '10.0.1.1' };
+    // An instance of a clone skips no entry.
+    const before = { addresses: '10.0.1.1', CRM_meta_clone_max: '2' };
     await run(one, 'start', before, 0);
     const routes = 'blackhole 192.0.2.0/24; 198.18.0.0/24 via 203.0.113.1; blackhole 198.51.100.0/24';
-    const { exitReason } = await run(one, 'reload-agent', { addresses: '10.0.1.1; 10.0.1.2', routes }, 1);
+    const { exitReason } = await run(
+      one,
+      'reload-agent',
+      { ...before, addresses: '10.0.1.1; 10.0.1.2', routes },
+      1,
+    );
     expect(exitReason).toContain('cannot add the route "198.18.0.0/24 via 203.0.113.1"');
     expect((await run(one, 'monitor', before, 1)).exitReason).toContain('10.0.1.2 is no longer configured');
     await run(one, 'stop', before, 0);
     expect([virtualIps(one), routesOf(one)]).toEqual([[], []]);
+  });
+
+  test('keeps running without the unusable entries of a change, and adds them when they become usable', async () => {
+    await run(two, 'start', { addresses: '10.0.1.9; fd00::1:9' }, 0);
+    await run(one, 'start', { addresses: '10.0.1.1', routes: '192.0.2.0/24 dev eth0' }, 0);
+    const values = {
+      addresses: '10.0.1.9; fd00::1:9; 10.7.0.1 dev eth7; ff02::9 dev eth0; 10.0.1.1; 10.0.1.2',
+      routes: 'nonsense; 198.18.0.0/24 via 10.0.0.1 src 10.0.1.9; 192.0.2.0/24 dev eth0',
+    };
+    await run(one, 'reload-agent', values, 0);
+    await run(one, 'monitor', values, 0);
+    expect([virtualIps(one), routesOf(one)]).toEqual([
+      ['eth0 10.0.1.1/16', 'eth0 10.0.1.2/16'],
+      ['192.0.2.0/24'],
+    ]);
+    await run(two, 'stop', {}, 0);
+    await run(one, 'monitor', values, PARTLY_DELETED_EXIT_CODE, 10_000);
+    await run(one, 'start', { ...values, CRM_meta_restore: 'true' }, 0);
+    expect([virtualIps(one).length, routesOf(one)]).toEqual([4, ['192.0.2.0/24', '198.18.0.0/24']]);
+    // The kernel still refuses the multicast address, which must not cause one restore after another.
+    await run(one, 'monitor', values, 0, 10_000);
+  });
+
+  test('starts without an entry only if the last holder has run without it', async () => {
+    await run(two, 'start', { addresses: '10.0.1.9' }, 0);
+    const skipped = { CRM_meta_skipped_entries: '{"10.0.1.9":"","10.7.0.1 dev eth7":""}' };
+    const values = { ...skipped, addresses: '10.0.1.1; 10.0.1.9; 10.7.0.1 dev eth7' };
+    await run(one, 'probe-address', { ...skipped, addresses: '10.0.1.9' }, 0);
+    await run(one, 'probe-address', values, 7);
+    await run(one, 'start', { ...skipped, addresses: '10.0.1.1; 10.8.0.1 dev eth8' }, 2);
+    await run(one, 'start', { ...values, CRM_meta_previous_node: 'other' }, 0);
+    expect(virtualIps(one)).toEqual(['eth0 10.0.1.1/16']);
+    await run(two, 'probe-address', values, 0);
   });
 
   test('is neither running nor stopped while a part is missing, and that part is restored', async () => {

@@ -9,6 +9,7 @@ import type { VirtualIp } from '@holdfast/model';
 import { isInNetwork, linkProblem, type NetworkInterface, parseInterfaces } from '../network/network.ts';
 import { addressFinder } from './host-interfaces.ts';
 import { type AddressOnInterface, announceOnce, findOtherHolder } from './neighbours.ts';
+import { entryId, skippedByLastHolder } from './skipped-entries.ts';
 
 /**
  * The action `probe-address`: exits with 0 if another host has one of the addresses, and with 7 if none answers. It
@@ -21,12 +22,15 @@ export async function probeAddresses(
   const interfaces = await readInterfaces(context);
   const targets: AddressOnInterface[] = [];
   let problem: Error | undefined;
-  for (const ip of addresses) {
+  // An answer for a skipped address is not the last holder's. The start checks it.
+  const skipped = skippedByLastHolder(context, addresses);
+  for (const ip of addresses.filter((each) => !(entryId(each) in skipped))) {
     const on = await interfaceOf(context, ip, interfaces);
     if (on instanceof AgentError) problem ??= on;
     else targets.push({ address: ip.address, on });
   }
-  const { conflict, unasked } = await findOtherHolder(targets, interfaces, { isClaim: false });
+  const { conflicts, unasked } = await findOtherHolder(targets, interfaces, { isClaim: false });
+  const [conflict] = conflicts;
   if (conflict !== undefined) {
     context.log('info', `${conflict.address} is in use by ${conflict.hardware}`);
     return { code: EXIT_CODE.ok };

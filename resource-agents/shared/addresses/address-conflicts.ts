@@ -15,18 +15,20 @@ export async function rejectAddressesInUse(
   targets: readonly AddressOnInterface[],
   interfaces: readonly NetworkInterface[],
 ): Promise<ProbeResult['unasked']> {
-  let result: ProbeResult = { conflict: undefined, unasked: [] };
+  let result: ProbeResult = { conflicts: [], unasked: [] };
   let mayStay: boolean | undefined;
   const isFree = await context.waitUntil(
     async () => {
       result = await findOtherHolder(targets, interfaces, { isClaim: true });
-      if (result.conflict === undefined) return true;
-      mayStay ??= await isUnsafe(context, result.conflict.address);
+      const [first] = result.conflicts;
+      if (first === undefined) return true;
+      mayStay ??= await isUnsafe(context, first.address);
       return mayStay;
     },
     Math.min(RELEASE_WAIT_MS, context.remainingMs),
   );
-  const { conflict, unasked } = result;
+  const { conflicts, unasked } = result;
+  const [conflict] = conflicts;
   if (!isFree && conflict !== undefined) throw await conflictError(context, conflict);
   // The kernel checks an IPv6 address instead.
   const unchecked = unasked.find(({ address }) => !address.includes(':'));

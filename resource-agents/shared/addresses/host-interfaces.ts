@@ -96,6 +96,18 @@ export function withoutAddresses(
   return all.map((on) => ({ ...on, addr_info: on.addr_info.filter((each) => !omitted.has(each)) }));
 }
 
+/** Only the host's other addresses decide where an address belongs, so that a reload chooses as a start does. */
+export function withoutOwnAddresses(
+  { addresses }: AddressSet,
+  all: readonly NetworkInterface[],
+): NetworkInterface[] {
+  const find = addressFinder(all);
+  return withoutAddresses(
+    all,
+    addresses.flatMap((ip) => find(ip) ?? []),
+  );
+}
+
 /** Returns an interface if it has a carrier, and otherwise its problem. */
 export function linkOf(nic: string, all: readonly NetworkInterface[]): NetworkInterface | AgentError {
   const on = all.find(({ ifname }) => ifname === nic);

@@ -1,3 +1,4 @@
+import { uptime } from 'node:os';
 import { AgentError } from '@holdfast/agent-sdk';
 import { PARTLY_DELETED_EXIT_CODE, type VirtualIp } from '@holdfast/model';
 import { recordHeld } from '../processes/run-files.ts';
@@ -22,7 +23,12 @@ import {
   writeRecord,
 } from './set-record.ts';
 import { ensureRouting, routingDifference } from './set-routing.ts';
+import { type Entry, entryId, findUnusable, publishSkipped, withoutSkipped } from './skipped-entries.ts';
+import { hasRetried } from './start-set.ts';
 import { needsStop } from './stop-set.ts';
+
+/** The daemon fails a set that needs more than five restores in ten minutes, so retries must not use them up. */
+const RETRY_SECONDS = 300;
 
 type State = 'running' | 'stopped';
 type Held = FoundAddress & { readonly ip: VirtualIp };
@@ -32,11 +38,13 @@ type Held = FoundAddress & { readonly ip: VirtualIp };
  * Every start and stop ends with a monitor, so trackers learn of both here.
  * @throws AgentError
  */
-export async function monitorSet(set: AddressSet): Promise<State> {
-  const { context } = set;
-  const record = readRecord(set);
+export async function monitorSet(whole: AddressSet): Promise<State> {
+  const { context } = whole;
+  const record = readRecord(whole);
+  if (context.operation === 'stop')
+    return (await needsStop(whole, record)) ? 'running' : reportStopped(whole);
+  const set = withoutSkipped(whole, record?.skipped);
   const addresses = withRecordedNics(set, record);
-  if (context.operation === 'stop') return (await needsStop(set, record)) ? 'running' : reportStopped(set);
   const find = addressFinder(await listInterfaces(set));
   const held = addresses.flatMap((ip): Held[] => {
     const found = find(ip);
@@ -51,18 +59,34 @@ export async function monitorSet(set: AddressSet): Promise<State> {
   if (missing !== undefined) return reportMissing(set, missing, { hasParts, record });
   if (addresses.length === 0 && !record?.isStarted) return reportStopped(set);
   if (context.operation === 'start') {
+    if (isRestore(set) && addresses.length < whole.addresses.length && !hasRetried(set)) return 'stopped';
     if (leftover || routingDifference(set.routing, record?.routing ?? []).length > 0) return 'stopped';
   } else if (leftover)
     throw new AgentError(`${leftover.address} is no longer configured, but was not removed`);
   await requireUsable(set, held);
   const current = record ?? adopt(set, held);
   if (context.intervalMs > 0) {
-    await ensureRouting(set, current);
+    const isSkipped = (entry: Entry) => entryId(entry) in (current.skipped ?? {});
+    const { skipped } = await ensureRouting(whole, current, whole.routing.filter(isSkipped));
     const { arp_count: count, arp_count_refresh: again } = context.parameters;
     await announce(set, held, Math.min(count, again));
+    await publishSkipped(set, skipped);
+    await requestRetry(set, whole.addresses.filter(isSkipped), current);
   }
   updateMarker(set, () => recordHeld(context.runFolder, set.heldName, true));
   return 'running';
+}
+
+/** Has the daemon restore the set once a skipped address is usable. A monitor must not add an address itself. */
+async function requestRetry(
+  set: AddressSet,
+  skipped: readonly VirtualIp[],
+  { retriedAtSeconds = -Infinity }: SetRecord,
+): Promise<void> {
+  if (skipped.length === 0 || uptime() < retriedAtSeconds + RETRY_SECONDS) return;
+  const { unusable } = await findUnusable(set, skipped, { isClaim: false });
+  const usable = skipped.map(entryId).find((id) => !(id in unusable));
+  if (usable !== undefined) throw new AgentError(`${usable} can now be added`, PARTLY_DELETED_EXIT_CODE);
 }
 
 function reportMissing(

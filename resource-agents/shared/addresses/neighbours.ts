@@ -14,7 +14,8 @@ export interface Conflict extends AddressOnInterface {
 
 /** The result of a probe of several addresses. */
 export interface ProbeResult {
-  readonly conflict: Conflict | undefined;
+  /** The first answers. Other addresses may be in use too. */
+  readonly conflicts: readonly Conflict[];
   /** The addresses for which this host could not ask, with the reason. */
   readonly unasked: readonly (AddressOnInterface & { readonly error: Error })[];
 }
@@ -61,12 +62,12 @@ export async function findOtherHolder(
       withProtocol(link, (protocol) => probeLink(protocol, link, interfaces, isClaim)).catch(
         (error: Error) => {
           unasked.push(...link.addresses.map((address) => ({ address, on: link.on, error })));
-          return undefined;
+          return [];
         },
       ),
     ),
   );
-  return { conflict: conflicts.find((each) => each !== undefined), unasked };
+  return { conflicts: conflicts.flat(), unasked };
 }
 
 function linksOf(targets: readonly AddressOnInterface[]): Link[] {
@@ -86,7 +87,7 @@ async function probeLink(
   { on, isIpv6, addresses }: Link,
   interfaces: readonly NetworkInterface[],
   isClaim: boolean,
-): Promise<Conflict | undefined> {
+): Promise<Conflict[]> {
   // With several interfaces on one network, this host answers its own requests.
   const ignored = new Set(interfaces.map((each) => each.address));
   const byBytes = new Map(addresses.map((address) => [addressBytes(address).toString('hex'), address]));
@@ -104,16 +105,17 @@ async function probeLink(
       if (isProbe && !(isClaim && hardware < (on.address ?? ''))) return false;
       if (!isProbe && controlBytes?.equals(bytes)) ignored.add(hardware);
       const address = byBytes.get(bytes.toString('hex'));
-      if (address === undefined || ignored.has(hardware) || candidates.has(hardware)) return false;
-      candidates.set(hardware, { address, on, hardware });
+      const key = `${hardware} ${address}`;
+      if (address === undefined || ignored.has(hardware) || candidates.has(key)) return false;
+      candidates.set(key, { address, on, hardware });
       return !isChecking;
     });
-    const conflict = [...(request === REQUESTS - 1 ? candidates : checked).values()].find(
+    const conflicts = [...(request === REQUESTS - 1 ? candidates : checked).values()].filter(
       ({ hardware }) => !ignored.has(hardware),
     );
-    if (conflict !== undefined) return conflict;
+    if (conflicts.length > 0) return conflicts;
   }
-  return undefined;
+  return [];
 }
 
 /** Passes on answers for the time of one request, or until `onAnswer` returns true. */

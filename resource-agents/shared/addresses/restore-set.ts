@@ -17,6 +17,7 @@ import { type AddressOnInterface, findOtherHolder } from './neighbours.ts';
 import { findPlace, LINK_TIMEOUT_MS } from './place.ts';
 import { type RecordedAddress, readRecord } from './set-record.ts';
 import { ensureRouting } from './set-routing.ts';
+import { withoutSkipped } from './skipped-entries.ts';
 
 /** Adds deleted addresses again where they were. Any doubt is an error, after which the cluster recovers as usual. */
 export async function restoreSet(set: AddressSet): Promise<void> {
@@ -28,7 +29,8 @@ export async function restoreSet(set: AddressSet): Promise<void> {
   if (problem !== undefined) throw problem;
   const targets = await pollInterfaces(set, FLAP_MS, (all) => findDeleted(record.addresses, all));
   if (targets instanceof AgentError) throw targets;
-  const { conflict, unasked } = await findOtherHolder(targets, await listInterfaces(set), { isClaim: true });
+  const { conflicts, unasked } = await findOtherHolder(targets, await listInterfaces(set), { isClaim: true });
+  const [conflict] = conflicts;
   if (conflict !== undefined) throw await conflictError(context, conflict);
   // A neighbour solicitation cannot be sent while the link-local address is tentative. The kernel then checks instead.
   const unchecked = unasked.find(({ address }) => !address.includes(':'));
@@ -38,7 +40,7 @@ export async function restoreSet(set: AddressSet): Promise<void> {
     targets.map(({ entry }) => entry),
     unasked,
   );
-  await ensureRouting(set, record);
+  await ensureRouting(withoutSkipped(set, record.skipped), record);
   await announce(set, targets, context.parameters.arp_count);
   takeLoss(set);
 }

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
-import type { VirtualIp } from '@holdfast/model';
+import type { SkippedEntries, VirtualIp } from '@holdfast/model';
 import type { RoutingEntry } from '../network/routing.ts';
 import { writeRunFile } from '../processes/run-files.ts';
 import type { AddressSet } from './address-set.ts';
@@ -23,6 +23,12 @@ export interface SetRecord {
   readonly routing: readonly RoutingEntry[];
   /** False if a monitor found the resource running, and no start or reload has followed. */
   readonly isStarted: boolean;
+  /** The configured entries that the set runs without. */
+  readonly skipped?: SkippedEntries;
+  /** Routes and rules that may have been added, or may be so invalid that their deletion fails too. */
+  readonly attempted?: readonly RoutingEntry[];
+  /** The host's uptime, in seconds, when a restore last tried to add skipped addresses. */
+  readonly retriedAtSeconds?: number;
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   withoutAddresses,
 } from './host-interfaces.ts';
 import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
+import { deleteAttempted } from './set-routing.ts';
 
 /** The messages of `ip` for an address that is gone. A concurrent stop under an old name may have removed it. */
 const GONE = /Cannot assign requested address|ddress not found|Cannot find device/;
@@ -25,6 +26,7 @@ export async function stopSet(set: AddressSet): Promise<void> {
   // Kill the announcer first, or it could direct neighbours back to this node after the addresses have moved.
   if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
   const record = readRecord(set);
+  await deleteAttempted(set, record?.attempted ?? []);
   await deleteRouting(set.context, record?.routing ?? []);
   const all = await listInterfaces(set);
   const found = await findRemovable(set, record);

@@ -12,13 +12,13 @@ if (skipReason) console.log(`skipped: an exclusive set of addresses: ${skipReaso
 
 const KEPT = ['10.77.2.101', '10.77.2.102', 'fd00:2::101', 'fe80::1'];
 /** The long interval shows that the daemon reacts to the kernel's reports. */
-const shopOf = (addresses: readonly string[]) =>
+const shopOf = (addresses: readonly string[], interval = '1h') =>
   `primitive set ocf:holdfast:addresses params addresses="${addresses.join('; ')}" nic=eth2 ` +
-  'routes="192.0.2.0/24 via 10.77.2.254" op monitor interval=1h\n' +
+  `routes="192.0.2.0/24 via 10.77.2.254" op monitor interval=${interval}\n` +
   'primitive app ocf:pacemaker:Dummy\ngroup shop set app';
 
 test.skipIf(skipReason)(
-  'an exclusive set changes in place, is restored, and leaves a dead link as a whole',
+  'an exclusive set changes in place, is restored, skips an unusable entry, and leaves a dead link as a whole',
   async () => {
     const cluster = new NamespaceCluster();
     onTestFinished(() => cluster.close());
@@ -58,11 +58,25 @@ location first shop 100: m1`);
     await first.script('ip address del fe80::1/64 dev eth2');
     await awaitSet(first, '10.77.2.104');
     await cluster.settled();
+
+    const warning = async () =>
+      (await cluster.status()).warnings.find((each) => each.includes('set runs without'));
+    await cluster.configure(shopOf([...KEPT, '10.77.2.104', '10.78.0.1/24 dev late0'], '2s'));
+    await until('the warning', 20_000, async () => (await warning()) !== undefined);
+    expect(await warning()).toContain('10.78.0.1 dev late0 (interface late0 does not exist');
+    await cluster.settled();
     expect(deleted).toEqual(['10.77.2.103', 'fe80::1']);
     expect([await startOfApp(), (await cluster.status()).failures]).toEqual([startedAt, []]);
 
     await cluster.network.run('ip', 'link', 'set', 'm1-public', 'down');
     await awaitSet(second, '10.77.2.104');
     expect(await partsOn(first)).toEqual([]);
+    await cluster.settled();
+    expect(await warning()).toBeDefined();
+
+    await second.script('ip link add late0 up type veth peer name late1; ip link set late1 up');
+    await until('the end of the warning', 20_000, async () => (await warning()) === undefined);
+    expect(await second.script('ip -o address show late0')).toContain('10.78.0.1/24');
+    expect((await cluster.status()).failures.filter(({ node }) => node === second.name)).toEqual([]);
   },
 );

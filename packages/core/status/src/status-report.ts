@@ -27,6 +27,7 @@ import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { plannedWorkWarnings } from './planned-work-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
+import { skippedEntryWarnings } from './skipped-entry-warnings.ts';
 import type { StatusView } from './status-view.ts';
 import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
@@ -202,6 +203,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
       ...(leadership ? trackedCheckWarnings(context, leadership.reports) : []),
+      ...skippedEntryWarnings(context, shown),
       ...brokenAgentWarnings(failures),
       ...stopFencingWarnings(context),
       ...ticketWarnings(tickets, shown),

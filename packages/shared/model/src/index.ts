@@ -71,6 +71,14 @@ export * from './configuration/rule.ts';
 export * from './configuration/runtime-records.ts';
 export { inWrittenOrder, writtenOrder } from './configuration/section-order.ts';
 export {
+  parseSkippedEntries,
+  SKIPPED_ENTRIES_META,
+  type SkippedEntries,
+  skippedEntriesMeta,
+  skippedEntriesOption,
+  skippedEntriesText,
+} from './configuration/skipped-entries.ts';
+export {
   type BlockById,
   plainValue,
   resourceBlocks,

@@ -46,6 +46,7 @@ export const WARNING_LEVELS = {
   DATABASE_DEGRADED: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
+  ADDRESS_SET_INCOMPLETE: 'warning',
   DRBD_STANDALONE: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_RESYNCING: 'warning',

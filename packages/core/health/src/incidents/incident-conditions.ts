@@ -62,6 +62,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DRBD_STATE_UNKNOWN: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
+  ADDRESS_SET_INCOMPLETE: 'warning',
   ONE_WAY_LINK: 'warning',
   PATH_DOWN: 'warning',
   WITNESS_OBJECT_UNUSABLE: 'warning',

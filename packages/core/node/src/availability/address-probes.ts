@@ -1,9 +1,9 @@
-import { addressParameters, type GraphAction, OCF, OP_STATUS } from '@holdfast/model';
+import { addressParameters, type GraphAction, OCF, OP_STATUS, skippedEntriesMeta } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { RunIds } from '../member/run-ids.ts';
 import type { Uses } from '../node-context.ts';
 
-type Context = Uses<'outbox' | 'nowMs'>;
+type Context = Uses<'outbox' | 'nowMs' | 'replica'>;
 
 /** The pause between two probes of an address, and how long a silence counts. */
 const PAUSE_MS = 200;
@@ -40,7 +40,7 @@ export class AddressProbes {
 
   /** Probes the addresses that these starts would add, repeatedly. Returns true if no other host answers for any. */
   areFree(starts: readonly GraphAction[]): boolean {
-    const { nowMs } = this.#context;
+    const { nowMs, replica } = this.#context;
     let areFree = true;
     for (const { resource, attributes } of starts) {
       const address = resource && addressParameters(resource, attributes);
@@ -49,7 +49,8 @@ export class AddressProbes {
       this.#probes.set(resource.id, probe);
       const isFresh = nowMs < probe.atMs + VALID_MS;
       if (probe.runId === undefined && nowMs >= probe.atMs + PAUSE_MS) {
-        probe.runId = this.#run('probe-address', resource.id, address);
+        const skipped = skippedEntriesMeta(replica.state.configuration.configuration, resource.id);
+        probe.runId = this.#run('probe-address', resource.id, { ...address, ...skipped });
         probe.isFollowUp = isFresh;
       }
       // A finding counts until the next one, or the findings of slow probes might never be fresh at the same instant.

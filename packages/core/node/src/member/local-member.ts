@@ -1,5 +1,5 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
-import { type GraphAction, ownershipSubject } from '@holdfast/model';
+import { type GraphAction, ownershipSubject, skippedEntriesMeta } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
@@ -104,6 +104,10 @@ export class LocalMember implements MemberFacts {
   ownStopTimeoutMs(instance: string): number | undefined {
     const context = this.#context;
     return context.autonomy.mayStop(instance) ? stopOrDemoteTimeoutMs(context, instance, 'stop') : undefined;
+  }
+
+  skippedEntriesMeta(instance: string): Record<string, string> {
+    return skippedEntriesMeta(this.#context.replica.state.configuration.configuration, instance);
   }
 
   mayRestore(instance: string, nowMs: number): boolean {

@@ -1,4 +1,4 @@
-import { hasFailed, OCF, OP_STATUS, ownershipSubject } from '@holdfast/model';
+import { hasFailed, isOwnAddressAgent, OCF, OP_STATUS, ownershipSubject } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
@@ -282,7 +282,10 @@ export class OperationExecutor {
     const beganAt = Math.floor(wallMs / 1000);
     const { resource } = slot.history;
     const before = { instance: slot.instance, stopped: slot.activeSince === 0 };
-    const attributes = slot.attributesFor(job);
+    const own = slot.attributesFor(job);
+    const attributes = isOwnAddressAgent(resource)
+      ? { ...own, ...this.#facts.skippedEntriesMeta(slot.id) }
+      : own;
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
     const startedAfterExit = slot.hasUnexplainedExit;
     if (job.operation === 'monitor') slot.monitorTimeoutMs = job.timeoutMs;

@@ -17,6 +17,21 @@ test('a set is probed once, by its own agent, and taken over only when it is sil
   expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(1000);
 });
 
+test('a takeover without a leader tells the probe and the start which entries the set has run without', () => {
+  const set = `primitive vip ocf:holdfast:addresses params addresses="192.0.2.10; fd00::1" ${MONITOR} ${AVAILABLE}`;
+  const record = '{"fd00::1":"in use"}';
+  const cluster = new FloatingCluster(`${set}\n${PREFERS_N1}\nproperty skipped-entries-vip='${record}'`);
+  const { onRun } = cluster;
+  const told = new Set<string>();
+  cluster.onRun = (host, run) => {
+    onRun(host, run);
+    if (run.attributes.CRM_meta_skipped_entries === record) told.add(run.operation);
+  };
+  cluster.kill('n1', true);
+  cluster.timeUntil('vip', ['n2']);
+  expect([...told]).toEqual(expect.arrayContaining(['probe-address', 'start']));
+});
+
 test('slow probes of many addresses delay a takeover only until each has answered once', () => {
   const ids = Array.from({ length: 12 }, (_, at) => `vip${at}`);
   const primitives = ids.map(

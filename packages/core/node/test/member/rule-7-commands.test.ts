@@ -41,6 +41,7 @@ class ExecutorHarness {
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
       checksMigration: () => false,
+      skippedEntriesMeta: () => ({}),
       mayRestore: () => false,
       isConfigured: () => true,
       prefersAvailability: () => false,
