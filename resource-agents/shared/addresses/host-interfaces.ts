@@ -28,6 +28,7 @@ export const FLAP_MS = 100;
  * needs the listing four times before it adds the addresses, and each run of `ip` adds to the outage.
  */
 const listings = new WeakMap<AgentContext, readonly NetworkInterface[]>();
+const indexes = new WeakMap<readonly NetworkInterface[], ReadonlyMap<string, FoundAddress>>();
 
 /** @throws AgentError */
 export async function listInterfaces(set: AddressSet): Promise<readonly NetworkInterface[]> {
@@ -77,6 +78,12 @@ export async function pollInterfaces<T>(
 
 /** Returns a function that looks for an address on its interface, or on all interfaces if it names none. */
 export function addressFinder(all: readonly NetworkInterface[]): (ip: VirtualIp) => FoundAddress | undefined {
+  const index = indexes.get(all) ?? indexOf(all);
+  indexes.set(all, index);
+  return ({ address, nic }) => index.get(keyOf(address, nic));
+}
+
+function indexOf(all: readonly NetworkInterface[]): Map<string, FoundAddress> {
   const index = new Map<string, FoundAddress>();
   for (const on of all)
     for (const listed of on.addr_info) {
@@ -84,7 +91,7 @@ export function addressFinder(all: readonly NetworkInterface[]): (ip: VirtualIp)
       for (const key of [keyOf(address), keyOf(address, on.ifname)])
         if (!index.has(key)) index.set(key, { address, on, listed });
     }
-  return ({ address, nic }) => index.get(keyOf(address, nic));
+  return index;
 }
 
 /** Returns the interfaces without the given addresses. */

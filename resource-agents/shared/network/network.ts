@@ -55,19 +55,21 @@ export function isSameFamily(one: string, other: string): boolean {
   return one.includes(':') === other.includes(':');
 }
 
-/** Returns an IP address in network byte order. */
+/**
+ * Returns a valid IP address in network byte order. A failover calls this several times for each address, so it avoids
+ * BigInt and validation, which would double its time.
+ */
 export function addressBytes(address: string): Buffer {
-  const digits = address.includes(':') ? 32 : 8;
-  return Buffer.from(addressBits(address).toString(16).padStart(digits, '0'), 'hex');
-}
-
-function addressBits(address: string): bigint {
-  if (isIP(address) === 4) return address.split('.').reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
-  const [head = '', tail = ''] = embedded(address).split('::');
-  const left = head === '' ? [] : head.split(':');
-  const right = tail === '' ? [] : tail.split(':');
-  const zeros = Array.from({ length: 8 - left.length - right.length }, () => '0');
-  return [...left, ...zeros, ...right].reduce((bits, part) => (bits << 16n) | BigInt(`0x${part}`), 0n);
+  if (!address.includes(':')) return Buffer.from(address.split('.').map(Number));
+  const groups = (address.includes('.') ? embedded(address) : address).split(':');
+  const gap = groups.indexOf('');
+  const bytes = Buffer.allocUnsafe(16).fill(0);
+  groups.forEach((group, at) => {
+    // The groups after `::` count from the end.
+    const position = at < gap ? at : at + 8 - groups.length;
+    if (group !== '') bytes.writeUInt16BE(Number.parseInt(group, 16), 2 * position);
+  });
+  return bytes;
 }
 
 /** Rewrites an embedded IPv4 suffix (`::ffff:10.0.0.1`) as two hexadecimal groups. */
@@ -78,11 +80,11 @@ function embedded(address: string): string {
   });
 }
 
-/** Returns true if an address is in the subnet given by another address and a prefix length. */
+/** Returns true if a valid address is in the subnet given by another address and a prefix length. */
 export function isInNetwork(address: string, network: { local: string; prefixlen: number }): boolean {
   if (!isSameFamily(address, network.local)) return false;
-  const version = isIP(address);
-  if (version === 0 || version !== isIP(network.local)) return false;
-  const shift = BigInt((version === 4 ? 32 : 128) - network.prefixlen);
-  return addressBits(address) >> shift === addressBits(network.local) >> shift;
+  const [own, other] = [addressBytes(address), addressBytes(network.local)];
+  for (let at = 0, bits = network.prefixlen; bits > 0; at++, bits -= 8)
+    if (((own[at] ?? 0) ^ (other[at] ?? 0)) >> Math.max(0, 8 - bits) !== 0) return false;
+  return true;
 }
