@@ -1,19 +1,23 @@
 // @module-tag system
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeReport } from '@holdfast/protocol';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { ClusterCheck } from '../../../packages/programs/cli/src/commands/cluster/check.ts';
 import { ClusterStop } from '../../../packages/programs/cli/src/commands/cluster/stop.ts';
+import { ConfigureEdit } from '../../../packages/programs/cli/src/commands/configure/edit.ts';
 import { Configure } from '../../../packages/programs/cli/src/commands/configure/index.ts';
 import { ConfigureShow } from '../../../packages/programs/cli/src/commands/configure/show.ts';
 import { NodeAddress } from '../../../packages/programs/cli/src/commands/node/address.ts';
 import { NodeList } from '../../../packages/programs/cli/src/commands/node/list.ts';
 import { ResourceFailcount } from '../../../packages/programs/cli/src/commands/resource/failcount.ts';
 import { ResourceOperations } from '../../../packages/programs/cli/src/commands/resource/operations.ts';
+import { ResourceStart } from '../../../packages/programs/cli/src/commands/resource/start.ts';
 import { ResourceStop } from '../../../packages/programs/cli/src/commands/resource/stop.ts';
 import { ResourceWhy } from '../../../packages/programs/cli/src/commands/resource/why.ts';
+import { Simulate } from '../../../packages/programs/cli/src/commands/simulate.ts';
+import { runPacemakerCommand } from '../../../packages/programs/cli/src/tool/run-pacemaker-command.ts';
 import { type Runnable, runAt } from '../../../packages/programs/cli/test/run-command.ts';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
@@ -25,6 +29,10 @@ let cluster: LoopbackCluster;
 
 const member = (name: string) => cluster.machine(name);
 const run = (command: Runnable, ...argv: string[]) => runAt(member('n1').socket, command, argv);
+const tool = (program: string, ...args: string[]) =>
+  runPacemakerCommand(program, args, { socket: member('n1').socket });
+const STALE = expect.stringContaining('warning: no leader confirms');
+const { isTTY } = process.stdout;
 const moved = (name: string) => member(name).addresses[0]!.replace(/\.(\d):/, '.10$1:');
 const isRunning = (name: string) => cluster.supervisor.pidOf(name) !== undefined;
 
@@ -54,6 +62,7 @@ beforeAll(async () => {
   );
   expect(added).toMatchObject({ code: 0 });
   expect(await run(ResourceStop, 'web')).toMatchObject({ code: 0 });
+  expect(await tool('crm_ticket', '-t', 'main', '--grant', '--force')).toMatchObject({ code: 0 });
   expect(await run(ClusterStop, '--all', '--yes')).toMatchObject({ code: 0 });
   await until('the end of all', 20_000, () => !['n1', 'n2', 'n3'].some(isRunning));
   for (const name of ['n1', 'n2', 'n3']) changeSettings(name, { links: [moved(name)] });
@@ -62,6 +71,8 @@ beforeAll(async () => {
 afterAll(() => cluster?.close());
 afterEach(() => {
   process.exitCode = 0;
+  process.stdout.isTTY = isTTY;
+  vi.unstubAllEnvs();
 });
 
 test('a node without quorum answers reads from its own copy, and says so', async () => {
@@ -89,6 +100,53 @@ test("it does not present another node's unknown records as empty", async () => 
     out: '',
     err: expect.stringContaining('run this command on n2'),
   });
+});
+
+test('a simulation states its assumption instead of a current status', async () => {
+  const shown = await run(Simulate);
+  expect(shown).toMatchObject({ code: 0, err: STALE });
+  expect(shown.out).toMatch(
+    /status is unknown.*assumes that n1 has quorum.*Transition Summary.*OFFLINE: \[ n2 n3 \]/s,
+  );
+  expect(shown.out).not.toMatch(/Stopped.*Transition Summary/s);
+  expect(JSON.parse((await run(Simulate, '--json')).out)).toMatchObject({
+    current: null,
+    stale: { node: 'n1' },
+  });
+});
+
+test('a dry run validates against the copy, and predicts nothing', async () => {
+  const out = expect.stringMatching(/nothing was applied.*cannot be predicted/s);
+  expect(await run(ResourceStart, 'web', '--dry-run')).toEqual({ code: 0, out, err: STALE });
+});
+
+test('cibadmin shows the copy, but not to an agent, and never says that something does not exist', async () => {
+  const stdout = expect.stringMatching(/have-quorum="0".*<primitive id="web"/s);
+  expect(await tool('cibadmin', '-Q')).toEqual({ code: 0, stdout, stderr: STALE });
+  expect(await tool('crm_verify', '-L')).toMatchObject({ stderr: STALE });
+  expect(await tool('cibadmin', '-Q', '--xpath', '//ticket_state')).toMatchObject({ code: 102 });
+  vi.stubEnv('OCF_RESOURCE_INSTANCE', 'pg');
+  expect(await tool('cibadmin', '-Q')).toMatchObject({ code: 102, stdout: '' });
+});
+
+test('crm_ticket shows a stale grant only on a terminal', async () => {
+  const query = () => tool('crm_ticket', '-t', 'main', '-G', 'granted');
+  process.stdout.isTTY = false;
+  expect(await query()).toMatchObject({ code: 102, stdout: '' });
+  process.stdout.isTTY = true;
+  expect(await query()).toEqual({ code: 0, stdout: 'true\n', stderr: STALE });
+});
+
+test('neither an editor nor a change of a ticket starts from the copy', async () => {
+  const opened = join(cluster.directory, 'opened');
+  vi.stubEnv('VISUAL', `touch ${opened}`);
+  process.stdout.isTTY = true;
+  const [edit, ticket] = await Promise.all([
+    run(ConfigureEdit),
+    tool('crm_ticket', '-t', 'other', '-D', 'owner'),
+  ]);
+  expect([edit.code, existsSync(opened), ticket.code]).toEqual([69, false, 102]);
+  expect(edit.err).toContain('holdfast cluster recover');
 });
 
 test('a change that its copy already has fails all the same, with the remedy of the status', async () => {

@@ -2,6 +2,7 @@ import { formatCib, readXml, type XmlElement } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { type Cluster, sendRequest } from '../cluster.ts';
+import { type CommandCall, isFromAgent } from '../command-call.ts';
 import { currentState } from '../last-known-state.ts';
 import { LEADER_TIMEOUT_MS, type LeaderWait } from '../leader-wait.ts';
 import { SHOWN_SCHEMA, shownConfiguration, shownInformation } from './shown-cib.ts';
@@ -20,6 +21,11 @@ export function configurationDocument(cluster: Cluster): XmlElement {
 export async function cibDocument(cluster: Cluster, wait?: LeaderWait): Promise<XmlElement> {
   if (wait) return documentOf(cluster, await wait.leaderState());
   return documentOf(cluster, ((await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer).now);
+}
+
+/** Returns whether a query gets the node's own copy unasked. An agent never does, because it acts on the answer. */
+export function getsOwnCopy(call: CommandCall, cluster: Cluster): boolean {
+  return !isFromAgent(call) && cluster.staleState?.() !== undefined;
 }
 
 /** Like `cibDocument`, but uses this node's last known status unless a leader responds promptly. */

@@ -12,7 +12,7 @@ import {
 } from '../command-call.ts';
 import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
-import { cibDocument, findElement, localCibDocument } from './cib-document.ts';
+import { cibDocument, findElement, getsOwnCopy, localCibDocument } from './cib-document.ts';
 import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 import { withShownNodeIds } from './shown-cib.ts';
@@ -93,17 +93,28 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
     case 'bump':
       // Both are no-ops: the schema is always the latest, and every change increments the version.
       return succeed('');
-    case 'query': {
-      const root = await queriedDocument(cluster, given);
-      const xpath = given.get('xpath');
-      return succeed(xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given));
-    }
+    case 'query':
+      return succeed(await query(call, cluster, given));
     default: {
       const input = xmlInput(call, given);
       const text = input && withShownNodeIds(cluster, input);
       return editCib(cluster, { command, given, text, isFromAgent: isFromAgent(call) });
     }
   }
+}
+
+async function query(call: CommandCall, cluster: Cluster, given: GivenOptions): Promise<string> {
+  const xpath = given.get('xpath');
+  const answer = (root: XmlElement) =>
+    xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given);
+  if (!given.has('local') && !given.has('timeout') && getsOwnCopy(call, cluster))
+    try {
+      return answer(await localCibDocument(cluster));
+    } catch (error) {
+      // Only a leader can say that something does not exist. The copy has no ticket states, for example.
+      if (!(error instanceof CommandFailure && error.code === EXIT.noSuchObject)) throw error;
+    }
+  return answer(await queriedDocument(cluster, given));
 }
 
 function queriedDocument(cluster: Cluster, given: GivenOptions): Promise<XmlElement> {

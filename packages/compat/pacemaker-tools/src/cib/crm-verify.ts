@@ -10,7 +10,7 @@ import {
 import type { Cluster } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
-import { cibDocument } from './cib-document.ts';
+import { cibDocument, getsOwnCopy, localCibDocument } from './cib-document.ts';
 
 export const RULES: readonly OptionRule[] = [
   { names: ['live-check', 'L'], value: 'none' },
@@ -56,7 +56,8 @@ async function sourceOf(
 ): Promise<string> {
   switch (lastOf(given, ['live-check', 'xml-file', 'xml-pipe', 'xml-text'])) {
     case 'live-check':
-      if (cluster) return formatXml(await cibDocument(cluster));
+      if (cluster)
+        return formatXml(await (getsOwnCopy(call, cluster) ? localCibDocument : cibDocument)(cluster));
       throw new CommandFailure(EXIT.notConnected, 'Could not connect to the cluster');
     case 'xml-text':
       return given.get('xml-text') ?? '';

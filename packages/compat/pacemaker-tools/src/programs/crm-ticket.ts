@@ -91,7 +91,7 @@ export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promis
     throw new CommandFailure(EXIT.notAllowed, 'Ticket modification not allowed', warning);
   }
   // Deleting attributes of an unknown ticket must not create the ticket.
-  const isKnown = (await ticketsOf(cluster)).some((each) => each.id === id);
+  const isKnown = (await confirmedTickets(cluster)).some((each) => each.id === id);
   if (isKnown || [...wanted.values()].some((each) => each !== null))
     await change(cluster, id, Object.fromEntries(wanted));
   return succeed('');
@@ -110,6 +110,12 @@ async function change(
 async function ticketsOf(cluster: Cluster): Promise<readonly TicketState[]> {
   const { now } = (await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer;
   return now.status.tickets;
+}
+
+/** Like `ticketsOf`, but never returns the node's own copy, in which a change might seem unnecessary. */
+async function confirmedTickets(cluster: Cluster): Promise<readonly TicketState[]> {
+  if (cluster.staleState?.()) await readBarrier(cluster);
+  return ticketsOf(cluster);
 }
 
 /** Lists one ticket or all, including those that appear only in constraints. @throws CommandFailure */
@@ -177,7 +183,7 @@ async function attribute(given: GivenOptions, cluster: Cluster, id: string): Pro
 }
 
 async function cleanup(given: GivenOptions, cluster: Cluster, id: string): Promise<ToolResult> {
-  const ticket = (await ticketsOf(cluster)).find((each) => each.id === id);
+  const ticket = (await confirmedTickets(cluster)).find((each) => each.id === id);
   const { constraints } = cluster.configuration().configuration;
   if (!ticket && !constraints.some((each) => each.kind === 'ticket' && each.ticket === id)) throw unknown(id);
   if (!ticket) return succeed('');

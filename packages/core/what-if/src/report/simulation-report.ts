@@ -27,6 +27,8 @@ export interface ReportOptions {
   readonly failCounts?: boolean;
   /** Use headings, bullets and indentation. @default true, except with scores or utilization, as in Pacemaker */
   readonly fancy?: boolean;
+  /** What the input assumes because the current status is unknown. The text shows it instead of that status. */
+  readonly assumption?: string | undefined;
   readonly modifications: readonly Modification[];
 }
 
@@ -69,7 +71,11 @@ function statusParts(simulation: Simulation, report: ReportOptions, time: string
   ];
   const counts = formatBlockedCounts(current);
   if (counts !== undefined) parts.push(`${counts}\n\n`);
-  parts.push(formatClusterStatus({ state: current, pending: true, plain }, 'Current cluster status', report));
+  parts.push(
+    report.assumption === undefined
+      ? formatClusterStatus({ state: current, pending: true, plain }, 'Current cluster status', report)
+      : `The current cluster status is unknown. The simulation assumes that ${report.assumption}.\n`,
+  );
   if (report.modifications.length > 0) {
     const lines = formatItems(report.modifications.map(formatModification), plain);
     parts.push('\n', formatHeading('Performing Requested Modifications', plain), lines, time);

@@ -22,6 +22,7 @@ import {
   withRecordsRenamed,
 } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/what-if';
+import type { DisplayReader } from '../reading/display-reader.ts';
 import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
@@ -41,6 +42,8 @@ export async function fetchConfiguration(client: ControlClient): Promise<Revisio
 export interface CommitOptions {
   /** Whether to only validate and preview the change. @default false */
   readonly dryRun?: boolean;
+  /** Lets a dry run without a leader validate against the node's own copy. A real change never uses it. */
+  readonly reader?: DisplayReader;
   /** Whether to apply the change despite agent metadata errors and unavailable images. @default false */
   readonly force?: boolean;
   /**
@@ -123,11 +126,16 @@ async function commitChecked(
   draftOf: (before: Configuration) => ConfigurationDraft,
 ): Promise<EditResult> {
   const nowMs = await clusterTimeMs(client);
+  const reader = options.dryRun ? options.reader : undefined;
   let notes: readonly string[] = [];
   let findings: Pick<EditResult, 'warnings' | 'plan' | 'index'> = { warnings: [] };
   const change = await commitEdit(
     {
-      read: () => base ?? fetchConfiguration(client),
+      read: async () => {
+        // Even with a base, this read finds out whether there is a leader.
+        const shown = await reader?.configuration();
+        return base ?? shown ?? fetchConfiguration(client);
+      },
       commit: async (change, before, after) => {
         findings = await checkAndSend(client, change, { before, after }, options);
       },
@@ -183,7 +191,8 @@ async function checkAndSend(
   warnings.push(...agents.errors.map((each) => `forced: ${each}`), ...agents.warnings);
   warnings.push(...(await unitRiskWarnings(client, before, after)));
   const json = changeToJson(change);
-  if (warn && affectsPlacement(change, before))
+  const isLocal = dryRun && options.reader?.staleness !== undefined;
+  if (warn && !isLocal && affectsPlacement(change, before))
     for (const sentence of await redundancyWarnings(client, () => previewChange(client, json)))
       warn(sentence);
   const harm = options.allowDeletion ? undefined : await harmOf(client, before, change);
@@ -194,6 +203,8 @@ async function checkAndSend(
       throw new HoldfastError('CONFIG_PROTECTED', { problem: harm });
     warnings.push(`the change deletes ${harm}`);
   }
+  // The effects depend on what runs on the other nodes, which only a leader knows.
+  if (isLocal) return { warnings };
   const plan = dryRun || consent ? await planChange(client, json) : undefined;
   if (isAsked) await confirmDeletion(harm, plan);
   else if (!dryRun) await consent?.(plan);

@@ -1,9 +1,17 @@
 import type { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, isXml, parseCib, readConfiguration, readStatements } from '@holdfast/formats';
-import { type ClusterInformation, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  type Configuration,
+  changeToJson,
+  diffConfigurations,
+  HoldfastError,
+} from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { readInput } from '../configuration/read-input.ts';
+import type { DisplayReader } from '../reading/display-reader.ts';
+import { assumedAlone } from './assumed-input.ts';
 import type { SimulationRequest } from './simulation-request.ts';
 import { withLocalTime } from './with-local-time.ts';
 
@@ -12,35 +20,47 @@ export interface SimulationInput {
   readonly information: ClusterInformation;
   /** The live cluster state before statements were merged into it; absent if none were merged. */
   readonly now?: ClusterInformation;
+  /** What was assumed in place of the current state, which is unknown without a leader. */
+  readonly assumption?: string;
 }
 
 /**
  * Reads the input of a simulation: a CIB, crmsh statements alone (no node is online until injected), statements merged
- * into the live cluster, or the live cluster itself. @throws HoldfastError
+ * into the live cluster, or the live cluster itself.
+ * @param reader allows the node's own copy, for a caller that shows the `assumption` @throws HoldfastError
  */
 export async function readSimulationInput(
   input: SimulationRequest['input'],
   client: () => ControlClient | Promise<ControlClient>,
+  reader?: () => DisplayReader,
 ): Promise<SimulationInput> {
-  const { information, now } = await read(input, client);
-  return { information: withLocalTime(information), ...(now ? { now: withLocalTime(now) } : {}) };
+  const { information, now, ...rest } = await read(input, client, reader);
+  return { ...rest, information: withLocalTime(information), ...(now ? { now: withLocalTime(now) } : {}) };
 }
 
 async function read(
   input: SimulationRequest['input'],
   client: () => ControlClient | Promise<ControlClient>,
+  reader: (() => DisplayReader) | undefined,
 ): Promise<SimulationInput> {
-  if (input.kind === 'live') return { information: await readLive(await client()) };
+  if (input.kind === 'live')
+    return (await readAssumed(reader?.())) ?? { information: await readLive(await client()) };
   if (input.kind === 'kept') return { information: await (await client()).historyInput(input.transition) };
   const { path, merge } = input;
   const text = await readInput(path);
-  if (merge === 'always') return readMerged(await client(), text, path);
+  const update = (before: Configuration): Configuration => {
+    const draft = new ConfigurationDraft(before);
+    draft.update(readStatements(text, { source: path }));
+    return draft.configuration();
+  };
+  const merged = async () => (await readAssumed(reader?.(), update)) ?? readMerged(await client(), update);
+  if (merge === 'always') return merged();
   if (isXml(text)) return { information: parseCib(text, { source: path }) };
   const configuration = readConfiguration(text, { source: path });
   const alone = { header: { 'have-quorum': '1' }, configuration, status: { nodes: [], tickets: [] } };
   if (merge === undefined) return { information: alone };
   try {
-    return await readMerged(await client(), text, path);
+    return await merged();
   } catch (error) {
     if (error instanceof HoldfastError && UNREACHABLE.has(error.code)) return { information: alone };
     throw error;
@@ -48,6 +68,22 @@ async function read(
 }
 
 const UNREACHABLE: ReadonlySet<string> = new Set(['NOT_CONNECTED', 'NOT_A_MEMBER', 'NO_LEADER', 'TIMEOUT']);
+
+type Update = (before: Configuration) => Configuration;
+
+/** Returns an input that is based on the node's own copy, or undefined if there is a leader. */
+async function readAssumed(
+  reader?: DisplayReader,
+  update: Update = (same) => same,
+): Promise<SimulationInput | undefined> {
+  const own = await reader?.state();
+  const self = reader?.staleness?.node;
+  if (!own || self === undefined) return undefined;
+  return {
+    information: assumedAlone({ ...own, configuration: update(own.configuration) }, self),
+    assumption: `${self} has quorum and all other nodes are powered off`,
+  };
+}
 
 /** Reads the live state. Drops `execution-date`, which is shown to the user only for recorded inputs. */
 async function readLive(client: ControlClient): Promise<ClusterInformation> {
@@ -65,12 +101,10 @@ async function readLastTransition(client: ControlClient): Promise<ClusterInforma
   return { ...answer.input, configuration: { ...configuration, nodes: answer.input.configuration.nodes } };
 }
 
-/** Returns the cluster state as it would be after `configure load update` of the text. */
-async function readMerged(client: ControlClient, text: string, source: string): Promise<SimulationInput> {
+/** Returns the cluster state as it would be after `configure load update`. */
+async function readMerged(client: ControlClient, update: Update): Promise<SimulationInput> {
   const { configuration } = await fetchConfiguration(client);
-  const draft = new ConfigurationDraft(configuration);
-  draft.update(readStatements(text, { source }));
-  const after = draft.configuration();
+  const after = update(configuration);
   const preview = await previewChange(client, changeToJson(diffConfigurations(configuration, after)));
   if (preview) return { information: preview.after, now: preview.now };
   const now = await readLastTransition(client);

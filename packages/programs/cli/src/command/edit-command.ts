@@ -110,6 +110,7 @@ export abstract class EditCommand extends PreviewableCommand {
     return {
       dryRun: flags['dry-run'],
       force: flags.force,
+      reader: this.reader(flags),
       warn,
       progress,
       ...deletionConsent(flags.yes),

@@ -1,6 +1,12 @@
-import { planBetween, previewChange, redundancyWarnings, withoutNode } from '@holdfast/admin';
+import {
+  fetchConfiguration,
+  planBetween,
+  previewChange,
+  redundancyWarnings,
+  withoutNode,
+} from '@holdfast/admin';
 import { listed } from '@holdfast/client';
-import type { ClusterInformation } from '@holdfast/model';
+import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
 import { consentFor } from './confirmation.ts';
@@ -31,6 +37,18 @@ export abstract class PreviewableCommand extends HoldfastCommand {
     yes: Flags.boolean({ description: 'Do not ask for confirmation', default: false, helpGroup: 'CHANGE' }),
   };
 
+  /** Reads the configuration that a change is based on. Only a dry run may get the node's own copy. */
+  protected baseConfiguration(flags: PreviewFlags): Promise<RevisionedConfiguration> {
+    return flags['dry-run'] ? this.reader(flags).configuration() : fetchConfiguration(this.client(flags));
+  }
+
+  /** Runs a prediction, which needs a leader. Without one, a dry run goes on with undefined. */
+  protected async predict<T>(flags: PreviewFlags, prediction: () => Promise<T>): Promise<T | undefined> {
+    const reader = this.reader(flags);
+    if (flags['dry-run']) await reader.configuration();
+    return reader.staleness ? undefined : prediction();
+  }
+
   protected printPreview(plan: TransitionPreview | undefined): void {
     if (plan === undefined) this.printLines('the effects of this change cannot be predicted');
     else if (plan.steps.length === 0) this.printLines('no resources would stop, start or move');
@@ -52,7 +70,7 @@ export abstract class PreviewableCommand extends HoldfastCommand {
       bound.length > 0
         ? [`until ${node} rejoins, a failure of ${who} would leave the cluster without quorum`]
         : await redundancyWarnings(client, async () => {
-            const preview = await previewChange(client);
+            const preview = await this.predict(flags, () => previewChange(client));
             return preview && { ...preview, after: await withoutNode(preview.now, node) };
           });
     for (const warning of warnings) this.logToStderr(`warning: ${warning}`);
@@ -71,7 +89,7 @@ export abstract class PreviewableCommand extends HoldfastCommand {
   ): Promise<boolean> {
     const consent = this.fileOf(flags) ? undefined : consentFor(flags);
     if (!flags['dry-run'] && consent === undefined) return true;
-    const preview = await previewChange(this.client(flags));
+    const preview = await this.predict(flags, () => previewChange(this.client(flags)));
     const caused = preview && (await planBetween({ now: preview.now, after: await simulate(preview.now) }));
     const plan = caused && { steps: [...own, ...caused.steps] };
     if (!flags['dry-run']) {

@@ -119,14 +119,18 @@ export class Simulate extends HoldfastCommand {
       throw new HoldfastError('USAGE', { problem: 'FILE and --transition cannot be used together' });
     const alone =
       transition === undefined ? ({ kind: 'live' } as const) : ({ kind: 'kept', transition } as const);
-    const { information, now } = await readSimulationInput(
+    // These formats cannot say that a state is only assumed.
+    const needsLeader = flags.xml || (flags['save-input'] ?? flags['save-output']) !== undefined;
+    const { information, now, assumption } = await readSimulationInput(
       args.file === undefined ? alone : { kind: 'file', path: args.file, ...(merge ? { merge } : {}) },
       () => this.client(flags),
+      needsLeader ? undefined : () => this.reader(flags),
     );
     const outcome = runSimulation(
       information,
       {
         input: { kind: 'live' },
+        assumption,
         run: true,
         simulate: true,
         quiet: flags.quiet,
@@ -160,6 +164,7 @@ export class Simulate extends HoldfastCommand {
       },
       nowSeconds,
     );
+    if (assumption && flags.quiet) this.logToStderr(`warning: the scores assume that ${assumption}`);
     this.printLines((flags.xml ? outcome.xml('holdfast simulate') : outcome.text()).trimEnd());
     if (now && !flags.quiet && !flags.xml) {
       const lines = previewLines(computePreview(now, information));
@@ -172,7 +177,7 @@ export class Simulate extends HoldfastCommand {
     for (const each of wanted)
       if (flags.explain.includes(each.resource)) this.printLines(`\n${formatExplanation(each).trimEnd()}`);
     for (const each of outcome.errors) this.logToStderr(`error: ${each}`);
-    return simulationToJson(outcome.simulation);
+    return { ...simulationToJson(outcome.simulation), ...(assumption && { current: null, assumption }) };
   }
 
   #batch(folder: string, out: string | undefined, nowSeconds: number): unknown {

@@ -1,11 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DisplayReader } from '@holdfast/admin';
+import { DisplayReader } from '@holdfast/admin';
+import type { ControlClient } from '@holdfast/client';
 import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import {
   AGENT_QUESTIONS,
+  EXIT,
   routeOf,
   runProgram,
   runWithOutputOptions,
@@ -27,7 +29,7 @@ const SHADOW_CIBS: ShadowCibStore = {
 };
 
 /** The programs whose output itself shows a lack of quorum. Monitoring may parse it with standard error. */
-const REPORTS_QUORUM = /^(crm_mon|cibadmin|crm_node|crmadmin|corosync-.*)$/;
+const REPORTS_QUORUM = /^(crm_mon|crm_node|crmadmin|corosync-.*)$/;
 
 const AGENT_QUERY_HANDLERS: Readonly<Record<string, typeof handleAgentQuery>> = {
   crm_resource: handleAgentQuery,
@@ -70,7 +72,12 @@ export async function runPacemakerCommand(
     let cluster: ClientCluster | undefined;
     try {
       const client = needsCluster && createClient(to, { origin });
-      if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined, reader);
+      if (client)
+        cluster = await ClientCluster.connect(
+          client,
+          cibFileOf(to) !== undefined,
+          reader ?? terminalReader(program, client),
+        );
     } catch (error) {
       // COMPATIBILITY: without a leader, a daemon of version 0.9.0 serves its configuration only to its own commands.
       const isLeaderless = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
@@ -79,15 +86,31 @@ export async function runPacemakerCommand(
       throw error;
     }
     const result = await input.supply(() => runProgram(call, cluster));
-    const hasAnswer = !reader && result.code === 0 && result.stdout + result.stderr !== '';
+    const isQuiet = REPORTS_QUORUM.test(program) || (program === 'cibadmin' && given.has('local'));
     const warning =
-      hasAnswer && (process.stderr.isTTY || !REPORTS_QUORUM.test(program)) && (await cluster?.staleWarning());
+      !reader &&
+      hasAnswer(program, result) &&
+      (process.stderr.isTTY || !isQuiet) &&
+      (await cluster?.staleWarning());
     return warning ? { ...result, stderr: `${program}: warning: ${warning}\n${result.stderr}` } : result;
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     const remedy = error.details.diagnosis === undefined ? '' : `: ${error.why} ${error.action}`;
     return { code: error.exitCode, stdout: '', stderr: `${program}: ${error.message}${remedy}\n` };
   }
+}
+
+/** Lets `crm_ticket` show the node's own copy to a person. Booth and scripts read a pipe, and would act on it. */
+function terminalReader(program: string, client: ControlClient): DisplayReader | undefined {
+  if (program !== 'crm_ticket' || !process.stdout.isTTY) return undefined;
+  return new DisplayReader(client, { onStale: () => undefined });
+}
+
+/** Returns whether a result says something about the cluster. Some programs do so with their exit code alone. */
+function hasAnswer(program: string, { code, stdout, stderr }: ToolResult): boolean {
+  if (program === 'crm_verify') return code === EXIT.ok || code === EXIT.configuration;
+  if (program === 'crm_ticket' && code === EXIT.noSuchObject) return true;
+  return code === EXIT.ok && stdout + stderr !== '';
 }
 
 /** Output limit in bytes, enough for the configuration of a large cluster. */

@@ -39,7 +39,9 @@ export class ConfigureApply extends EditCommand {
   override async run(): Promise<EditResult & { readonly difference: readonly string[] }> {
     const { args, flags } = await this.parse(ConfigureApply);
     this.#files = new ConfigurationFiles(args.path);
-    const { base, wanted, difference, notes } = await this.#files.compare(this.client(flags));
+    // Programs act on the exit code of --check, so it never compares with a stale copy.
+    const read = flags.check ? undefined : () => this.baseConfiguration(flags);
+    const { base, wanted, difference, notes } = await this.#files.compare(this.client(flags), read);
     // Set before anything is printed, because the process exits as soon as the reader of a pipe closes it.
     if (flags.check && difference.length > 0) process.exitCode = DRIFT;
     this.printLines(...difference, ...notes.map((note) => `note: ${note}`));

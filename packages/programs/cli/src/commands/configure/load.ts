@@ -1,4 +1,4 @@
-import { type EditResult, fetchConfiguration, readInput } from '@holdfast/admin';
+import { type EditResult, readInput } from '@holdfast/admin';
 import {
   type ConfigurationDraft,
   preserveRuntimeRecords,
@@ -77,7 +77,7 @@ export class ConfigureLoad extends EditCommand {
 
   /** Requires confirmation for empty input, which usually comes from a failed command and is not intended. */
   async #confirmEmpty(flags: ChangeFlags, file: string): Promise<void> {
-    const { configuration } = await fetchConfiguration(this.client(flags));
+    const { configuration } = await this.baseConfiguration(flags);
     const count = configuration.resources.length;
     if (count === 0 || flags.yes || flags['dry-run']) return;
     const all = `${count} ${count === 1 ? 'resource' : 'resources'}`;

@@ -1,7 +1,6 @@
 import {
   configurationDifference,
   type EditResult,
-  fetchConfiguration,
   fetchMembership,
   fetchVersion,
   planChange,
@@ -35,9 +34,9 @@ export class ConfigureRestore extends EditCommand {
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ConfigureRestore);
     const client = this.client(flags);
-    const base = await fetchConfiguration(client);
+    const base = await this.baseConfiguration(flags);
     const { configuration: now } = base;
-    const version = await fetchVersion(client, args.version);
+    const version = await fetchVersion(client, args.version, async () => base);
     const namesAll = now.nodes.every(({ name }) => version.nodes.some((node) => node.name === name));
     const wasMember = namesAll ? () => true : await fetchMembership(client, args.version);
     const restored = withNodesOf(now, version, wasMember);

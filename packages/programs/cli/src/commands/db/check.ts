@@ -13,6 +13,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** Longer than the daemon waits for the agents, in milliseconds. */
 const TIMEOUT_MS = 50_000;
+const NO_PROMOTION = { primary: null, refusal: 'this node has no leader', ok: false };
 
 export class DbCheck extends HoldfastCommand {
   static override summary = "Compare the nodes' data, and show whose data a promotion would use.";
@@ -24,7 +25,12 @@ export class DbCheck extends HoldfastCommand {
   override async run(): Promise<readonly DatabaseCheck[]> {
     const { args, flags } = await this.parse(DbCheck);
     const client = this.client(flags);
-    const { information, status } = await readCluster(client);
+    const reader = this.reader(flags);
+    const state = await reader.state();
+    const { information, status } =
+      state && reader.staleness
+        ? { information: state, status: await client.status() }
+        : await readCluster(client);
     const ids = inspectableDatabases(information.configuration)
       .map(({ id }) => id)
       .filter((id) => [undefined, id, reportsOf(status, id)[0]?.parents[0]].includes(args.id));
@@ -35,11 +41,13 @@ export class DbCheck extends HoldfastCommand {
     const checks: DatabaseCheck[] = [];
     for (const id of ids) {
       const record = databases.find((each) => each.id === id)?.record;
-      const check = checkDatabase(
+      const found = checkDatabase(
         { id, record, parameter: parametersOf(information, id) },
         nodes,
         await client.machines([], { inspect: id, timeoutMs: TIMEOUT_MS }),
       );
+      // The other nodes may have promoted another instance since this node's record was written.
+      const check = reader.staleness ? { ...found, ...NO_PROMOTION } : found;
       this.printLines(...formatDatabaseCheck(escapeControlCharactersDeep(check)));
       checks.push(check);
     }

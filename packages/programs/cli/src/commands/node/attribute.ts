@@ -1,4 +1,4 @@
-import { type EditResult, fetchConfiguration } from '@holdfast/admin';
+import type { EditResult } from '@holdfast/admin';
 import { findInBlocks, setNodeAttribute } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { NodeEditCommand } from '../../command/node-edit-command.ts';
@@ -18,7 +18,7 @@ export class NodeAttribute extends NodeEditCommand {
     const { action, name } = args;
     const { configuration } = await (action === 'show'
       ? this.reader(flags).configuration()
-      : fetchConfiguration(this.client(flags)));
+      : this.baseConfiguration(flags));
     // A node may be configured, by name or id, without being a member.
     const isConfigured = configuration.nodes.some((each) => each.name === args.node || each.id === args.node);
     const node = isConfigured ? args.node : await this.nodeNamed(flags, args.node);

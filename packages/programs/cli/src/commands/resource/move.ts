@@ -77,7 +77,8 @@ export class ResourceMove extends ResourceCommand {
       if (node !== undefined) preferNode(draft, id, { node, ...expiry });
       else banNode(draft, id, { node: source ?? '', ...expiry });
     };
-    if (!flags.force && !this.fileOf(flags)) await refuseImpossibleMove(client, place, target);
+    if (!flags.force && !this.fileOf(flags))
+      await this.predict(flags, () => refuseImpossibleMove(client, place, target));
     const edit = await this.commit(flags, place, { done: `${id}: move requested` });
     // An earlier command may have left the same constraint although the resource has not moved.
     const isThere = node !== undefined && from.length === 1 && source === node && isRunning(status, id);

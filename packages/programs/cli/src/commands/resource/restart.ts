@@ -1,11 +1,4 @@
-import {
-  editConfiguration,
-  fetchConfiguration,
-  isFullyRunning,
-  isPromoted,
-  mayStartAgain,
-  TemporaryStop,
-} from '@holdfast/admin';
+import { editConfiguration, isFullyRunning, isPromoted, mayStartAgain, TemporaryStop } from '@holdfast/admin';
 import { ConfigurationDraft, commandTarget, setResourceValue } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/what-if';
@@ -32,7 +25,7 @@ export class ResourceRestart extends ResourceCommand {
     const path = this.fileOf(flags);
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a restart', path });
     const waitMs = flags.wait || RESOURCE_WAIT_MS;
-    const draft = new ConfigurationDraft((await fetchConfiguration(client)).configuration);
+    const draft = new ConfigurationDraft((await this.baseConfiguration(flags)).configuration);
     const target = commandTarget(draft, args.id);
     if (flags['dry-run']) {
       await this.#previewRestart(flags, target);
@@ -72,7 +65,7 @@ export class ResourceRestart extends ResourceCommand {
     const { plan } = await editConfiguration(
       this.client(flags),
       (draft) => setResourceValue(draft, target, 'meta', 'target-role', 'Stopped'),
-      { dryRun: true },
+      { dryRun: true, reader: this.reader(flags) },
     );
     const steps = plan?.steps.map((step): PreviewStep => {
       const { kind, subject, from } = step;
