@@ -115,6 +115,12 @@ test('a simulation states its assumption instead of a current status', async () 
   });
 });
 
+test('a simulation merges a file into the copy', async () => {
+  const file = join(cluster.directory, 'extra.crm');
+  writeFileSync(file, 'primitive extra ocf:holdfast:service params command=true');
+  expect((await run(Simulate, file)).out).toMatch(/Start +extra +\( *n1 \).*web/s);
+});
+
 test('a dry run validates against the copy, and predicts nothing', async () => {
   const out = expect.stringMatching(/nothing was applied.*cannot be predicted/s);
   expect(await run(ResourceStart, 'web', '--dry-run')).toEqual({ code: 0, out, err: STALE });

@@ -9,10 +9,16 @@ import type { StatusView } from './status-view.ts';
  */
 export function localState(context: StatusView, own: OwnRecords): ClusterInformation {
   const { state } = context.replica;
-  const { configuration, holders, ownershipRecords, stopAll, retired, siteTickets } = state;
-  const members = new Map([...state.members, ...asAdmitted(context)]);
+  const { configuration, holders, ownershipRecords, retired, siteTickets } = state;
+  // The log keeps a stop from before this daemon started until a leader admits the node again.
+  const isRestarted = state.members.get(context.options.name)?.incarnation !== context.incarnation;
+  const stopAll = state.stopAll && !isRestarted;
+  const members = new Map(state.members);
+  for (const [name, record] of asAdmitted(context))
+    members.set(name, { ...record, leaving: record.leaving && !isRestarted });
   const assumed = { configuration, members, holders, ownershipRecords, stopAll, retired, siteTickets };
-  const view = ownView(context, own, assumed);
+  // A simulation of this state would start nothing if fencing were enabled without a device.
+  const view = ownView(context, own, assumed, { fencing: context.fenceSetup.enabled });
   const nodes = view.status.nodes.map((node): NodeState => {
     if (node.name === context.options.name) return node;
     const id = `status-${node.name}`;

@@ -81,7 +81,7 @@ async function readAssumed(
   if (!own || self === undefined) return undefined;
   return {
     information: assumedAlone({ ...own, configuration: update(own.configuration) }, self),
-    assumption: `${self} has quorum and all other nodes are powered off`,
+    assumption: `${self} has quorum, all other nodes are powered off, and probes find nothing running`,
   };
 }
 
