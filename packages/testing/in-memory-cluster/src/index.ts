@@ -7,4 +7,4 @@ export { forecastLoss } from './forecast-loss.ts';
 export { type InMemoryHost, overJson } from './in-memory-host.ts';
 export { InMemoryWorld, type TimelessInput } from './in-memory-world.ts';
 export { PowerCluster, powerDevice } from './power-cluster.ts';
-export { blockStreams, hangDisk } from './stalls.ts';
+export { blockStreams, dropLargePackets, hangDisk } from './stalls.ts';

@@ -34,6 +34,8 @@ type Context = Uses<
 const PATIENCE_MS = 30_000;
 /** How long a node yields. One that has not been fenced by then cannot be, and takes part again. */
 const YIELD_MS = 60_000;
+/** An entry that changes nothing, that every release can read, and that is larger than a jumbo frame. */
+const LINK_TEST = Array.from({ length: 320 }, () => ({ kind: 'grant', holdings: [] }) as const);
 
 /**
  * Keeps the cluster recovering beside a node that answers heartbeats but makes no progress (`stallOf`).
@@ -87,8 +89,7 @@ export class StallResponse implements TimedPart {
     // No event announces that a wait has become a stall, or that one has ended.
     if (isWaiting) timers.after('stall check', timing.detectionMs);
     const hasCutOffVoter = isWaiting && this.#hasCutOffVoter();
-    // The links to idle voters show no fault until they have an entry to carry.
-    if (hasCutOffVoter && !this.#hasTestedLinks) this.#context.replica.propose([]);
+    if (hasCutOffVoter && !this.#hasTestedLinks) this.#testLinks();
     this.#hasTestedLinks = hasCutOffVoter;
     if (hasCutOffVoter) this.#considerResigning();
     this.#blockedBy = isWaiting ? this.#findBlocker() : undefined;
@@ -114,6 +115,12 @@ export class StallResponse implements TimedPart {
   #hasCutOffVoter(): boolean {
     const { isLeader, consensus } = this.#context.replica;
     return isLeader && consensus.members.members.voters.some(({ name }) => isCutOff(this.#context, name));
+  }
+
+  /** The link to an idle voter shows no fault until it has a full packet to carry. A pair has no such voter. */
+  #testLinks(): void {
+    const { replica } = this.#context;
+    replica.propose(replica.consensus.members.members.voters.length > 2 ? LINK_TEST : []);
   }
 
   /** The fault is this leader's own if the other voters could do without it, while it cannot do without them. */

@@ -4,6 +4,7 @@ import {
   blockStreams,
   clusterWith,
   configure,
+  dropLargePackets,
   hangDisk,
   type InMemoryWorld,
   POWER,
@@ -137,6 +138,16 @@ describe('three nodes, of which one exchanges only heartbeats', () => {
     world.run(60_000);
     expect(resets(world)).toEqual([]);
     expect(world.where('web')).toEqual(['n1']);
+  });
+
+  test('replace it as the leader even if small messages still reach an idle voter', () => {
+    const world = three();
+    dropLargePackets(world, 'n1', ['n2']);
+    crash(world, 'db');
+    expect(world.run(25_000, () => world.where('db').length === 1)).toBe(true);
+    world.run(60_000);
+    expect(world.leader()?.name).not.toBe('n1');
+    expect(resets(world)).toEqual([]);
   });
 
   test('start a new resource without its probe on that node', () => {
