@@ -1,9 +1,21 @@
 import { chownSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, statSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
+import { syncDirectorySync } from '@holdfast/store/files';
 
 /** Maximum number of old data directories kept. To keep more, the operator must move them elsewhere. */
 const MAX_ASIDE = 3;
+/** A mount point cannot be renamed, so it keeps its old contents in this subdirectory. */
+const INSIDE = '.holdfast-aside';
+/** The entries of a data directory that do not belong to its database. */
+export const FOREIGN_ENTRIES: readonly string[] = [INSIDE, 'lost+found'];
+
+/** Lists the entries of a data directory that belong to its database. A missing directory has none. */
+export function dataEntries(directory: string): string[] {
+  return existsSync(directory)
+    ? readdirSync(directory).filter((name) => !FOREIGN_ENTRIES.includes(name))
+    : [];
+}
 
 /** Returns a sibling path of a data directory. Symlinks are resolved, so that both are on the same disk. */
 export function siblingPath(directory: string, suffix: string): string {
@@ -17,24 +29,63 @@ export function siblingNames(directory: string, suffix: string): string[] {
   return readdirSync(dirname(prefix)).filter((name) => name.startsWith(basename(prefix)));
 }
 
-/** Renames a data directory, leaves an empty one in its place, and returns the new path. @throws AgentError */
+/** Returns why a data directory cannot be moved aside, or undefined if it can. */
+export function setAsideProblem(directory: string): string | undefined {
+  if (!existsSync(directory)) return undefined;
+  const inside = join(directory, INSIDE);
+  const [place, { length }] = existsSync(inside)
+    ? [inside, readdirSync(inside)]
+    : [dirname(realpathSync(directory)), siblingNames(directory, 'aside-')];
+  return length < MAX_ASIDE
+    ? undefined
+    : `${place} already contains ${length} old data directories (*.aside-*): inspect them, then remove them`;
+}
+
+/** Moves the data away within its file system, leaves no `dataEntries`, and returns the new path. @throws AgentError */
 export function setAside(directory: string): string {
-  const destination = siblingPath(directory, `aside-${new Date().toISOString().replace(/[-:]|\..*/g, '')}`);
-  const known = siblingNames(directory, 'aside-');
-  if (known.length >= MAX_ASIDE)
-    throw new AgentError(
-      `${dirname(destination)} already contains ${known.length} old data directories (*.aside-*): ` +
-        'inspect them, then remove them',
-    );
+  const problem = setAsideProblem(directory);
+  if (problem !== undefined) throw new AgentError(problem);
   const path = realpathSync(directory);
-  const { uid, gid, mode } = statSync(path);
+  const destination = `${path}.${asideSuffix()}`;
   try {
     renameSync(path, destination);
   } catch (error) {
-    const advice = 'empty it manually, or use a subdirectory of the mount point';
-    throw new AgentError(`cannot move ${directory} aside (${(error as Error).message}): ${advice}`);
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code !== 'EBUSY') throw new AgentError(`cannot move ${directory} aside: ${message}`);
+    for (const each of [join(path, INSIDE), unfinishedPath(path)]) makeLike(each, path);
+    return moveContents(path);
   }
-  mkdirSync(path, { mode: mode & 0o777 });
-  if (process.getuid?.() === 0) chownSync(path, uid, gid);
+  makeLike(path, destination);
   return destination;
+}
+
+/** Completes an interrupted `setAside` of a mount point. A server must never start on half of its files. */
+export function finishSetAside(directory: string): void {
+  if (existsSync(unfinishedPath(directory))) moveContents(directory);
+}
+
+function moveContents(directory: string): string {
+  const unfinished = unfinishedPath(directory);
+  for (const name of dataEntries(directory)) renameSync(join(directory, name), join(unfinished, name));
+  for (const each of [unfinished, directory]) syncDirectorySync(each);
+  const destination = join(directory, INSIDE, `${basename(directory)}.${asideSuffix()}`);
+  renameSync(unfinished, destination);
+  syncDirectorySync(dirname(destination));
+  return destination;
+}
+
+function unfinishedPath(directory: string): string {
+  return join(directory, INSIDE, 'unfinished');
+}
+
+function asideSuffix(): string {
+  return `aside-${new Date().toISOString().replace(/[-:]|\..*/g, '')}`;
+}
+
+/** Creates a directory with the owner and the mode of another. */
+function makeLike(path: string, model: string): void {
+  const { uid, gid, mode } = statSync(model);
+  mkdirSync(path, { mode: mode & 0o777, recursive: true });
+  if (process.getuid?.() === 0) chownSync(path, uid, gid);
+  syncDirectorySync(dirname(path));
 }

@@ -5,6 +5,8 @@ import {
   type CopyReport,
   choiceWithoutPrimary,
   isUnreadableRecord,
+  lastingObstacles,
+  obstacleText,
   privateAttribute,
   replicaProblem,
   replicaReportFromText,
@@ -71,8 +73,10 @@ export function databaseHealth(
     for (const [node] of reportTextsOf(state, registry, id))
       if (!reports.some((each) => each.node === node))
         warn(id, `its state is unknown, because the attribute ${name} is malformed`, node);
+    const obstacles = lastingObstacles(reports);
     for (const report of reports) {
-      const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '') ?? '';
+      const found = obstacles.filter(({ node }) => node === report.node).map(obstacleText);
+      const problem = [replicaProblem(report, wallMs) ?? [], found].flat().join('; ').replace(/\.$/, '');
       if (report.hasLostCommits) warn(id, problem, report.node, 'DATABASE_LOST_COMMITS');
       else if (problem && !maintenance) warn(id, problem, report.node);
     }
@@ -87,8 +91,11 @@ export function databaseHealth(
     const monitored = reports.filter(
       ({ node }) => node === record.primary || !maintenanceScope.coversNode(node),
     );
+    const choice = choiceWithoutPrimary(record, monitored, wallMs, loss);
+    if (choice?.kind === 'refused' && choice.why === 'stalled' && obstacles.length > 0)
+      addLoss(record.primary, id, 'no replica could be promoted');
     // No warning for asynchronous replication: the operator has chosen to fail over at the cost of the newest commits.
-    if (loss !== true && choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind === 'refused') {
+    else if (loss !== true && choice?.kind === 'refused') {
       const reason = loss
         ? 'no replica within maximum_lag_on_failover can take over'
         : 'no replica can take over with every acknowledged commit';

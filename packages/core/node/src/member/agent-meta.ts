@@ -1,8 +1,11 @@
+import type { ReplicatedState } from '@holdfast/cluster-state';
 import {
   type ConfigurationFacts,
   type GraphAction,
   isOwnAddressAgent,
+  isOwnDatabaseAgent,
   ownershipSubject,
+  skippedEntriesMeta,
 } from '@holdfast/model';
 
 /** Adds the meta attributes that the executor and the address agents read. The policy engine passes on none of them. */
@@ -18,4 +21,13 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
   return Object.keys(added).length === 0
     ? action
     : { ...action, attributes: { ...action.attributes, ...added } };
+}
+
+/** Returns the parts of the cluster's state that Holdfast's own agents need in every run, also without a leader. */
+export function currentMeta(
+  resource: NonNullable<GraphAction['resource']>,
+  { configuration, timing }: ReplicatedState,
+): Record<string, string> | undefined {
+  if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
+  return isOwnDatabaseAgent(resource) ? { CRM_meta_tolerance: String(timing.toleranceMs) } : undefined;
 }

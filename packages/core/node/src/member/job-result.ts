@@ -1,4 +1,4 @@
-import { hasFailed, OCF, OP_STATUS } from '@holdfast/model';
+import { hasFailed, isOwnDatabaseAgent, OCF, OP_STATUS, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
@@ -19,6 +19,12 @@ export function withTargetGone(result: AgentResult): AgentResult {
 /** Returns true for a one-time monitor. */
 export function isProbe({ operation, intervalMs }: Job): boolean {
   return operation === 'monitor' && intervalMs === 0;
+}
+
+/** Returns true if a database has declined its promotion for now, and has withdrawn its promotion score. */
+export function isDeferredPromotion(slot: ResourceSlot, { operation }: Job, result: AgentResult): boolean {
+  const isDeclined = result.opStatus === OP_STATUS.done && result.rcCode === PROMOTION_DEFERRED_EXIT_CODE;
+  return operation === 'promote' && isDeclined && isOwnDatabaseAgent(slot.history.resource);
 }
 
 export function reportsStopped({ operation }: Job, { opStatus, rcCode }: AgentResult): boolean {

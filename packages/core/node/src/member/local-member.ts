@@ -1,5 +1,5 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
-import { type GraphAction, ownershipSubject, skippedEntriesMeta } from '@holdfast/model';
+import { type GraphAction, ownershipSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
@@ -9,7 +9,7 @@ import type { NodeContext } from '../node-context.ts';
 import { isAdmitted, whyNoAuthority, whyNotGranted } from '../permissions/may-start.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
-import { withAgentMeta } from './agent-meta.ts';
+import { currentMeta, withAgentMeta } from './agent-meta.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { MIGRATION_CHECK_LEVEL } from './migration-check.ts';
@@ -106,8 +106,8 @@ export class LocalMember implements MemberFacts {
     return context.autonomy.mayStop(instance) ? stopOrDemoteTimeoutMs(context, instance, 'stop') : undefined;
   }
 
-  skippedEntriesMeta(instance: string): Record<string, string> {
-    return skippedEntriesMeta(this.#context.replica.state.configuration.configuration, instance);
+  currentMeta(resource: NonNullable<GraphAction['resource']>): Record<string, string> | undefined {
+    return currentMeta(resource, this.#context.replica.state);
   }
 
   mayRestore(instance: string, nowMs: number): boolean {

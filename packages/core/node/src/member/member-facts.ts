@@ -13,8 +13,8 @@ export interface MemberFacts {
   mayHold(resource: string): boolean;
   /** Returns the timeout of a stop on this node's own initiative, or undefined if maintenance forbids one (rule 21). */
   ownStopTimeoutMs(instance: string): number | undefined;
-  /** Returns the attribute that tells a set of addresses which entries it has run without. */
-  skippedEntriesMeta(instance: string): Record<string, string>;
+  /** Returns the meta attributes that can change between two runs of one recurring operation. */
+  currentMeta(resource: NonNullable<GraphAction['resource']>): Record<string, string> | undefined;
   /** Returns true if this node may put back the deleted address of an instance that runs here. */
   mayRestore(instance: string, nowMs: number): boolean;
   /** Returns true if this node may start an instance without a leader's command (rule 30). */

@@ -1,4 +1,4 @@
-import { hasFailed, isOwnAddressAgent, OCF, OP_STATUS, ownershipSubject } from '@holdfast/model';
+import { hasFailed, OCF, OP_STATUS, ownershipSubject } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
@@ -15,6 +15,7 @@ import {
   failIfStartStuck,
   hasReportedFailure,
   hasResultChanged,
+  isDeferredPromotion,
   isProbe,
   reportsStopped,
   withoutInstance,
@@ -283,9 +284,8 @@ export class OperationExecutor {
     const { resource } = slot.history;
     const before = { instance: slot.instance, stopped: slot.activeSince === 0 };
     const own = slot.attributesFor(job);
-    const attributes = isOwnAddressAgent(resource)
-      ? { ...own, ...this.#facts.skippedEntriesMeta(slot.id) }
-      : own;
+    const meta = this.#facts.currentMeta(resource);
+    const attributes = meta ? { ...own, ...meta } : own;
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
     const startedAfterExit = slot.hasUnexplainedExit;
     if (job.operation === 'monitor') slot.monitorTimeoutMs = job.timeoutMs;
@@ -359,6 +359,14 @@ export class OperationExecutor {
       if (job.token)
         this.intake.reportJobResult(job, 'failed', reported.rcCode, 'stopped under another name');
       this.slots.forgetAndNotify(slot.id);
+      return;
+    }
+    if (isDeferredPromotion(slot, job, reported)) {
+      // A failure would restart the replica that is being awaited. It is where a successful start leaves it.
+      const started = { ...this.#executed(slot, running, reported.opStatus), operation: 'start' };
+      slot.history.record(started, { ...reported, rcCode: OCF.ok }, wallSeconds);
+      this.changes.changed(slot.id);
+      this.intake.reportJobResult(job, 'failed', reported.rcCode, reported.exitReason ?? null);
       return;
     }
     const because =

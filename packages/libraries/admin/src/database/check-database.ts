@@ -6,6 +6,8 @@ import {
   compareData,
   formatTable,
   isOtherDatabase,
+  lastingObstacles,
+  obstacleText,
   type ReplicationRecord,
   refusalReason,
   replicaReportFromText,
@@ -117,7 +119,8 @@ function nodeData(
       ] as const,
     ];
   });
-  const problems = [...(trouble === undefined ? [] : [trouble]), ...hazards];
+  const obstacles = lastingObstacles(all).filter((each) => each.node === node);
+  const problems = [...(trouble === undefined ? [] : [trouble]), ...hazards, ...obstacles.map(obstacleText)];
   if (record && position && isOtherDatabase(position, record))
     problems.push('this is not the recorded database');
   if (record && role === 'primary' && node !== record.primary)

@@ -2,8 +2,10 @@ import {
   type CopyReport,
   formatTable,
   isStaleReport,
+  obstacleText,
   type PromotionNote,
   type ReplicaSetState,
+  rehearse,
   replicaProblem,
 } from '@holdfast/model';
 import { formatAge } from '../status/format-status.ts';
@@ -25,6 +27,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
     `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
     ...formatTable(rows).map((line) => `  ${line}`),
     ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
+    ...rehearse(copies).obstacles.map((each) => `  ${paint.bad(`! ${each.node}: ${obstacleText(each)}`)}`),
     ...(unmonitored
       ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
       : []),

@@ -37,7 +37,7 @@ export async function reinitReplica(
   await procedure.step(operation, {
     failure: (now) =>
       now.attribute(node, name) === REINIT_RESPONSE.declined
-        ? 'the agent found no primary and kept the existing data'
+        ? 'the agent kept the existing data, because it has no primary or could not copy from it: see holdfast db check'
         : now.failureSince(stopped, node),
     missing: (now) =>
       now.attribute(node, name) === REINIT_RESPONSE.accepted

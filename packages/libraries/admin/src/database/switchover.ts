@@ -1,4 +1,4 @@
-import type { ClusterInformation } from '@holdfast/model';
+import { type ClusterInformation, obstacleText, rehearse } from '@holdfast/model';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 
@@ -24,11 +24,23 @@ export async function planSwitchover(
   const reasons: string[] = [];
   for (const node of candidates.toSorted((a, b) => score(b) - score(a) || lagMs(a) - lagMs(b))) {
     const unfit = score(node) > 0 ? undefined : `the replica on ${node} cannot be promoted yet`;
-    const plan = state.replicaProblem(node) ?? unfit ?? (await predict(procedure, state, node));
+    const plan =
+      state.replicaProblem(node) ??
+      obstacleTo(node, state) ??
+      unfit ??
+      (await predict(procedure, state, node));
     if (typeof plan !== 'string') return plan;
     reasons.push(plan);
   }
   return reasons.join('; ') || 'the database has no replica';
+}
+
+/** A demotion waits for the replicas, so what only prevents a failover does not count. */
+function obstacleTo(target: string, { reports }: DatabaseState): string | undefined {
+  const found = rehearse(reports).obstacles.find(
+    ({ prevents, node }) => prevents === 'switchover' || (prevents === 'promotion' && node === target),
+  );
+  return found && `on ${found.node}, ${obstacleText(found)}`;
 }
 
 /**

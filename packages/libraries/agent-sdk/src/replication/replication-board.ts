@@ -189,8 +189,9 @@ export class ReplicationBoard {
    * Accepts or declines a `holdfast db reinit` request for this node. Returns true if the local data is to be moved
    * aside. That is safe only while the primary of the requested term still runs on another node, since that primary has
    * every commit.
+   * @param canRebuild whether the data could be replaced; asked only if there is a request
    */
-  async takeReinitRequest(): Promise<boolean> {
+  async takeReinitRequest(canRebuild: () => Promise<boolean> = async () => true): Promise<boolean> {
     const name = reinitRequestName(this.#resource);
     const node = this.#context.nodeName;
     const term = (await this.#attributes(name)).find((each) => each.node === node)?.value;
@@ -198,7 +199,10 @@ export class ReplicationBoard {
     const [record, reports] = await Promise.all([this.readRecord(), this.reports()]);
     const isAccepted =
       String(record?.term) === term &&
-      reports.some((each) => each.node !== node && each.node === record?.primary && each.role === 'primary');
+      reports.some(
+        (each) => each.node !== node && each.node === record?.primary && each.role === 'primary',
+      ) &&
+      (await canRebuild());
     const answer = isAccepted ? REINIT_RESPONSE.accepted : REINIT_RESPONSE.declined;
     await runClusterCommand(this.#context, [
       'attrd_updater',

@@ -4,15 +4,22 @@ import { primitivesOf } from '../configuration/primitives-of.ts';
 /** The shipped agents that have the action `inspect`. Other agents may take an unknown action for something else. */
 const AGENTS = ['postgres', 'mariadb', 'mysql'];
 
+/** The exit code with which these agents decline a promotion that must wait. The instance is still a healthy replica. */
+export const PROMOTION_DEFERRED_EXIT_CODE = 75;
+
+export function isOwnDatabaseAgent(agent: {
+  readonly class?: string | undefined;
+  readonly provider?: string | undefined;
+  readonly type?: string | undefined;
+}): boolean {
+  return agent.class === 'ocf' && agent.provider === 'holdfast' && AGENTS.includes(agent.type ?? '');
+}
+
 /** Returns the resources whose data `holdfast db check` can inspect, with their agents. */
 export function inspectableDatabases({ resources, templates }: Configuration) {
   return resources.flatMap(primitivesOf).flatMap((primitive) => {
-    const {
-      class: standard,
-      provider,
-      type = '',
-    } = templates.find(({ id }) => id === primitive.template) ?? primitive;
-    const isShipped = standard === 'ocf' && provider === 'holdfast' && AGENTS.includes(type);
-    return isShipped ? { id: primitive.id, agent: { class: standard, provider, type } } : [];
+    const defined = templates.find(({ id }) => id === primitive.template) ?? primitive;
+    const agent = { class: 'ocf', provider: 'holdfast', type: defined.type ?? '' };
+    return isOwnDatabaseAgent(defined) ? { id: primitive.id, agent } : [];
   });
 }

@@ -26,7 +26,7 @@ export interface CopyChoice {
  * Why no replica may be promoted. `primary-lives`: a primary still accepts writes. `too-few`: all reporting replicas
  * may lack a commit. `stalled`: none applies its changes. `lagging`: none is known to be within the lag limit.
  * `outdated`: the data is behind the recorded position. `unrelated`: it belongs to different databases. `recovering`: an
- * instance that is starting may have newer data.
+ * instance that is starting may have newer data. `applying`: so may a replica that is still applying its log.
  */
 export type ChoiceRefusal =
   | 'primary-lives'
@@ -37,7 +37,8 @@ export type ChoiceRefusal =
   | 'lagging'
   | 'outdated'
   | 'unrelated'
-  | 'recovering';
+  | 'recovering'
+  | 'applying';
 
 /** The replica chosen for promotion, or the reason why none can be promoted. */
 export type ChosenCopy =
@@ -70,6 +71,13 @@ export function acceptedLoss(
 
 /** Chooses the replica that has every acknowledged commit, using reports made after replication was stopped. */
 export function chooseCopy(choice: CopyChoice): ChosenCopy {
+  const chosen = chooseAmongFinal(choice);
+  const applying = choice.reports.filter((each) => each.applying);
+  const isSettled = chosen.kind === 'chosen' ? !chosen.mayLose : chosen.why === 'primary-lives';
+  return isSettled || applying.length === 0 ? chosen : refuse('applying', applying);
+}
+
+function chooseAmongFinal(choice: CopyChoice): ChosenCopy {
   const { record, preferred = [] } = choice;
   const acceptsLoss = record !== undefined && choice.acceptsLoss;
   const reports = choice.reports.filter(({ cutAt = 0 }) => cutAt >= (record?.revision ?? 0));
@@ -179,6 +187,7 @@ export function refusalReason({ why, nodes }: Refusal): string {
       nodes.length === 1
         ? `${names} has another database than the replication record; check the mounts`
         : `the data on ${names} does not belong to one and the same database; check the mounts, or empty the wrong data directories`,
+    applying: `a replica is still applying the changes that it has received${waiting}`,
     recovering: `an instance that is starting may have newer commits${waiting}`,
   };
   return reasons[why];

@@ -10,6 +10,19 @@ import { type MemberView, memberViewFromText, memberViewToText } from './replica
 export type ReplicaRole = 'primary' | 'replica' | 'building' | 'stopped' | 'empty';
 const ROLES: readonly ReplicaRole[] = ['primary', 'replica', 'building', 'stopped', 'empty'];
 
+/**
+ * What an obstacle prevents. On any instance, `promotion` and `rebuild` are those of that instance. On the primary,
+ * `commits` are its own, `failover` and `switchover` are to any replica, and `copy` is the rebuild of any instance.
+ */
+const STEPS = ['commits', 'failover', 'switchover', 'promotion', 'rebuild', 'copy'] as const;
+
+/** Something that an agent has found in the way of a step, or that it could not verify. */
+export interface Obstacle {
+  readonly prevents: (typeof STEPS)[number];
+  /** The cause and, after a colon, the remedy. */
+  readonly reason: string;
+}
+
 // In this published name, "copy" means a replica.
 /** The state that one instance of a replicated database reports about itself. */
 export interface CopyReport {
@@ -28,6 +41,8 @@ export interface CopyReport {
   readonly upstream?: string;
   /** Amount of upstream changes not yet applied, as of the last known upstream position. */
   readonly lag?: bigint;
+  /** Bytes of the upstream's log that are received but not applied, if `unit` is not `bytes`. */
+  readonly lagBytes?: bigint;
   /** Age in milliseconds of the newest applied change if newer changes exist, otherwise 0. */
   readonly lagMs?: number;
   /** `waits` for a synchronous replica (the primary waits for it on commit), `follows` for an asynchronous one. */
@@ -43,6 +58,8 @@ export interface CopyReport {
   readonly incomplete?: true;
   /** The replica does not apply the changes that it has received, so it cannot be promoted. */
   readonly stalled?: true;
+  /** The replica has stopped receiving, and is still applying `lag`. It reports its final position afterwards. */
+  readonly applying?: true;
   /** The server is starting, and will soon report a position that may be ahead of all others. */
   readonly recovering?: true;
   /** This is the data with which the last primary ended. Without a record: the server wrote the data itself. */
@@ -54,6 +71,14 @@ export interface CopyReport {
    * repeats its `trouble` here if that is only such a setting, and does not keep the instance from replicating.
    */
   readonly hazards?: readonly string[];
+  /** What the agent has found on its own node. `rehearse` adds what only a comparison of the nodes shows. */
+  readonly obstacles?: readonly Obstacle[];
+  /** The release series of the server, if data can be copied only within one. */
+  readonly series?: string;
+  /** Size of a copy of this instance's data. */
+  readonly dataBytes?: number;
+  /** Space for such a copy beside the present data. */
+  readonly freeBytes?: number;
   /** Identifies the replication session for which the report is valid. The agent chooses the value. */
   readonly session?: string;
   /** Settings that take effect at the next server start, as `NAME=VALUE`, or `NAME` if the value is secret. */
@@ -81,16 +106,22 @@ export function replicaReportToText(report: CopyReport): string {
     address,
     upstream,
     lag: lag?.toString(),
+    lagBytes: report.lagBytes?.toString(),
     lagMs: lagMs?.toString(),
     sync,
     atMs: String(atMs),
     cutAt: cutAt?.toString(),
     incomplete: report.incomplete && '1',
     stalled: report.stalled && '1',
+    applying: report.applying && '1',
     recovering: report.recovering && '1',
     verified: report.verified && '1',
     hasLostCommits: report.hasLostCommits && '1',
     hazards: report.hazards?.join('\n') || undefined,
+    obstacles: report.obstacles?.map(obstacleToText).join('\n') || undefined,
+    series: report.series,
+    dataBytes: report.dataBytes?.toString(),
+    freeBytes: report.freeBytes?.toString(),
     session: report.session,
     pendingRestart: report.pendingRestart?.join('\n') || undefined,
     primaryFirst: report.primaryFirst && '1',
@@ -119,15 +150,21 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(address === undefined ? {} : { address }),
     ...(upstream === undefined ? {} : { upstream }),
     ...(isCount(lag) ? { lag: BigInt(lag) } : {}),
+    ...(isCount(fields.lagBytes) ? { lagBytes: BigInt(fields.lagBytes) } : {}),
     ...(isCount(lagMs) ? { lagMs: Number(lagMs) } : {}),
     ...(sync === 'waits' || sync === 'follows' ? { sync } : {}),
     ...(isCount(cutAt) ? { cutAt: Number(cutAt) } : {}),
     ...(fields.incomplete === '1' ? { incomplete: true } : {}),
     ...(fields.stalled === '1' ? { stalled: true } : {}),
+    ...(fields.applying === '1' ? { applying: true } : {}),
     ...(fields.recovering === '1' ? { recovering: true } : {}),
     ...(fields.verified === '1' ? { verified: true } : {}),
     ...(fields.hasLostCommits === '1' ? { hasLostCommits: true } : {}),
     ...(fields.hazards ? { hazards: fields.hazards.split('\n') } : {}),
+    ...(fields.obstacles ? { obstacles: fields.obstacles.split('\n').map(obstacleFromText) } : {}),
+    ...(fields.series === undefined ? {} : { series: fields.series }),
+    ...(isCount(fields.dataBytes) ? { dataBytes: Number(fields.dataBytes) } : {}),
+    ...(isCount(fields.freeBytes) ? { freeBytes: Number(fields.freeBytes) } : {}),
     ...(fields.session === undefined ? {} : { session: fields.session }),
     ...(fields.pendingRestart ? { pendingRestart: fields.pendingRestart.split('\n') } : {}),
     ...(fields.primaryFirst === '1' ? { primaryFirst: true } : {}),
@@ -136,6 +173,16 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(replicaSet ? { replicaSet } : {}),
     ...(trouble === undefined ? {} : { trouble }),
   };
+}
+
+function obstacleToText({ prevents, reason }: Obstacle): string {
+  return `${prevents}:${reason.replaceAll('\n', ' ')}`;
+}
+
+/** An obstacle of a kind that only a later version knows must still end "safe to lose". */
+function obstacleFromText(text: string): Obstacle {
+  const prevents = STEPS.find((each) => text.startsWith(`${each}:`)) ?? 'failover';
+  return { prevents, reason: text.slice(text.indexOf(':') + 1) };
 }
 
 function isCount(text: string | undefined): text is string {

@@ -1,5 +1,6 @@
 import { compareData } from './data-position.ts';
 import { type ChosenCopy, type CopyChoice, chooseCopy } from './promotion-choice.ts';
+import { rehearse } from './rehearsal.ts';
 import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
@@ -23,10 +24,12 @@ export function choiceWithoutPrimary(
 ): ChosenCopy | undefined {
   const primary = reports.find(({ role, node }) => role === 'primary' && node === record?.primary);
   if (!record || !primary) return undefined;
+  const { toPromote } = rehearse(reports);
   // Simulate each replica repeating its report after replication has stopped.
   const cut = reports
     .filter((each) => each !== primary && !isStaleReport(each, nowMs))
     .map((each) => ({ ...each, cutAt: record.revision }))
+    .map((each) => (toPromote(each.node).length > 0 ? { ...each, stalled: true as const } : each))
     .map((each) => (hasStaleSession(each, record) ? { ...each, incomplete: true as const } : each));
   return chooseCopy({ record, reports: cut, expected: [], acceptsLoss });
 }
@@ -37,7 +40,8 @@ function hasStaleSession({ session, position = {} }: CopyReport, { since }: Repl
 }
 
 /**
- * Returns the nodes of which any one can fail without losing an acknowledged commit or the ability to write.
+ * Returns the nodes of which any one can fail without losing an acknowledged commit or the ability to write, and
+ * can be rebuilt afterwards if that is necessary.
  * @param unmonitored nodes whose reports may be stale, and whose agents would not react to a failure
  */
 export function safeToLose(
@@ -51,7 +55,11 @@ export function safeToLose(
   const primary = reports.find(({ node }) => node === record?.primary);
   if (!choice || !primary) return [];
   const others = reports.filter((each) => each !== primary).map(({ node }) => node);
-  return choice.kind === 'chosen' && !isStaleReport(primary, nowMs) ? [primary.node, ...others] : others;
+  const canFailOver = choice.kind === 'chosen' && !isStaleReport(primary, nowMs);
+  const { obstacles, toRebuild } = rehearse(reports);
+  // A primary that does not commit may need any of its replicas.
+  const spare = obstacles.some(({ prevents }) => prevents === 'commits') ? [] : others;
+  return [...(canFailOver ? [primary.node] : []), ...spare].filter((node) => toRebuild(node).length === 0);
 }
 
 /**
@@ -88,6 +96,10 @@ export function blocksCommits(
 export function replicaProblem(report: CopyReport, nowMs: number): string | undefined {
   if (report.trouble !== undefined) return report.trouble;
   if (report.hasLostCommits) return 'it has commits that the primary lacks';
+  if (report.applying) {
+    const rest = report.lag === undefined ? '' : `, with ${report.lag} ${report.unit ?? 'bytes'} left`;
+    return `it is applying the changes that it has received${rest}`;
+  }
   if (report.stalled) return 'it is not applying the changes that it receives';
   if (report.incomplete) return 'it has not caught up with a primary since its replication was restarted';
   return isStaleReport(report, nowMs) ? 'it has not reported for more than two minutes' : undefined;

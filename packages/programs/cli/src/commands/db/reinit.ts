@@ -1,4 +1,5 @@
 import { reinitReplica } from '@holdfast/admin';
+import { obstacleText, rehearse } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
@@ -24,8 +25,10 @@ export class DbReinit extends DatabaseCommand {
         const state = await procedure.require((now) => {
           if (now.primary === node) throw procedure.refusal(`${node} is the primary; switch over first`);
           const hasFailed = now.failuresOn(node).length > 0;
+          const [obstacle] = rehearse(now.reports).toRebuild(node);
           return (
             now.nodeProblem(node) ??
+            (obstacle && obstacleText(obstacle)) ??
             (hasFailed || now.nodes.includes(node) ? undefined : `it is not running on ${node}`)
           );
         });

@@ -1,0 +1,19 @@
+import { type AgentContext, AgentError, type ReplicationBoard } from '@holdfast/agent-sdk';
+import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
+
+/** The tolerance of a new cluster. It also applies in a cluster that has less, and under Pacemaker. */
+const LEAST_TOLERANCE_MS = 5000;
+
+/** Returns for how many milliseconds a server may stand still before it counts as failed. */
+export function toleranceMs(context: AgentContext): number {
+  return Math.max(LEAST_TOLERANCE_MS, Number(context.meta('tolerance')) || 0);
+}
+
+/**
+ * Ends a promotion that has changed nothing and must wait. The cluster counts no failure, and resumes the monitors,
+ * which set the promotion score again when the wait is over.
+ */
+export async function deferPromotion(board: ReplicationBoard, reason: string): Promise<never> {
+  await board.setPromotionScore(undefined);
+  throw new AgentError(`the promotion is deferred: ${reason}`, PROMOTION_DEFERRED_EXIT_CODE);
+}
