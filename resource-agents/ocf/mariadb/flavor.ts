@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArgumentError, replication } from '@holdfast/agent-sdk';
+import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
@@ -12,7 +13,7 @@ import {
   primaryServerId,
   withActualDomain,
 } from './gtid.ts';
-import { lostCommits, mayBeErrant, prepareAdoptedData } from './lineage.ts';
+import { lostCommits, mayBeErrant, prepareAdoptedData, reconcileEmpty } from './lineage.ts';
 import { isPositionDurable, type MariadbState, readState } from './read-state.ts';
 import { seeding } from './seeding.ts';
 import { readStoppedPosition } from './stopped-position.ts';
@@ -51,6 +52,7 @@ export const MARIADB: Flavor<MariadbState> = {
     stopReceiving: `${acknowledge(false)}; stop slave io_thread`,
     stopWrites: 'set global read_only=on',
     allowAdministrator: 'do 0',
+    listReplicas: 'show slave hosts',
     gtidWaitFunction: 'master_gtid_wait',
     statusTable: 'information_schema.global_status',
     eventTable: 'mysql.event',
@@ -66,6 +68,7 @@ export const MARIADB: Flavor<MariadbState> = {
     ...(/^--(binlog-)?expire-logs/m.test(fromFile)
       ? []
       : [`--binlog-expire-logs-seconds=${BINLOG_RETENTION_SECONDS}`]),
+    ...FOREIGN_ENTRIES.map((name) => `--ignore-db-dirs=${name}`),
     '--log-slave-updates=ON',
     '--gtid-strict-mode=ON',
     '--skip-slave-start',
@@ -100,6 +103,7 @@ export const MARIADB: Flavor<MariadbState> = {
   includes: ([one = '', other = ''], wanted) => includes(newestOf(one, other), wanted),
   countErrant: (own, primary) => replication.dataBeyond(own.position, primary.position),
   mayBeErrant: ({ position }, _source, reported) => mayBeErrant(position, reported),
+  reconcileEmpty,
   lostCommits: (node, { position }, record) => lostCommits(node, position, record),
   planPromotion({ position, domain }, record, positions) {
     const serverId = primaryServerId(record, positions, Math.random());

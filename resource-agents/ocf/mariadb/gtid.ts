@@ -50,10 +50,16 @@ export function newestOf(one: string, other: string): string {
 
 /** Returns true if `position` is at or beyond `other` in every domain. */
 export function includes(position: string, other: string): boolean {
-  const own = readGtids(position);
-  return readGtids(other).every(({ domain, number }) =>
-    own.some((each) => each.domain === domain && each.number >= number),
-  );
+  return countBehind(position, other) === 0n;
+}
+
+/** Returns by how many sequence numbers `position` is behind `other`, summed over the domains. */
+export function countBehind(position: string, other: string): bigint {
+  const own = readGtids(newestOf(position, ''));
+  return readGtids(other).reduce((sum, { domain, number }) => {
+    const reached = own.find((each) => each.domain === domain)?.number ?? 0n;
+    return number > reached ? sum + number - reached : sum;
+  }, 0n);
 }
 
 /**

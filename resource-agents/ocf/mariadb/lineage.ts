@@ -1,9 +1,9 @@
 import { replication } from '@holdfast/agent-sdk';
-import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
+import type { Context, ServerPair, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { FIRST_REPLICA_ID, replicaServerId } from '../../shared/mysql-family/server.ts';
-import { quoted } from '../../shared/mysql-family/sql.ts';
-import { binlogStateAt, includes, primaryIdsIn } from './gtid.ts';
-import type { MariadbState } from './read-state.ts';
+import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
+import { binlogStateAt, countBehind, includes, primaryIdsIn } from './gtid.ts';
+import { type MariadbState, readState } from './read-state.ts';
 
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
@@ -17,6 +17,30 @@ export function mayBeErrant(position: DataPosition, reported: DataPosition = {})
     ([, { branches }]) => Number(branches.at(-1)?.name) >= FIRST_REPLICA_ID,
   );
   return replication.dataBeyond(Object.fromEntries(local), reported) > 0n;
+}
+
+/**
+ * Takes back the sequence numbers of errant transactions, which the primary needs for its own. Only a new binary log
+ * can do that. An interruption leaves that log empty, which `prepareAdoptedData` repairs.
+ */
+export async function reconcileEmpty(
+  context: Context,
+  pair: ServerPair<MariadbState>,
+  gtids: readonly string[],
+): Promise<ServerPair<MariadbState> | undefined> {
+  const { applied, gtid, binlogState } = pair.own;
+  const errant = gtids.filter((each) => !includes(applied, each));
+  if (errant.length === 0 || BigInt(errant.length) !== countBehind(applied, gtid)) return undefined;
+  context.log(
+    'warn',
+    `resetting the binary log: the errant transactions ${errant.join(', ')} have changed no data`,
+  );
+  const sql = new Sql(context);
+  // After a further write, the log stays, and the last statement fails.
+  await sql.query(`stop slave sql_thread;
+    execute immediate if(@@global.gtid_binlog_state = ${quoted(binlogState)}, 'reset master', 'do 0');
+    set global gtid_binlog_state=${quoted(binlogStateAt(binlogState, applied))}`);
+  return { ...pair, own: await readState(sql) };
 }
 
 /**

@@ -5,11 +5,13 @@ import {
   upstreamOf,
 } from '../../shared/mysql-family/replication-state.ts';
 import type { ReplicationState } from '../../shared/mysql-family/server-state.ts';
-import { includes, isOriginal, newestOf, positionOf } from './gtid.ts';
+import { countBehind, isOriginal, newestOf, positionOf } from './gtid.ts';
 
 /** The state of a MariaDB server. Its `gtid` is the last GTID of each replication domain. */
 export interface MariadbState extends ReplicationState {
   readonly binlogState: string;
+  /** The last GTID of each domain that arrived by replication (`gtid_slave_pos`). */
+  readonly applied: string;
   /** The domain in which the server writes (`gtid_domain_id`). */
   readonly domain: string;
 }
@@ -60,9 +62,11 @@ export async function readState(sql: SqlClient, before = ''): Promise<MariadbSta
     position,
     gtid,
     binlogState,
+    applied,
     domain,
     isOriginal: isOriginal(position, gtid, applied),
-    hasUnapplied: !includes(gtid, upstream?.received ?? ''),
+    // A write on the replica takes a sequence number, and must not pass for the primary's transaction with that number.
+    unapplied: countBehind(applied, upstream?.received ?? ''),
     filters: [...names(row.filters), ...common.filters],
     fallbacks: names(row.fallbacks),
     unsynced: names(row.unsynced),

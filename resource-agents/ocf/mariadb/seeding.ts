@@ -29,6 +29,7 @@ import {
 
 /** Builds a replica with `create_replica_command`, `mariadb-backup` or a dump, whichever works first. */
 export const seeding: Seeding = {
+  programs: [['mariadb-install-db'], ['mariadb-dump', 'mariadb-backup']],
   copy,
   hasCopy: (context: Context) => stagedBackup(context) !== undefined,
   forgetCopy: unstageBackup,

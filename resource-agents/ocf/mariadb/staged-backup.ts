@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:
 import { basename, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { replaceFile, syncDirectorySync } from '@holdfast/store/files';
+import { dataEntries } from '../../shared/database/set-aside.ts';
 import { emptyMark, identityOf, makeDirectory } from '../../shared/mysql-family/data-directory.ts';
 import { TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { serverProcess, startServer } from '../../shared/mysql-family/server.ts';
@@ -99,9 +100,9 @@ function replaceFiles(context: Context): void {
   const { datadir } = context.parameters;
   const folder = pathOf(context, DIRECTORY);
   const kept = [DIRECTORY, basename(emptyMark(context))];
-  for (const name of readdirSync(datadir))
+  for (const name of dataEntries(datadir))
     if (!kept.some((each) => name.startsWith(each))) rmSync(join(datadir, name), { recursive: true });
-  for (const name of readdirSync(folder)) renameSync(join(folder, name), join(datadir, name));
+  for (const name of dataEntries(folder)) renameSync(join(folder, name), join(datadir, name));
   removeStagingDirectory(context);
   syncDirectorySync(datadir);
 }

@@ -20,6 +20,9 @@ const STEP = { copied: 'copied', restarted: 'restarted' } as const;
 
 /** Builds a replica with the clone plugin. */
 export const seeding: Seeding = {
+  programs: [],
+  seriesOf,
+  copyProblem: findUnclonableTables,
   copy,
   hasCopy: (context) => existsSync(stateFile(context)),
   forgetCopy: (context) => rmSync(stateFile(context), { force: true }),
@@ -34,21 +37,27 @@ export const seeding: Seeding = {
   },
 };
 
+/** Before 8.0.37, the clone plugin requires the same patch release on both servers. */
+function seriesOf(version: string): string {
+  const [exact = version, series = version, patch] = /^(\d+\.\d+)\.(\d+)/.exec(version) ?? [];
+  return series === '8.0' && Number(patch) < 37 ? exact : series;
+}
+
 /** Returns a warning if there are tables whose rows the clone plugin would leave out. */
-export async function findUnclonableTables(sql: SqlClient): Promise<string[]> {
+async function findUnclonableTables(sql: SqlClient): Promise<string | undefined> {
   const { example = 'NULL', total } = await sql.query(`
     select min(concat(table_schema, '.', table_name, ' (', engine, ')')) as example, count(*) as total
     from information_schema.tables where engine not in ('InnoDB', 'BLACKHOLE', 'FEDERATED')
       and table_schema not in ('mysql', 'performance_schema', 'information_schema')`);
   const more = Number(total) > 1 ? ` and ${Number(total) - 1} more` : '';
   return example === 'NULL'
-    ? []
-    : [`a new replica would lack the rows of ${example}${more}: convert to InnoDB`];
+    ? undefined
+    : `a new replica would lack the rows of ${example}${more}: convert to InnoDB`;
 }
 
 async function copy(context: Context, address: string): Promise<void> {
   const { port, replication_user, replication_password, tls_ca } = context.parameters;
-  const [problem] = await findUnclonableTables(new Sql(context, address));
+  const problem = await findUnclonableTables(new Sql(context, address));
   if (problem) throw new AgentError(problem);
   const donor = `${quoted(replication_user)}@${quoted(address)}:${port}`;
   const statements = [

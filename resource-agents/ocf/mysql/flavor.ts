@@ -1,10 +1,17 @@
 import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
-import { findUnclonableTables, seeding } from './clone.ts';
+import { seeding } from './clone.ts';
 import { prepareInstallation, rejectForeignData } from './data-directory.ts';
 import { countMissing } from './gtid-set.ts';
-import { countErrant, ensureUniqueGtids, lostCommits, mayBeErrant, positionAtPromotion } from './lineage.ts';
+import {
+  countErrant,
+  ensureUniqueGtids,
+  lostCommits,
+  mayBeErrant,
+  positionAtPromotion,
+  reconcileEmpty,
+} from './lineage.ts';
 import { persistedValue, removePersistedOverrides } from './persisted-settings.ts';
 import { type MysqlState, readState } from './read-state.ts';
 
@@ -33,7 +40,7 @@ export const MYSQL: Flavor<MysqlState> = {
   canInterruptCommits: false,
   privileges: [
     ...['replication slave', 'replication client', 'replication_slave_admin', 'backup_admin'],
-    ...['select', 'reload', 'event'],
+    ...['select', 'reload', 'event', 'replication_applier'],
   ],
   statements: {
     waitForReplicas,
@@ -43,6 +50,7 @@ export const MYSQL: Flavor<MysqlState> = {
     stopReceiving: `stop replica io_thread ${CHANNEL}`,
     stopWrites: 'set global super_read_only=on',
     allowAdministrator: ALLOW_ADMINISTRATOR,
+    listReplicas: 'show replicas',
     gtidWaitFunction: 'wait_for_executed_gtid_set',
     statusTable: 'performance_schema.global_status',
     eventTable:
@@ -84,7 +92,7 @@ export const MYSQL: Flavor<MysqlState> = {
   rejectForeignData,
   // The binary log lacks the GTIDs that a clone or a dump has brought, and only the server can read its own table.
   inspectStopped: () => ({ trouble: 'its position is unknown until the server runs' }),
-  findHazards: findUnclonableTables,
+  refusesPassword,
   prepareData: ensureUniqueGtids,
 
   readState,
@@ -99,6 +107,7 @@ export const MYSQL: Flavor<MysqlState> = {
   includes: (positions, wanted) => countMissing(wanted, positions) === 0n,
   countErrant,
   mayBeErrant,
+  reconcileEmpty,
   lostCommits,
   planPromotion: (own, record) => ({
     serverId: FIRST_PRIMARY_ID + (record?.term ?? 0),
@@ -113,6 +122,19 @@ function waitForReplicas(isOn: boolean): string {
     `set global rpl_semi_sync_source_enabled=${isOn ? 'on' : 'off'}`,
   ];
   return (isOn ? steps : steps.reverse()).join('; ');
+}
+
+/** The policies LOW, MEDIUM and STRONG require a strength of 50, 75 and 100. */
+async function refusesPassword(sql: SqlClient, password: string): Promise<boolean> {
+  const { level = '0' } =
+    await sql.query(`select field(max(variable_value), 'LOW', 'MEDIUM', 'STRONG') as level
+    from performance_schema.global_variables
+    where variable_name in ('validate_password.policy', 'validate_password_policy')`);
+  if (level === '0') return false;
+  const { strength } = await sql.query(
+    `set session sql_log_off=1; select validate_password_strength(${quoted(password)}) as strength`,
+  );
+  return Number(strength) < 25 * (Number(level) + 1);
 }
 
 function acknowledge(isOn: boolean): string {

@@ -1,8 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import type { Context } from '../../shared/mysql-family/flavor.ts';
+import type { Context, ServerPair } from '../../shared/mysql-family/flavor.ts';
 import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
+import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { countMissing, writerOf } from './gtid-set.ts';
 import type { MysqlState } from './read-state.ts';
 
@@ -15,9 +16,31 @@ import type { MysqlState } from './read-state.ts';
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
 
+/** Milliseconds to wait for the commit of an empty transaction. */
+const COMMIT_MS = 3000;
+
 /** Returns how many of a server's transactions the primary lacks. */
 export function countErrant(own: MysqlState, primary: MysqlState): bigint {
   return countMissing(own.gtid, [primary.gtid], [primary.uuid]);
+}
+
+/** Commits an empty transaction on the primary for each errant one, so that all servers have the same GTIDs again. */
+export async function reconcileEmpty(
+  context: Context,
+  pair: ServerPair<MysqlState>,
+  gtids: readonly string[],
+): Promise<ServerPair<MysqlState> | undefined> {
+  const missing = gtids.filter((each) => countMissing(each, [pair.primary.gtid]) > 0n);
+  const primary = { ...pair.primary, gtid: [pair.primary.gtid, ...missing].join(',') };
+  if (countErrant(pair.own, primary) > 0n) return undefined;
+  const statements = missing.map((each) => `set gtid_next=${quoted(each)}; begin; commit`);
+  context.log('info', `the errant transactions ${missing.join(', ')} have changed no data`);
+  // The commit may be waiting for this very replica, which must therefore go on. The next monitor tries again.
+  if (primary.isWritable)
+    await new Sql(context, pair.source)
+      .query(statements.join('; '), COMMIT_MS)
+      .catch((error: Error) => context.log('warn', error.message));
+  return { ...pair, primary };
 }
 
 /** Returns true if a replica has more than the primary has reported, apart from what the primary is writing. */
@@ -33,6 +56,7 @@ export function lostCommits(
   own: MysqlState,
   record: ReplicationRecord | undefined,
   primary: MysqlState | undefined,
+  local: readonly string[] = [],
 ): bigint {
   const since = record?.since;
   if (!primary || !since || record.promotions.at(-1)?.lost !== 0n) return 0n;
@@ -40,7 +64,11 @@ export function lostCommits(
   // What a server wrote itself is a write on a replica, or may never have been acknowledged, unless the server was the
   // primary before the cluster took over.
   const wasAdopted = own.uuid in since && !record.promotions.some((each) => each.node === node);
-  return countMissing(own.gtid, [primary.gtid], wasAdopted ? [primary.uuid] : [primary.uuid, own.uuid]);
+  return countMissing(
+    own.gtid,
+    [primary.gtid, ...local],
+    wasAdopted ? [primary.uuid] : [primary.uuid, own.uuid],
+  );
 }
 
 /**

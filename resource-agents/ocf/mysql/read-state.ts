@@ -67,7 +67,7 @@ export async function readState(sql: SqlClient, before = ''): Promise<MysqlState
     uuid,
     sourceUuid: row.Source_UUID,
     isOriginal: gtid === '',
-    hasUnapplied: countMissing(received, [gtid]) > 0n,
+    unapplied: countMissing(received, [gtid]),
     filters: [...unsafe('filters'), ...common.filters],
     // The agent itself shortens the timeout of a demoted primary.
     fallbacks: waits && !common.isWritable ? [] : unsafe('fallbacks'),

@@ -68,6 +68,7 @@ export function commonDefinition(
     promote: bound((context) => promote(context, new Instance(context))),
     demote: bound((context) => demote(context, new Instance(context))),
     notify: bound((context) => new Instance(context).notify()),
+    reload: bound((context) => new Instance(context).reload()),
     inspect: bound(inspect),
   };
 }

@@ -6,6 +6,14 @@ import type { Context } from './flavor.ts';
 /** Exit codes of `attrd_updater` for an attribute that no node has. */
 const NOT_FOUND_CODES = [78, 105];
 
+/** Returns this node's address on the replication network. @throws AgentError if none matches the parameter `address` */
+export function ownAddress({ parameters: { address: prefix } }: Context): string {
+  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const own = all.find(({ internal, address }) => !internal && address.startsWith(prefix));
+  if (!own) throw new AgentError(`this node has no IP address that starts with "${prefix}"`);
+  return own.address;
+}
+
 /** The replication IP address of each node, published as a node attribute so that DNS is not needed. */
 export class Addresses {
   readonly #context: Context;
@@ -17,13 +25,9 @@ export class Addresses {
     this.#name = `address-of-${resourceIdOf(context.instance)}`;
   }
 
-  /** Publishes this node's address. @throws AgentError if no local address matches the parameter `address` */
+  /** Publishes this node's address. @throws AgentError */
   async publish(): Promise<void> {
-    const { address: prefix } = this.#context.parameters;
-    const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-    const own = all.find(({ internal, address }) => !internal && address.startsWith(prefix));
-    if (!own) throw new AgentError(`this node has no IP address that starts with "${prefix}"`);
-    const args = ['--name', this.#name, '--update', own.address, '--private'];
+    const args = ['--name', this.#name, '--update', ownAddress(this.#context), '--private'];
     await this.#context.runChecked('attrd_updater', args);
   }
 

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { syncDirectorySync } from '@holdfast/store/files';
-import { type Context, runFile } from './flavor.ts';
+import { replaceFileSync, syncDirectorySync } from '@holdfast/store/files';
+import { type Context, runFile, type SqlClient } from './flavor.ts';
+import { drainRelayLog } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
 
 /*
@@ -48,20 +49,33 @@ export function deleteProof(context: Context): void {
   rmSync(proofFile(context), { force: true });
 }
 
-/** Saves the proof before a shutdown. The replica must be complete, disconnected and fully applied. */
-export function saveProofForRestart({ parameters }: Context, { gtid }: ReplicationState): void {
-  writeFileSync(join(parameters.datadir, STOPPED_COMPLETE), gtid);
+/** Saves the proof of a complete and disconnected replica before a shutdown, with what it has yet to apply. */
+export function saveProofForRestart({ parameters, flavor }: Context, state: ReplicationState): void {
+  if (state.unapplied > 0n && !flavor.keepsRelayLog) return;
+  const lines = state.unapplied > 0n ? [state.gtid, state.upstream?.received] : [state.gtid];
+  replaceFileSync(join(parameters.datadir, STOPPED_COMPLETE), lines.join('\n'));
 }
 
-/** Consumes the proof saved at the last stop. Its removal is synced before the replica acknowledges again. */
-export function consumeSavedProof(context: Context, state: ReplicationState): void {
+/**
+ * Consumes the proof saved at the last stop. Its removal is synced before the replica acknowledges again.
+ * @param hasPrimary whether a primary has the acknowledged transactions, so that the relay log is not needed
+ */
+export async function consumeSavedProof(
+  context: Context,
+  sql: SqlClient,
+  { state, hasPrimary }: { readonly state: ReplicationState; readonly hasPrimary: boolean },
+): Promise<void> {
   const { datadir } = context.parameters;
   const path = join(datadir, STOPPED_COMPLETE);
   if (!existsSync(path)) return;
-  const isUnchanged = readFileSync(path, 'utf8') === state.gtid && isProofValid(IDLE, state);
+  const saved = readFileSync(path, 'utf8').split('\n');
   rmSync(path);
   syncDirectorySync(datadir);
-  if (isUnchanged) recordProof(context, state);
+  if (!isProofValid(IDLE, state)) return;
+  const present = [state.gtid, state.upstream?.received ?? ''];
+  if (saved.length === 1 && saved[0] === state.gtid) recordProof(context, state);
+  else if (saved[1] && !hasPrimary && saved.every((each) => context.flavor.includes(present, each)))
+    recordProof(context, await drainRelayLog(sql, 0));
 }
 
 function proofFile(context: Context): string {

@@ -5,12 +5,12 @@ import {
   constants,
   existsSync,
   mkdirSync,
-  readdirSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AgentError, type Identity, identityOfUser, NotInstalledError } from '@holdfast/agent-sdk';
+import { dataEntries } from '../database/set-aside.ts';
 import type { Context } from './flavor.ts';
 
 const DIRECTORIES = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
@@ -50,7 +50,7 @@ export function markSeeding(context: Context): void {
 export async function makeEmptyDatabase(context: Context): Promise<void> {
   const { datadir, socket } = context.parameters;
   if (existsSync(join(datadir, 'mysql')) && !isUnfinished(context)) return;
-  const files = existsSync(datadir) ? readdirSync(datadir) : [];
+  const files = dataEntries(datadir);
   // Do not hide a missing mount by initializing an empty database in its place.
   if (files.length > 0 && !isUnfinished(context))
     throw new AgentError(

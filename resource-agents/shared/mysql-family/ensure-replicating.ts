@@ -8,6 +8,8 @@ import { Sql } from './sql.ts';
 const RECEIVE_MS = 2000;
 /** Milliseconds within which a restarted SQL thread hits a persistent error again. */
 const RETRY_MS = 300;
+/** `ER_ACCESS_DENIED_ERROR`, as when the replica reconnects with the password from before a change. */
+const DENIED_ERROR = 1045;
 
 /** A replica's state and the primary that it must replicate from. */
 export interface ReplicationTarget {
@@ -32,13 +34,15 @@ export async function ensureReplicating(
   // If one replication thread still keeps the completeness proof valid, record it again to cover both threads.
   if (hasProof(context, state)) recordProof(context, state);
   const { upstream } = state;
-  const isDrained = hasProof(context, state) && !upstream?.isReceiving && !state.hasUnapplied;
+  const isDenied = upstream?.error === DENIED_ERROR && !upstream.isConnected;
+  const isDrained = hasProof(context, state) && !upstream?.isReceiving && state.unapplied === 0n;
   if (isDrained && mayAcknowledge) await followWithProof(context, sql, source);
   else if (upstream?.address !== source)
     await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });
   else if (!upstream.isApplying) await resumeApplying(context, sql, target);
+  else if (isDenied) await restartReplication(context, sql, target);
   else if (!upstream.isReceiving) await reconnect(sql, false);
-  if (upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
+  if (isDenied || upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
     state = await readReplicationState(sql);
   if (!state.upstream?.isApplying) return state;
   if (!hasProof(context, state)) state = await proveComplete(context, sql, source);
@@ -73,9 +77,19 @@ async function resumeApplying(
     now = await readReplicationState(sql);
     if (now.upstream?.isApplying || !now.acknowledges) return;
   }
-  if (now.hasUnapplied) {
+  await restartReplication(context, sql, { state: now, source });
+}
+
+/** Deletes the relay log and connects again, provided that the primary can resend that log. */
+async function restartReplication(
+  context: Context,
+  sql: SqlClient,
+  { state, source }: Omit<ReplicationTarget, 'mayAcknowledge'>,
+): Promise<void> {
+  // Without a primary, the replica could not earn back the proof that it would lose.
+  if (state.unapplied > 0n || state.upstream?.isApplying) {
     const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
-    if (!primary?.isWritable || !context.flavor.includes([primary.gtid], now.upstream?.received ?? ''))
+    if (!primary?.isWritable || !context.flavor.includes([primary.gtid], state.upstream?.received ?? ''))
       return;
   }
   await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });

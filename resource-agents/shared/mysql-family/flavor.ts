@@ -1,3 +1,4 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { PARAMETERS } from './parameters.ts';
@@ -10,12 +11,16 @@ export type Context<P extends typeof PARAMETERS = typeof PARAMETERS> = AgentCont
   readonly flavor: Flavor;
 };
 
+export type Row = Readonly<Record<string, string>>;
+
 export interface SqlClient {
   readonly flavor: Flavor;
   /** Arguments and environment for the client programs. */
   readonly connection: { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> };
   /** Runs statements in order and returns all result columns by name. @throws AgentError */
-  query(statements: string, timeoutMs?: number): Promise<Readonly<Record<string, string>>>;
+  query(statements: string, timeoutMs?: number): Promise<Row>;
+  /** Like `query`, but keeps the rows apart. @throws AgentError */
+  rows(statements: string, timeoutMs?: number): Promise<Row[]>;
   /** Runs every statement and ignores their errors. */
   attempt(statements: string): Promise<void>;
 }
@@ -25,6 +30,14 @@ export interface Source {
   readonly address: string;
   /** Whether the replica is to be semi-synchronous. */
   readonly acknowledges: boolean;
+}
+
+/** The local server and the primary. */
+export interface ServerPair<State extends ReplicationState = ReplicationState> {
+  readonly own: State;
+  readonly primary: State;
+  /** Address of the primary. */
+  readonly source: string;
 }
 
 /** Everything in which the agents for MariaDB and MySQL differ. */
@@ -66,8 +79,8 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   rejectForeignData(context: Context): void;
   /** Describes the data of a server that is not running. */
   inspectStopped(context: Context, options: string): Partial<replication.CopyReport>;
-  /** Returns what endangers the data of a running server, apart from its settings. */
-  findHazards?(sql: SqlClient): Promise<string[]>;
+  /** Returns true if the server's password policy is known to refuse a new password. */
+  refusesPassword?(sql: SqlClient, password: string): Promise<boolean>;
   /** Prepares the data of a started server for replication. Returns false if the server is starting again. */
   prepareData(
     context: Context,
@@ -95,12 +108,25 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
    * errant transactions.
    */
   mayBeErrant(own: State, source: string, reported: DataPosition | undefined): boolean;
-  /** Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless. */
+  /**
+   * Reconciles a replica with the primary if all of its errant transactions are among `gtids`, which have changed no
+   * data. Returns the states that result, or undefined if there are others. @throws AgentError
+   */
+  reconcileEmpty(
+    context: Context,
+    pair: ServerPair<State>,
+    gtids: readonly string[],
+  ): Promise<ServerPair<State> | undefined>;
+  /**
+   * Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless.
+   * @param local the GTIDs that the server is known to have written as a replica
+   */
   lostCommits(
     node: string,
     own: State,
     record: ReplicationRecord | undefined,
     primary: State | undefined,
+    local?: readonly string[],
   ): bigint;
   /**
    * Returns the server ID of a new primary, the position to record for it, and whether the known `positions` are free
@@ -129,6 +155,7 @@ interface Statements {
   readonly stopWrites: string;
   /** Lets the administrator write on a read-only server, until `stopWrites`. */
   readonly allowAdministrator: string;
+  readonly listReplicas: string;
   readonly gtidWaitFunction: string;
   readonly statusTable: string;
   /** A table of the scheduled events, with the columns `db`, `name`, `definer` and `status`. */
@@ -137,6 +164,12 @@ interface Statements {
 
 /** How an empty replica gets its data. */
 export interface Seeding {
+  /** The programs that a rebuild needs besides the server and the client, each with its alternatives. */
+  readonly programs: readonly (readonly string[])[];
+  /** Returns the name of the versions with which a server can exchange copies. @default all */
+  seriesOf?(version: string): string;
+  /** Returns why a server's data cannot be copied, if there is a reason. */
+  copyProblem?(sql: SqlClient): Promise<string | undefined>;
   /** Copies the data from the primary. Runs in the seeding process. @throws Error */
   copy(context: Context, address: string, recordFailure: (message: string) => void): Promise<void>;
   /** Returns true if `copy` has left something for `install`. */
@@ -165,4 +198,14 @@ export function withFlavor<P extends typeof PARAMETERS>(
 /** Returns the path of one of the instance's files that do not survive a reboot. */
 export function runFile({ runFolder, flavor, instance }: Context, suffix: string): string {
   return join(runFolder, `${flavor.name}-${instance}${suffix}`);
+}
+
+export function readRunFile(context: Context, suffix: string): string | undefined {
+  const path = runFile(context, suffix);
+  return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+}
+
+export function writeRunFile(context: Context, suffix: string, text: string): void {
+  mkdirSync(context.runFolder, { recursive: true });
+  writeFileSync(runFile(context, suffix), text, { mode: 0o600 });
 }

@@ -1,13 +1,18 @@
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ArgumentError, type ReplicationBoard, type replication } from '@holdfast/agent-sdk';
+import { diskFullReason } from '../database/disk-space.ts';
 import { unitHazards } from '../database/enabled-units.ts';
+import { obstaclesTo } from '../database/rehearsal.ts';
+import { dataEntries } from '../database/set-aside.ts';
 import { isEmpty } from './data-directory.ts';
 import { configuredFilters } from './filters.ts';
 import type { Context } from './flavor.ts';
+import { hostFacts, serverFacts } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
 import { optionValue, readVerbatimOptions, serverOn } from './server.ts';
 import { Sql } from './sql.ts';
+import { rememberVolumes, volumesOf } from './volumes.ts';
 
 type Report = Omit<replication.CopyReport, 'node'>;
 
@@ -17,11 +22,13 @@ export async function inspect(context: Context): Promise<Report> {
   context.flavor.rejectForeignData(context);
   const options = await readVerbatimOptions(context);
   const describe = async (data: Partial<Report>, filters: readonly string[] = []): Promise<Report> => {
-    const hazards = [...(await findHazards(context, options, filters)), ...(data.hazards ?? [])];
-    return { role: 'replica', unit: 'transactions', atMs: Date.now(), ...data, hazards };
+    const hazards = await findHazards(context, options, filters);
+    const facts = data.obstacles ? data : { ...(await hostFacts(context)), ...data };
+    const full = obstaclesTo('promotion', diskFullReason(...volumesOf(context)));
+    const obstacles = [...(facts.obstacles ?? []), ...full];
+    return { role: 'replica', unit: 'transactions', atMs: Date.now(), ...facts, hazards, obstacles };
   };
-  if (!existsSync(datadir) || readdirSync(datadir).length === 0 || isEmpty(context))
-    return describe({ role: 'empty' });
+  if (dataEntries(datadir).length === 0 || isEmpty(context)) return describe({ role: 'empty' });
   if (!existsSync(join(datadir, 'mysql')))
     return describe({ trouble: `${datadir} is not empty but contains no database` });
   if (serverOn(datadir) === undefined) return describe(context.flavor.inspectStopped(context, options));
@@ -29,13 +36,17 @@ export async function inspect(context: Context): Promise<Report> {
   if (state instanceof Error) return describe({ trouble: `its position is unknown: ${state.message}` });
   const role = state.isWritable ? 'primary' : 'replica';
   const original = state.isOriginal ? ({ verified: true } as const) : {};
-  const hazards = (await context.flavor.findHazards?.(new Sql(context))) ?? [];
-  return describe({ role, position: state.position, shown: state.gtid, hazards, ...original }, state.filters);
+  const facts = await serverFacts(context, new Sql(context), state.isWritable);
+  return describe(
+    { role, position: state.position, shown: state.gtid, ...facts, ...original },
+    state.filters,
+  );
 }
 
 /** Warns of hazards. @throws ArgumentError if a new resource would not use the server's configured data directory */
 export async function checkBeforeStart(context: Context, board: ReplicationBoard): Promise<void> {
   const options = await readVerbatimOptions(context);
+  rememberVolumes(context, (name) => optionValue(context, options, name));
   const conflict = context.environment.OCF_RESKEY_datadir ? undefined : datadirConflict(context, options);
   // With a record, the database is the one that has been running in the default directory.
   if (conflict && !(await board.readRecord()))

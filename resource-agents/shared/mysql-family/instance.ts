@@ -1,22 +1,28 @@
 import { rmSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
+import { obstaclesTo } from '../database/rehearsal.ts';
+import { finishSetAside } from '../database/set-aside.ts';
+import { toleranceMs } from '../database/slow-servers.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
-import { consumeSavedProof, hasProof, proofOf, saveProofForRestart } from './completeness.ts';
+import { consumeSavedProof, hasProof, saveProofForRestart } from './completeness.ts';
 import { isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import { clearDeferredStart, deferStart, hasDeferralExpired, isStartDeferred } from './deferred-start.ts';
 import { ensureReplicating } from './ensure-replicating.ts';
-import { filterFlags, filterReason } from './filters.ts';
+import { filterReason } from './filters.ts';
 import type { Context, SqlClient } from './flavor.ts';
+import { findHangingCommits } from './hanging-commits.ts';
 import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
-import { isVerified, readRecordFor, refusalToFollow, wasGivenUp } from './lineage.ts';
+import { compareWithPrimary, isVerified, readRecordFor, refusalToFollow, wasGivenUp } from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
-import { pendingOptions } from './pending-restart.ts';
-import { discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
-import { drainRelayLog, hasLostPosition, readReplicationState } from './replication-state.ts';
+import { findOutsideReplicas, outsideReplicaReason } from './outside-replicas.ts';
+import { canRebuild, discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
+import { drainRelayLog, hasLostPosition, isCatchingUp, readReplicationState } from './replication-state.ts';
+import { updateUser } from './replication-user.ts';
 import { mirrorEvents } from './scheduled-events.ts';
 import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
 import { reconcileSemiSync } from './semi-sync.ts';
@@ -26,14 +32,16 @@ import {
   isServing,
   killIfHung,
   markRecovered,
-  readConfigOptions,
   recoveringForMs,
   serverProcess,
   startServer,
   stopServer,
 } from './server.ts';
+import { describeServer } from './server-report.ts';
 import type { ReplicationState } from './server-state.ts';
+import { applyRelayLog } from './sessions.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
+import { volumesOf } from './volumes.ts';
 
 /** Delay of the promotion score's removal at a stop, so that the transition it triggers does not delay a promotion. */
 const STOP_DELAY_MS = 5000;
@@ -44,6 +52,9 @@ const MONITOR_APPLY_MS = 6000;
 const SHUTDOWN_MS = 30_000;
 /** Milliseconds for which a server in crash recovery can hold up the promotion of a last primary that has crashed. */
 const RECOVERY_MS = 300_000;
+
+/** Milliseconds between two connections to a server that does not respond. */
+const RETRY_MS = 100;
 
 const REFUSAL = 'cannot promote any replica: ';
 
@@ -98,7 +109,7 @@ export class Instance {
     }
     let state: ReplicationState;
     try {
-      state = await readReplicationState(this.sql);
+      state = await this.#readDespiteStall();
     } catch (error) {
       if (await awaitsRestart()) return 'running';
       const isAlive = error instanceof RefusedError;
@@ -121,6 +132,21 @@ export class Instance {
     return state.isWritable ? 'promoted' : 'running';
   }
 
+  /** Reads the server's state. A server that stands still for no longer than the tolerance has not failed. */
+  async #readDespiteStall(): Promise<ReplicationState> {
+    const context = this.#context;
+    const endMs = performance.now() + Math.min(toleranceMs(context), context.remainingMs);
+    for (;;) {
+      try {
+        return await readReplicationState(this.sql);
+      } catch (error) {
+        const isFinal = error instanceof RefusedError || serverProcess(context).find() === undefined;
+        if (isFinal || performance.now() > endMs) throw error;
+        await sleep(RETRY_MS);
+      }
+    }
+  }
+
   /**
    * Republishes the last report with a warning. An unreachable replica is not complete and not promotable. A failed
    * primary gives up its score as a dead one does, or the cluster would promote it again after its crash recovery.
@@ -130,21 +156,36 @@ export class Instance {
     if (!wasWritable(this.#context) || (!isAlive && (await this.#canReplicaTakeOver())))
       await this.board.setPromotionScore(undefined);
     if (!last) return;
-    const { cutAt: _, lagMs: __, ...known } = last;
+    const { cutAt: _cut, lagMs: _ms, lagBytes: _bytes, applying: _applying, ...known } = last;
     const unfit = last.role === 'replica' ? ({ incomplete: true, stalled: true } as const) : {};
     await this.board.report({ ...known, ...unfit, trouble: warning });
   }
 
   /** Starts the server as a replica, replicating from the primary if there is one. */
   async start(): Promise<void> {
+    finishSetAside(this.#context.parameters.datadir);
     await checkBeforeStart(this.#context, this.board);
-    if (await this.board.takeReinitRequest()) await discardData(this.#context, this.board);
+    if (await this.board.takeReinitRequest(() => this.#canRebuild()))
+      await discardData(this.#context, this.board);
     if (!hasSpaceToStart(this.#context))
       this.#context.log('warn', 'the start is deferred until there is enough disk space');
     else if (await this.#canReplicaTakeOver())
       this.#context.log('info', 'the start is deferred so that a replica with all commits can be promoted');
     else return this.#bringUp();
     deferStart(this.#context);
+  }
+
+  async #canRebuild(): Promise<boolean> {
+    const source = await this.#primaryAddress();
+    return source !== undefined && canRebuild(this.#context, this.board, source);
+  }
+
+  /** Applies a new password. A failure would restart the server, so the monitors retry and report it instead. */
+  async reload(): Promise<void> {
+    if (isEmpty(this.#context)) return;
+    await this.#bestEffort(async () =>
+      updateUser(this.#context, this.sql, (await readReplicationState(this.sql)).isWritable),
+    );
   }
 
   /** Follows a new primary at once, because its commits would otherwise wait for this replica's next monitor. */
@@ -222,11 +263,12 @@ export class Instance {
     if (isRecovering(context) || isEmpty(context) || !this.#hasDiskSpace()) return;
     if (serverProcess(context).find() === undefined) return;
     const hasPrimary = (await this.#primaryAddress().catch(() => undefined)) !== undefined;
-    const state = await drainRelayLog(
+    const state = await applyRelayLog(
+      context,
       this.sql,
       hasPrimary ? MONITOR_APPLY_MS : context.remainingMs - SHUTDOWN_MS,
     );
-    if (hasProof(context, state) && !state.hasUnapplied) saveProofForRestart(context, state);
+    if (hasProof(context, state)) saveProofForRestart(context, state);
     await context.flavor.prepareShutdown?.(context, this.sql);
   }
 
@@ -242,9 +284,9 @@ export class Instance {
     const context = this.#context;
     const state = await readReplicationState(this.sql);
     if (!isEmpty(context) && !(await context.flavor.prepareData(context, this, state))) return;
-    consumeSavedProof(context, state);
     await this.addresses.publish();
     const source = await this.#primaryAddress();
+    await consumeSavedProof(context, this.sql, { state, hasPrimary: source !== undefined });
     // If the data directory is empty, a requested rebuild has already moved the data aside, so clear the request.
     if (isEmpty(context)) rmSync(rebuildMarker(context), { force: true });
     else if (source !== undefined) {
@@ -265,15 +307,29 @@ export class Instance {
       this.#context.log('warn', 'this instance was made writable outside the cluster');
       return;
     }
-    await this.#report(state, 'primary');
-    // Lower the score before clients hang: on a full disk the server blocks until there is space.
-    await this.board.setPromotionScore(this.#hasDiskSpace() ? SCORE.promoted : SCORE.full);
     const reports = await this.board.reports();
+    const hang = await findHangingCommits(this.#context, this.sql, state.gtid);
+    const outsiders = await findOutsideReplicas(this.#context, this.sql, state, reports);
+    await this.#report(state, 'primary', {
+      obstacles: [
+        ...obstaclesTo('commits', hang?.reason),
+        ...obstaclesTo('failover', outsideReplicaReason(outsiders)),
+      ],
+    });
+    // Lower the score before clients hang: on a full disk the server blocks until there is space.
+    await this.board.setPromotionScore(
+      this.#hasDiskSpace() && !hang?.needsSwitchover ? SCORE.promoted : SCORE.full,
+    );
     // Listing another replica that has not applied the recorded position yet would make the primary unsafe to lose.
     const { count, among } = record.acknowledgement;
     const mayBeListed = ({ node, sync, position = {} }: replication.CopyReport) =>
       count === 0 || sync === 'waits' || among.includes(node) || !replication.isOutdated(position, record);
-    await reconcileSemiSync(this.#context, this, state, reports.filter(mayBeListed));
+    await reconcileSemiSync(
+      this.#context,
+      this,
+      { ...state, hasOutsideReplica: outsiders.length > 0 },
+      reports.filter(mayBeListed),
+    );
     await this.#context.flavor.seeding.serve?.(this.#context);
     const mayFallBack = this.#context.parameters.synchronous === 'on';
     // A replica that reports this node as its source may be unable to connect.
@@ -307,14 +363,26 @@ export class Instance {
       await this.#reportBuilding();
       if (await continueSeeding(context, { address: source, term }))
         await this.#follow(await readReplicationState(this.sql), source, primary);
+    } else if (isCatchingUp(state) && !state.upstream?.isReceiving && state.upstream?.address !== source) {
+      // A change of the source would wait for the statement that is being applied, and block all queries of the state.
+      const now = await applyRelayLog(
+        context,
+        this.sql,
+        context.operation === 'notify' ? RETRY_MS : MONITOR_APPLY_MS,
+      );
+      await (isCatchingUp(now) ? this.#report(now, 'replica') : this.#follow(now, source, primary));
     } else await this.#follow(state, source, primary);
   }
 
-  async #follow(state: ReplicationState, source: string, primary?: replication.CopyReport): Promise<void> {
+  async #follow(before: ReplicationState, source: string, primary?: replication.CopyReport): Promise<void> {
     const context = this.#context;
+    const comparison = context.flavor.mayBeErrant(before, source, primary?.position)
+      ? await compareWithPrimary(context, before, source)
+      : { own: before };
+    const state = comparison?.own ?? before;
     const { upstream } = state;
     const record = await this.board.readRecord();
-    const refusal = await refusalToFollow(context, state, { source, primary, record });
+    const refusal = refusalToFollow(context, comparison, record);
     if (refusal) {
       await this.#report(await drainRelayLog(this.sql, 0), 'replica', {
         incomplete: true,
@@ -369,10 +437,9 @@ export class Instance {
     const { board } = this;
     const record = await readRecordFor(context, board, position, { mayAdopt: !isEmpty(context) });
     const cutAt = record?.revision ?? 0;
-    const state = isEmpty(context) ? undefined : await drainRelayLog(this.sql, MONITOR_APPLY_MS);
-    if (state && (state.hasUnapplied || filterReason(context, state))) {
+    const state = isEmpty(context) ? undefined : await applyRelayLog(context, this.sql, MONITOR_APPLY_MS);
+    if (state && (state.unapplied > 0n || filterReason(context, state))) {
       await this.#report(state, 'replica');
-      // Withdraw the score: a promotion would fail, and the restart that follows would delete the relay log.
       await board.setPromotionScore(undefined);
       return;
     }
@@ -384,8 +451,12 @@ export class Instance {
     else await board.report({ role: 'empty', atMs: Date.now(), cutAt });
     const reports = await board.reports();
     const chosen = choosePrimary(context, record, reports, record ? [] : await board.expectedNodes(reports));
-    // A stale score is harmless, because a promotion queries all other replicas again.
-    if (chosen.kind === 'chosen' && chosen.node === context.nodeName)
+    // A stale score is harmless, because a promotion queries all other replicas again. Only that shows whether one
+    // that is still applying has received anything more, so it is tried once.
+    const isWorthTrying = state !== undefined && last?.cutAt !== cutAt;
+    if (
+      chosen.kind === 'chosen' ? chosen.node === context.nodeName : chosen.why === 'applying' && isWorthTrying
+    )
       await board.setPromotionScore(this.#score());
     const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
     const trouble = chosen.kind === 'refused' && isFinal ? REFUSAL + refusalText(chosen, record) : undefined;
@@ -398,35 +469,7 @@ export class Instance {
     role: 'primary' | 'replica',
     more: Partial<replication.CopyReport> = {},
   ): Promise<void> {
-    const context = this.#context;
-    const { upstream, position, gtid, acknowledges } = state;
-    const isCut = more.cutAt !== undefined;
-    const node = upstream && !isCut ? await this.addresses.nodeAt(upstream.address) : undefined;
-    const warning =
-      diskFullReason(context.parameters.datadir) ?? (upstream?.error ? upstream.problem : undefined);
-    const isStalled = upstream !== undefined && !upstream.isApplying && (!isCut || state.hasUnapplied);
-    const session = proofOf(context, state);
-    const pendingRestart = await readConfigOptions(context).then(
-      (options) => pendingOptions(context, options),
-      () => [],
-    );
-    await this.board.report({
-      role,
-      position,
-      shown: gtid,
-      unit: 'transactions',
-      atMs: Date.now(),
-      ...(node === undefined ? {} : { upstream: node }),
-      ...(upstream?.lagMs === undefined ? {} : { lagMs: upstream.lagMs }),
-      ...(role === 'replica' ? { sync: acknowledges ? 'waits' : 'follows' } : {}),
-      ...(role === 'replica' && session !== undefined ? { session } : {}),
-      ...(role === 'replica' && (session === undefined || isStalled) ? { incomplete: true } : {}),
-      ...(role === 'replica' && isStalled ? { stalled: true } : {}),
-      ...(pendingRestart.length === 0 ? {} : { pendingRestart }),
-      ...filterFlags(context, state, role),
-      ...(warning === undefined ? {} : { trouble: warning }),
-      ...more,
-    });
+    await this.board.report(await describeServer(this.#context, this, state, { ...more, role }));
   }
 
   async #reportRecovering(isAwaited: boolean): Promise<void> {
@@ -436,7 +479,7 @@ export class Instance {
   }
 
   async #reportNoSpace(): Promise<void> {
-    const warning = `the server was not started: ${diskFullReason(this.#context.parameters.datadir)}`;
+    const warning = `the server was not started: ${diskFullReason(...volumesOf(this.#context))}`;
     await this.board.setPromotionScore(undefined);
     await this.board.report({ role: 'stopped', atMs: Date.now(), trouble: warning });
   }
@@ -453,11 +496,11 @@ export class Instance {
   /** Returns this replica's score. A primary with a full disk hands over only to one with ample space. */
   #score(): number | undefined {
     if (!this.#hasDiskSpace()) return undefined;
-    return hasAmpleSpace(this.#context.parameters.datadir) ? SCORE.replica : SCORE.tight;
+    return hasAmpleSpace(...volumesOf(this.#context)) ? SCORE.replica : SCORE.tight;
   }
 
   #hasDiskSpace(): boolean {
-    return diskFullReason(this.#context.parameters.datadir) === undefined;
+    return diskFullReason(...volumesOf(this.#context)) === undefined;
   }
 
   /** Withdraws the report of a dead server, and its score too if a replica with all commits can take over. */

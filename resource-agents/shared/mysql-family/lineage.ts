@@ -1,5 +1,6 @@
 import type { ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import type { Context } from './flavor.ts';
+import { type Context, readRunFile, type ServerPair, writeRunFile } from './flavor.ts';
+import { readLocalTransactions } from './local-transactions.ts';
 import { readReplicationState } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
@@ -43,24 +44,50 @@ export async function readRecordFor(
   return board.readRecord();
 }
 
-/** Returns why this server's data must not be mixed with that of the primary, if there is a reason. */
-export async function refusalToFollow(
+/** A replica beside the running primary, with the GTIDs that it is known to have written as a replica. */
+export type Comparison = ServerPair & { readonly local?: readonly string[] };
+
+/**
+ * Compares a replica with the primary, after reconciling errant transactions that have changed no data, such as FLUSH
+ * PRIVILEGES. Returns undefined if the primary does not respond.
+ */
+export async function compareWithPrimary(
   context: Context,
-  state: ReplicationState,
-  target: {
-    readonly source: string;
-    readonly primary: replication.CopyReport | undefined;
-    readonly record: ReplicationRecord | undefined;
-  },
-): Promise<{ trouble: string; hasLostCommits?: true } | undefined> {
-  const { flavor, nodeName = '' } = context;
-  const { source, primary, record } = target;
-  let live: ReplicationState | undefined;
-  if (flavor.mayBeErrant(state, source, primary?.position)) {
-    live = await readReplicationState(new Sql(context, source)).catch(() => undefined);
-    if (!live) return { trouble: 'its transactions cannot be compared with those of the primary' };
+  own: ReplicationState,
+  source: string,
+): Promise<Comparison | undefined> {
+  const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
+  const pair = primary && { own, primary, source };
+  if (!pair || context.flavor.countErrant(own, pair.primary) === 0n) return pair;
+  // A replica that cannot be rebuilt must not read its binary logs in every monitor.
+  const [examined, ...known] = (readRunFile(context, '.errant') ?? '').split('\n');
+  if (examined === own.gtid) return { ...pair, local: known };
+  let local: string[] = [];
+  try {
+    const transactions = await readLocalTransactions(context);
+    local = transactions.map(({ gtid }) => gtid);
+    const empty = transactions.flatMap(({ gtid, isEmpty }) => (isEmpty ? gtid : []));
+    const reconciled = await context.flavor.reconcileEmpty(context, pair, empty);
+    if (reconciled) return reconciled;
+  } catch (error) {
+    context.log('warn', `cannot reconcile the errant transactions: ${(error as Error).message}`);
   }
-  const lost = flavor.lostCommits(nodeName, state, record, live);
+  writeRunFile(context, '.errant', [own.gtid, ...local].join('\n'));
+  return { ...pair, local };
+}
+
+/**
+ * Returns why this server's data must not be mixed with that of the primary, if there is a reason.
+ * @param comparison lacks the primary's state if its report rules out errant transactions
+ */
+export function refusalToFollow(
+  { flavor, nodeName = '' }: Context,
+  comparison: (Pick<Comparison, 'own'> & Partial<Comparison>) | undefined,
+  record: ReplicationRecord | undefined,
+): { trouble: string; hasLostCommits?: true } | undefined {
+  if (!comparison) return { trouble: 'its transactions cannot be compared with those of the primary' };
+  const { own: state, primary: live, local } = comparison;
+  const lost = flavor.lostCommits(nodeName, state, record, live, local);
   if (lost > 0n) {
     const trouble =
       `it has ${lost} transactions that the primary lacks, although the promotion was recorded as lossless: ` +

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import type { replication } from '@holdfast/agent-sdk';
+import { replication } from '@holdfast/agent-sdk';
 import { hasProof, recordProof } from './completeness.ts';
 import type { SqlClient } from './flavor.ts';
 import { type Context, runFile } from './flavor.ts';
+import { findRebuildProblem } from './rehearsal.ts';
 import { isAtDamagedEvent, readReplicationState } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
@@ -33,7 +34,7 @@ export async function retryOrGiveUp(
   replica: LostReplica,
 ): Promise<boolean> {
   const { state, source, term, reports } = replica;
-  if (state.upstream?.isApplying && state.hasUnapplied) return false;
+  if (state.upstream?.isApplying && state.unapplied > 0n) return false;
   const primary = new Sql(context, source);
   if (!(await readReplicationState(primary).catch(() => undefined))?.isWritable) return false;
   // Do not retry at an incident event: a restart could skip it, and with it the unlogged changes.
@@ -42,14 +43,14 @@ export async function retryOrGiveUp(
   const path = attemptFile(context);
   if (!existsSync(path) || readFileSync(path, 'utf8') !== attempt) {
     if (mayRetry) {
-      const wasComplete = hasProof(context, state) && !state.hasUnapplied;
+      const wasComplete = hasProof(context, state) && state.unapplied === 0n;
       await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });
       if (wasComplete) recordProof(context, await readReplicationState(sql));
     }
     writeFileSync(path, attempt);
     return false;
   }
-  if (!isNext(context, reports)) return false;
+  if (!isNext(context, reports) || (await findRebuildProblem(context, source, reports))) return false;
   // Rotate the binary log, so that the rebuilt replica starts in a short file: the server scans a file from its start.
   await primary.query('flush binary logs');
   rmSync(path);
@@ -60,11 +61,12 @@ export async function retryOrGiveUp(
 function isNext(context: Context, reports: readonly replication.CopyReport[]): boolean {
   const self = context.nodeName ?? '';
   const path = attemptFile(context);
+  const { toRebuild } = replication.rehearse(reports);
   const goesFirst = ({ node, role, trouble, recovering, hasLostCommits }: replication.CopyReport) =>
     role === 'building' ||
     recovering ||
     hasLostCommits ||
-    (node < self && trouble?.startsWith(LOST_POSITION));
+    (node < self && trouble?.startsWith(LOST_POSITION) && toRebuild(node).length === 0);
   if (reports.some((each) => each.node !== self && goesFirst(each))) {
     utimesSync(path, new Date(), new Date());
     return false;

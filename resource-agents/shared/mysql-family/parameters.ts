@@ -14,7 +14,8 @@ export const PARAMETERS = {
   replication_password: parameter.string({
     text: 'Password of the replication user',
     longText:
-      'Password of the replication user. The agent creates this user and keeps its password set to this value.',
+      'Password of the replication user. The agent creates this user and applies a new value without a restart.',
+    reloadable: true,
     required: true,
   }),
   replication_user: parameter.string({ text: 'Replication user', default: 'holdfast' }),
@@ -65,6 +66,7 @@ export const PARAMETERS = {
   }),
   admin_password: parameter.string({
     text: 'Password of admin_user, unless it is authenticated by its system user',
+    reloadable: true,
     default: '',
   }),
   logfile: parameter.string({

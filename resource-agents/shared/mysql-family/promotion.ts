@@ -1,35 +1,31 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
+import { deferPromotion } from '../database/slow-servers.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
-import { hasProof, isProofValid, recordProof } from './completeness.ts';
+import { hasProof, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
-import { filterFlags, filterReason, isReportedFiltered, logFilters } from './filters.ts';
+import { filterFlags, logFilters } from './filters.ts';
+import { collectFinalPositions, RESERVE_MS } from './final-positions.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import type { Instance } from './instance.ts';
 import { rememberWritable } from './last-role.ts';
-import { isVerified } from './lineage.ts';
-import {
-  closeClients,
-  drainRelayLog,
-  MustKillError,
-  readReplicationState,
-  waitForGtid,
-} from './replication-state.ts';
-import { startScheduler, stopScheduler } from './scheduled-events.ts';
+import { readReplicationState, waitForGtid } from './replication-state.ts';
+import { ensureUser } from './replication-user.ts';
+import { startScheduler } from './scheduled-events.ts';
 import { killServer, replicaServerId } from './server.ts';
 import type { ReplicationState } from './server-state.ts';
-import { quoted, RefusedError, Sql } from './sql.ts';
+import { closeClients, MustKillError, stopWrites } from './sessions.ts';
+import { Sql } from './sql.ts';
+import { volumesOf } from './volumes.ts';
 
 type CopyReport = replication.CopyReport;
 
 /** Seconds allowed for a replica to catch up during a promotion or demotion. */
 const CATCH_UP_SECONDS = 10;
-/** Milliseconds of a promotion or demotion reserved for the steps after waiting for replicas. */
-const RESERVE_MS = 15_000;
-/** Milliseconds to wait for a replica's next monitor to publish a report. */
-const REPORT_MS = 15_000;
 /** Milliseconds after a promotion during which a demotion waits for replicas that are still being seeded. */
 const SEEDING_WINDOW_MS = 60_000;
+/** Begins a new primary's branch of the history. It gets a GTID, but changes nothing, so no policy can refuse it. */
+const FIRST_TRANSACTION = 'flush engine logs';
 
 /** Makes this server the primary, once it has every commit that was confirmed to a client. */
 export async function promote(context: Context, instance: Instance): Promise<void> {
@@ -37,7 +33,7 @@ export async function promote(context: Context, instance: Instance): Promise<voi
   const { flavor } = context;
   const { synchronous } = context.parameters;
   const self = context.nodeName ?? '';
-  const diskError = diskFullReason(context.parameters.datadir);
+  const diskError = diskFullReason(...volumesOf(context));
   if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
     throw new AgentError(`cannot promote this instance: ${diskError}`);
@@ -69,9 +65,13 @@ export async function promote(context: Context, instance: Instance): Promise<voi
       'another instance was promoted at the same time, or the replication record was changed',
     );
   }
-  await flavor.detach(context, sql, serverId, userStatements(context));
+  // A backup's global lock would hold up the first transaction.
+  await closeClients(context, sql);
+  await flavor.detach(context, sql, serverId, FIRST_TRANSACTION);
   // Close existing connections, which would keep writing under the server ID that they started with.
   await closeClients(context, sql);
+  // Clients need a primary more than replicas do. The monitor reports a user that does not work.
+  await ensureUser(context, sql).catch((error: Error) => context.log('warn', error.message));
   // An incomplete replica would not acknowledge the first commits, and a waiting GRANT blocks the whole server.
   const hasComplete = reports.some(({ node, incomplete }) => followers.includes(node) && !incomplete);
   const waits = synchronous === 'strict' || (synchronous === 'on' && hasComplete);
@@ -97,7 +97,10 @@ async function chooseAndCatchUp(
   const self = context.nodeName ?? '';
   const reports = await collectFinalPositions(context, instance, record, states);
   const chosen = choosePrimary(context, record, reports, record ? [] : await board.expectedNodes(reports));
+  if (reports.some(({ node, applying }) => applying && node === self))
+    return deferPromotion(board, 'this replica is still applying its relay log');
   if (chosen.kind === 'refused') {
+    if (chosen.why === 'applying') return deferPromotion(board, refusalText(chosen, record));
     // An instance may have begun to start since this one was chosen. Failing would restart this server.
     const hasStarted = async () => !(await board.reports()).some(({ recovering }) => recovering);
     if (
@@ -123,7 +126,7 @@ export async function demote(context: Context, instance: Instance): Promise<void
   await waitForFirstProof(context, instance).catch(() => undefined);
   await context.flavor.seeding.stopServing?.(context);
   try {
-    await stopWrites(context, sql);
+    await stopWrites(context, sql, context.remainingMs - RESERVE_MS);
   } catch (error) {
     if (!(error instanceof MustKillError)) throw error;
     // Crash recovery rolls back partly logged transactions, leaving a position that replicas can reach.
@@ -182,29 +185,6 @@ function isNewlyPromoted({ promotions }: replication.ReplicationRecord): boolean
 
 function isBeingSeeded({ role }: CopyReport): boolean {
   return role === 'empty' || role === 'building';
-}
-
-/** Makes the server read-only and closes its clients. @throws MustKillError */
-async function stopWrites(context: Context, sql: SqlClient): Promise<void> {
-  await stopScheduler(sql);
-  // Free some connections: the next step needs two, and the server reserves only one for administrators.
-  if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
-  let isOver = false;
-  const closing = sql.query(context.flavor.statements.stopWrites, context.remainingMs).finally(() => {
-    isOver = true;
-  });
-  // Setting read_only waits for commits, which may be waiting forever for a replica, so keep killing clients.
-  const clearing = async () => {
-    while (!isOver) await closeClients(context, sql);
-  };
-  await Promise.all([closing, clearing()]);
-  await closeClients(context, sql);
-}
-
-async function isAtConnectionLimit(sql: SqlClient): Promise<boolean> {
-  const { is_full } = await sql.query(`select variable_value > @@global.max_connections as is_full
-    from ${sql.flavor.statements.statusTable} where variable_name = 'THREADS_CONNECTED'`);
-  return is_full === '1';
 }
 
 /** Returns true if the server has sent its whole binary log to every connected replica. */
@@ -277,82 +257,6 @@ async function recordCaughtUpReplicas(
   return isWritten ? named : instance.board.readRecord();
 }
 
-/** Stops replication on all reachable replicas and returns their final positions. */
-async function collectFinalPositions(
-  context: Context,
-  { board, sql, addresses }: Instance,
-  record: replication.ReplicationRecord | undefined,
-  states: Map<string, ReplicationState>,
-): Promise<CopyReport[]> {
-  const cutAt = record?.revision ?? 0;
-  const results = (await board.reports()).map(async (report): Promise<CopyReport> => {
-    const { node, role } = report;
-    const isOwn = node === context.nodeName;
-    if (isOwn && isEmpty(context)) return { node, role: 'empty', atMs: Date.now(), cutAt };
-    const address = await addresses.of(node);
-    if (!isOwn && role !== 'replica') return report;
-    try {
-      // Do not fall back to the replica's last report, because the replica may have received more since.
-      if (!isOwn && address === undefined) throw new AgentError('the node has not published its address');
-      const state = await drainRelayLog(
-        isOwn ? sql : new Sql(context, address),
-        context.remainingMs - RESERVE_MS,
-      );
-      if (state.hasUnapplied)
-        throw new AgentError(`the replica has not applied its relay log: ${state.upstream?.problem}`);
-      const isFiltered = isOwn
-        ? filterReason(context, state) !== undefined
-        : isReportedFiltered(report) || (state.upstream !== undefined && state.filters.length > 0);
-      if (isFiltered) return { node, role, atMs: report.atMs, stalled: true };
-      states.set(node, state);
-      const isComplete = isOwn ? hasProof(context, state) : isProofValid(report.session, state);
-      const { position } = state;
-      return {
-        node,
-        role: 'replica',
-        position,
-        atMs: Date.now(),
-        cutAt,
-        ...(isComplete ? {} : { incomplete: true }),
-        ...(isVerified(state, record, report) ? { verified: true } : {}),
-      };
-    } catch (error) {
-      const isRefused = !isOwn && error instanceof RefusedError;
-      // The replication user does not exist before the first promotion, and no replica has had a primary to follow.
-      if (isRefused && !record && report.cutAt === cutAt) return report;
-      const own = isRefused && (await nextReport(context, board, node, cutAt));
-      if (own) return own;
-      // A replica that does not respond is reported without a position.
-      context.log('warn', `cannot determine the GTID position of ${node}: ${(error as Error).message}`);
-      return { node, role, atMs: report.atMs };
-    }
-  });
-  return Promise.all(results);
-}
-
-/**
- * Waits for a replica's own monitor to stop replication and report. That monitor connects as the administrator, so it
- * needs neither a free connection nor the replication password. Returns undefined on timeout.
- */
-async function nextReport(
-  context: Context,
-  board: Instance['board'],
-  node: string,
-  cutAt: number,
-): Promise<CopyReport | undefined> {
-  const read = async () => (await board.reports()).find((each) => each.node === node);
-  const before = await read();
-  let report: CopyReport | undefined;
-  const hasArrived = await context.waitUntil(
-    async () => {
-      report = await read();
-      return report?.cutAt === cutAt && report.atMs !== before?.atMs;
-    },
-    Math.min(REPORT_MS, context.remainingMs - RESERVE_MS),
-  );
-  return hasArrived ? report : undefined;
-}
-
 /** Replicates the missing transactions from a replica that is further ahead. */
 async function catchUp(
   context: Context,
@@ -366,18 +270,10 @@ async function catchUp(
   const state = states.get(node);
   if (address && state) {
     const before = await readReplicationState(sql);
-    const wasComplete = hasProof(context, before) && !before.hasUnapplied;
+    const wasComplete = hasProof(context, before) && before.unapplied === 0n;
     await context.flavor.replicateFrom(context, sql, { address, acknowledges: false });
     if (wasComplete) recordProof(context, await readReplicationState(sql));
     if (await waitForGtid(sql, state.gtid, CATCH_UP_SECONDS)) return;
   }
   throw new AgentError(`this instance is missing commits and cannot fetch them from ${node}`);
-}
-
-/** Returns the SQL that sets up the replication user, the first transaction after each promotion. */
-function userStatements({ parameters, flavor }: Context): string {
-  const user = `${quoted(parameters.replication_user)}@'%'`;
-  const password = `identified by ${quoted(parameters.replication_password)}`;
-  const rights = `grant ${flavor.privileges.join(', ')} on *.* to ${user}`;
-  return `create user if not exists ${user} ${password}; alter user ${user} ${password}; ${rights}`;
 }

@@ -1,8 +1,10 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import type { ReplicationBoard } from '@holdfast/agent-sdk';
-import { setAside } from '../database/set-aside.ts';
+import { dataEntries, setAside } from '../database/set-aside.ts';
 import { makeEmptyDatabase } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';
+import { compareWithPrimary } from './lineage.ts';
+import { findRebuildProblem } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
 import { refuseForeignServer, startServer, stopServer } from './server.ts';
 import { Sql } from './sql.ts';
@@ -12,28 +14,40 @@ export function rebuildMarker(context: Context): string {
   return runFile(context, '.renew');
 }
 
-/** Returns whether this server's data must be replaced before it can replicate from the primary. */
+/** Returns true if this node's data could be replaced now. The reports name what is in the way. */
+export async function canRebuild(
+  context: Context,
+  board: ReplicationBoard,
+  source: string,
+): Promise<boolean> {
+  const problem = await findRebuildProblem(context, source, await board.reports());
+  if (problem !== undefined) context.log('warn', `keeping the data, because ${problem}`);
+  return problem === undefined;
+}
+
+/** Returns whether this server's data must, and can, be replaced before it replicates from the primary. */
 export async function needsRebuild(
   context: Context,
   board: ReplicationBoard,
   source: string,
 ): Promise<'yes' | 'no' | 'undecided'> {
-  const own = await readReplicationState(new Sql(context));
+  const comparison = await compareWithPrimary(context, await readReplicationState(new Sql(context)), source);
   // If the primary is unreachable, do not rebuild. Replication will reveal any divergence later.
-  const other = await readReplicationState(new Sql(context, source)).catch(() => undefined);
-  if (!other) return 'undecided';
-  const isForeign = own.isOriginal || context.flavor.countErrant(own, other) > 0n;
+  if (!comparison) return 'undecided';
+  const { own, primary, local } = comparison;
+  const isForeign = own.isOriginal || context.flavor.countErrant(own, primary) > 0n;
   if (!isForeign && !existsSync(rebuildMarker(context))) return 'no';
   // Lost commits suggest that the primary has the wrong data, so the operator decides.
   const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
-  const hasLost = context.flavor.lostCommits(context.nodeName ?? '', own, record, other) > 0n;
-  return hasLost || reports.some(({ hasLostCommits }) => hasLostCommits) ? 'undecided' : 'yes';
+  const hasLost = context.flavor.lostCommits(context.nodeName ?? '', own, record, primary, local) > 0n;
+  if (hasLost || reports.some(({ hasLostCommits }) => hasLostCommits)) return 'undecided';
+  return (await canRebuild(context, board, source)) ? 'yes' : 'undecided';
 }
 
 /** Moves the data aside without reading it, since it may be too damaged for the server to start. */
 export async function discardData(context: Context, board: ReplicationBoard): Promise<void> {
   const { datadir } = context.parameters;
-  if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
+  if (dataEntries(datadir).length === 0) return;
   refuseForeignServer(context);
   const text = `rebuilding the replica; the old data was moved to ${setAside(datadir)}`;
   await board.noteInHistory(text).catch(logFailure(context));

@@ -1,6 +1,5 @@
 import { AgentError } from '@holdfast/agent-sdk';
-import { freeBytes } from '../database/disk-space.ts';
-import type { Context, SqlClient } from './flavor.ts';
+import type { SqlClient } from './flavor.ts';
 import type { ReplicationState, Upstream } from './server-state.ts';
 import { quoted } from './sql.ts';
 
@@ -14,14 +13,8 @@ export const FATAL_READ_ERROR = 1236;
 const DAMAGED_LOG = /truncated|bogus data|crc check|checksum verification|exceeded max_allowed_packet/;
 /** `ER_SLAVE_INCIDENT`: the source has made changes that it could not write to its binary log. */
 export const INCIDENT_ERROR = 1590;
-/** With less free space, a write to the binary log may block at any moment. */
-const EXHAUSTED_BYTES = 1024 * 1024;
 /** Seconds between checks of the SQL thread while waiting for it, since it may stop with an error. */
-const POLL_SECONDS = 2;
-/** Milliseconds allowed for killed connections to terminate. */
-const CLOSE_MS = 10_000;
-/** Milliseconds allowed for a killed connection's commit to be acknowledged. */
-const ACKNOWLEDGE_MS = 3000;
+const POLL_SECONDS = 1;
 
 /** Queries a server's replication state. @throws AgentError if the server does not respond */
 export async function readReplicationState(sql: SqlClient): Promise<ReplicationState> {
@@ -52,6 +45,11 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
   if (address === undefined) return undefined;
   const isConnected = column('Replica_IO_Running') === 'Yes';
   const seconds = (isConnected && column('Seconds_Behind_Source')) || 'NULL';
+  const count = (name: string) => BigInt(column(name) || 0);
+  const isOneFile = column('Source_Log_File') === column('Relay_Source_Log_File');
+  const bytes = isOneFile
+    ? count('Read_Source_Log_Pos') - count('Exec_Source_Log_Pos')
+    : count('Relay_Log_Space');
   return {
     address,
     isConnected,
@@ -61,6 +59,7 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
     problem: row.Last_SQL_Error || row.Last_IO_Error || '',
     received,
     lagMs: seconds === 'NULL' ? undefined : Number(seconds) * 1000,
+    lagBytes: bytes > 0n ? bytes : 0n,
     isDelayed: Number(row.SQL_Delay) > 0,
   };
 }
@@ -76,28 +75,35 @@ export function isAtDamagedEvent({ error, problem }: Pick<Upstream, 'error' | 'p
   return error === FATAL_READ_ERROR && DAMAGED_LOG.test(problem);
 }
 
+/** Returns true if the replica is working through its relay log, so that waiting for it makes sense. */
+export function isCatchingUp({ upstream, unapplied }: ReplicationState): boolean {
+  return upstream?.isApplying === true && !upstream.isDelayed && unapplied > 0n;
+}
+
 /**
- * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. `hasUnapplied` in the
- * result shows whether it finished. @throws AgentError if the server does not respond
+ * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. `unapplied` in the result shows
+ * whether it finished.
+ * @param unblock called while the replica makes no progress @throws AgentError if the server does not respond
  */
-export async function drainRelayLog(sql: SqlClient, applyMs: number): Promise<ReplicationState> {
+export async function drainRelayLog(
+  sql: SqlClient,
+  applyMs: number,
+  unblock?: () => Promise<void>,
+): Promise<ReplicationState> {
   const endMs = performance.now() + applyMs;
   let state = await readReplicationState(sql);
   const { statements, keepsRelayLog } = sql.flavor;
-  const mayStart = state.upstream?.isReceiving || (keepsRelayLog && state.hasUnapplied);
+  const mayStart = state.upstream?.isReceiving || (keepsRelayLog && state.unapplied > 0n);
   const steps = [
     ...(mayStart && !state.upstream?.isApplying ? [statements.startApplying] : []),
     ...(state.upstream?.isReceiving ? [statements.stopReceiving] : []),
   ];
   if (steps.length > 0) state = await sql.flavor.readState(sql, `${steps.join('; ')};`);
-  while (
-    state.upstream?.isApplying &&
-    !state.upstream.isDelayed &&
-    state.hasUnapplied &&
-    performance.now() < endMs
-  ) {
-    await waitForGtid(sql, state.upstream.received, POLL_SECONDS);
+  while (isCatchingUp(state) && performance.now() < endMs) {
+    const before = state;
+    await waitForGtid(sql, before.upstream?.received ?? '', POLL_SECONDS);
     state = await readReplicationState(sql);
+    if (state.unapplied === before.unapplied) await unblock?.();
   }
   return state;
 }
@@ -116,39 +122,4 @@ export async function waitForGtid(sql: SqlClient, gtid: string, seconds: number)
   } catch {
     return false;
   }
-}
-
-/** Thrown when only killing the server can end its client connections. */
-export class MustKillError extends AgentError {}
-
-/**
- * Kills all existing client connections and waits until they are gone. Clients that reconnect, as some do at once, get
- * the current global settings. @throws MustKillError
- */
-export async function closeClients(context: Context, sql: SqlClient): Promise<void> {
-  const { newest = '' } = await sql.query('select connection_id() as newest');
-  const find = `
-    select coalesce(group_concat(concat('kill ', id) separator ';'), '') as kills,
-      max(state = 'Waiting for someone to free space') as is_blocked,
-      max(command = 'Killed' and state like 'Waiting for semi-sync ACK%') as is_waiting
-    from information_schema.processlist
-    where id < ${BigInt(newest)} and user not in ('system user', 'event_scheduler')
-      and command not like 'Binlog Dump%' and command not in ('Daemon', 'Slave_IO', 'Slave_SQL')
-      and coalesce(info, '') not like 'set global %read_only=on'`;
-  const startMs = performance.now();
-  const closed = await context.waitUntil(async () => {
-    const { kills = '', is_blocked, is_waiting } = await sql.query(find);
-    if (kills === '') return true;
-    // Killing a session that waits for disk space leaves a partial event in the binary log, and the server keeps that
-    // transaction's GTID, which no replica can ever receive (MDEV-27803).
-    if (is_blocked === '1' || freeBytes(context.parameters.datadir) < EXHAUSTED_BYTES)
-      throw new MustKillError('the server has no disk space left for its binary log');
-    // MySQL disconnects the client but keeps waiting. Ending the wait would let other commits pass without a replica.
-    if (is_waiting === '1' && performance.now() - startMs > ACKNOWLEDGE_MS)
-      throw new MustKillError('a commit is waiting for a replica, and cannot be interrupted');
-    // A connection may have closed by itself in the meantime.
-    await sql.attempt(kills.replaceAll(';', ';\n'));
-    return false;
-  }, CLOSE_MS);
-  if (!closed) throw new AgentError('cannot close all client connections; clients may still write');
 }

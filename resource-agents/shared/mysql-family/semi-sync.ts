@@ -30,7 +30,7 @@ export interface PrimaryParts {
 export async function reconcileSemiSync(
   context: Context,
   parts: PrimaryParts,
-  own: ReplicationState,
+  own: ReplicationState & { readonly hasOutsideReplica: boolean },
   reports: readonly replication.CopyReport[],
 ): Promise<void> {
   const { board, sql } = parts;
@@ -42,7 +42,7 @@ export async function reconcileSemiSync(
   // A filtered replica is never promoted, but in strict mode no commit would succeed without it.
   const running = fit.length === 0 && mode === 'strict' ? others.filter(isReportedFiltered) : fit;
   const replicas = running.map(({ node }) => node).sort();
-  let state = own;
+  let state: ReplicationState = own;
   const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
   const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
   // Only strict mode needs this. In mode `on`, the steps below release commits by disabling semi-sync.
@@ -57,8 +57,8 @@ export async function reconcileSemiSync(
     const write = (acknowledgement: replication.Acknowledgement) =>
       board.writeRecord(record, { ...record, revision: record.revision + 1, acknowledgement });
     const isNamed = (node: string) => recorded.among.includes(node);
-    // If commits can stop waiting unnoticed, only the primary is certain to have them.
-    const isCertain = state.fallbacks.length === 0;
+    // If commits can stop waiting unnoticed, or for another replica, only the primary is certain to have them.
+    const isCertain = state.fallbacks.length === 0 && !own.hasOutsideReplica;
     if (!isCertain && recorded.count > 0) {
       if (!(await write({ ...recorded, count: 0 }))) return;
       continue;

@@ -8,8 +8,8 @@ export interface ReplicationState {
   readonly gtid: string;
   /** Whether the server wrote its data outside the cluster, so that no GTID shows it to be a copy of other data. */
   readonly isOriginal: boolean;
-  /** Whether the relay log has transactions that the server has not applied. */
-  readonly hasUnapplied: boolean;
+  /** The number of transactions in the relay log that the server has not applied. */
+  readonly unapplied: bigint;
   /** Names of the settings with which this replica skips changes. */
   readonly filters: readonly string[];
   /** Names of the settings with which a commit stops waiting for a replica without the agent's knowledge. */
@@ -46,6 +46,8 @@ export interface Upstream {
   readonly received: string;
   /** Known only while the replica is connected and applying. */
   readonly lagMs: number | undefined;
+  /** The size of the binary log that is received but not applied. An upper bound if it spans several files. */
+  readonly lagBytes: bigint;
   /** Whether the DBA has made the replica apply each transaction late. */
   readonly isDelayed: boolean;
 }

@@ -1,14 +1,16 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
-import { diskFullReason, freeBytes } from '../database/disk-space.ts';
+import { diskFullReason } from '../database/disk-space.ts';
 import { DENIED, programOf } from '../processes/server-processes.ts';
 import { deleteProof } from './completeness.ts';
 import { findProgram, identityOf, logFile, makeDirectory, userOption } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';
 import { rememberWritable } from './last-role.ts';
 import { rememberOptions } from './pending-restart.ts';
+import { forgetUser } from './replication-user.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
+import { leastFreeBytes, volumesOf } from './volumes.ts';
 
 const CONFIGURATIONS = ['/etc/mysql/my.cnf', '/etc/my.cnf'];
 /** Milliseconds that a start waits for the server, so that a slow recovery does not block a promotion. */
@@ -40,6 +42,7 @@ export async function startServer(context: Context, more: readonly string[] = []
   mkdirSync(context.runFolder, { recursive: true });
   writeFileSync(recoveryMarker(context), '');
   deleteProof(context);
+  forgetUser(context);
   rememberWritable(context, false);
   const fromFile = await readConfigOptions(context);
   rememberOptions(context, fromFile);
@@ -112,7 +115,7 @@ function recoveryMarker(context: Context): string {
 /** Stops the server, with SIGKILL on timeout. The grace period is short on a full disk, where shutdown hangs. */
 export async function stopServer(context: Context): Promise<void> {
   const graceMs = Math.max(1000, context.remainingMs - KILL_RESERVE_MS);
-  const isFull = diskFullReason(context.parameters.datadir) !== undefined;
+  const isFull = diskFullReason(...volumesOf(context)) !== undefined;
   await serverProcess(context).stop({ graceMs: isFull ? Math.min(graceMs, FULL_DISK_MS) : graceMs });
 }
 
@@ -137,8 +140,8 @@ export async function killServer(context: Context): Promise<void> {
 }
 
 /** Whether there is enough disk space to start. A failed start would ban the node until a cleanup. */
-export function hasSpaceToStart({ parameters: { datadir } }: Context): boolean {
-  return !existsSync(datadir) || freeBytes(datadir) >= START_BYTES;
+export function hasSpaceToStart(context: Context): boolean {
+  return leastFreeBytes(context) >= START_BYTES;
 }
 
 /** Returns true if the server responds. @throws AgentError if it denies access */

@@ -1,6 +1,6 @@
 import { AgentError } from '@holdfast/agent-sdk';
 import { findProgram } from './data-directory.ts';
-import type { Context, Flavor, SqlClient } from './flavor.ts';
+import type { Context, Flavor, Row, SqlClient } from './flavor.ts';
 
 const CONNECT_SECONDS = 2;
 /** Clears SQL modes such as `NO_BACKSLASH_ESCAPES`, which would change the meaning of statements and passwords. */
@@ -47,16 +47,20 @@ export class Sql implements SqlClient {
     if (this.#address === undefined)
       return {
         args: ['--no-defaults', `-S${socket}`, `-u${admin_user}`],
-        env: { MYSQL_PWD: admin_password },
+        env: { MYSQL_PWD: admin_password, ...NO_LOGIN_FILE },
       };
     const remoteArgs = [`-h${this.#address}`, `-P${port}`, '--protocol=tcp', `-u${replication_user}`];
     return {
       args: ['--no-defaults', ...remoteArgs, ...this.flavor.tlsArguments(tls_ca)],
-      env: { MYSQL_PWD: replication_password },
+      env: { MYSQL_PWD: replication_password, ...NO_LOGIN_FILE },
     };
   }
 
-  async query(statements: string, timeoutMs = 10_000): Promise<Readonly<Record<string, string>>> {
+  async query(statements: string, timeoutMs?: number): Promise<Row> {
+    return Object.assign({}, ...(await this.rows(statements, timeoutMs)));
+  }
+
+  async rows(statements: string, timeoutMs = 10_000): Promise<Row[]> {
     const endMs = performance.now() + FREE_CONNECTION_MS;
     for (;;) {
       try {
@@ -79,10 +83,10 @@ export class Sql implements SqlClient {
     // Pass statements on stdin: some contain passwords, and any local user can see command-line arguments.
     const input = `${PLAIN_MODE};\n${statements}\n`;
     const client = findProgram(this.#context, this.flavor.client);
-    return this.#context.run(client, options, { timeoutMs, env: { ...env, ...NO_LOGIN_FILE }, input });
+    return this.#context.run(client, options, { timeoutMs, env, input });
   }
 
-  async #queryOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
+  async #queryOnce(statements: string, timeoutMs: number): Promise<Row[]> {
     const { code, stdout, stderr } = await this.#run(statements, timeoutMs);
     if (code !== 0 && stdout.startsWith(EXPIRED))
       throw new RefusedError(`the password for ${this.#address ?? 'the local server'} has expired`);
@@ -92,11 +96,14 @@ export class Sql implements SqlClient {
       if (TOO_MANY_CONNECTIONS.test(lastLine)) throw new TooManyConnectionsError(message);
       throw ACCESS_DENIED.test(lastLine) ? new RefusedError(message) : new AgentError(message);
     }
-    const columns = stdout.split('\n').map((line) => /^ *(\w+): (.*)$/.exec(line));
+    const rows = stdout.split(/^\*+ \d+\. row \*+$/m).flatMap((text) => {
+      const columns = [...text.matchAll(/^ *(\w+): (.*)$/gm)].map(([, name, value]) => [name, value]);
+      return columns.length === 0 ? [] : Object.fromEntries(columns);
+    });
     // Every SELECT of the agent returns a row.
-    if (/^\s*select/.test(statements) && !columns.some(Boolean))
+    if (/^\s*select/.test(statements) && rows.length === 0)
       throw new AgentError(`query on ${this.#address ?? 'the local server'} returned no result`);
-    return Object.fromEntries(columns.flatMap((column) => (column ? [[column[1], column[2]]] : [])));
+    return rows;
   }
 }
 

@@ -41,6 +41,8 @@ export interface DatabaseCheck {
 interface CheckedDatabase {
   readonly id: string;
   readonly record?: ReplicationRecord | undefined;
+  /** The monitors' reports. Only a monitor can see that commits hang, or who acknowledges them. */
+  readonly copies?: readonly CopyReport[];
   readonly parameter?: (name: string) => string | undefined;
 }
 
@@ -54,19 +56,23 @@ const RELATION_TEXTS = {
 
 /** Compares the data that the agents have inspected, and applies the rule by which they choose a primary. */
 export function checkDatabase(
-  { id, record, parameter }: CheckedDatabase,
+  { id, record, parameter, copies = [] }: CheckedDatabase,
   nodes: readonly string[],
   { machines }: MachinesReport,
 ): DatabaseCheck {
   const reports = nodes.map((node): CopyReport => {
     const answer = machines.find((each) => each.node === node);
     const trouble = answer ? 'its version cannot inspect the data' : 'the node did not respond';
-    const { verified, ...report }: CopyReport = replicaReportFromText(node, answer?.data ?? '') ?? {
+    const { verified, ...inspected }: CopyReport = replicaReportFromText(node, answer?.data ?? '') ?? {
       node,
       role: 'stopped',
       atMs: 0,
       trouble,
     };
+    const observed = (copies.find((each) => each.node === node)?.obstacles ?? []).filter(
+      ({ prevents }) => prevents === 'commits' || prevents === 'failover',
+    );
+    const report = { ...inspected, obstacles: [...(inspected.obstacles ?? []), ...observed] };
     // An inspection does not know the record, so it can verify only that a server wrote its own data.
     return verified && !record ? { ...report, verified } : report;
   });
@@ -120,7 +126,11 @@ function nodeData(
     ];
   });
   const obstacles = lastingObstacles(all).filter((each) => each.node === node);
-  const problems = [...(trouble === undefined ? [] : [trouble]), ...hazards, ...obstacles.map(obstacleText)];
+  const problems = [
+    ...(trouble === undefined ? [] : [trouble]),
+    ...hazards,
+    ...new Set(obstacles.map(obstacleText)),
+  ];
   if (record && position && isOtherDatabase(position, record))
     problems.push('this is not the recorded database');
   if (record && role === 'primary' && node !== record.primary)

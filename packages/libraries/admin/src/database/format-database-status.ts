@@ -50,7 +50,7 @@ function rowOf(report: CopyReport, nowMs: number): string[] {
   const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = report;
   const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
   const delayAlone = lagMs !== undefined ? delay : '';
-  const behind = lag === undefined ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
+  const behind = lag === undefined || report.applying ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
   const notes = [
     upstream && role !== 'building' ? `replicating from ${upstream}` : '',
     role === 'building' && upstream ? `copying data from ${upstream}` : '',

@@ -40,9 +40,9 @@ export class DbCheck extends HoldfastCommand {
     const databases = readDatabases(information, Date.now());
     const checks: DatabaseCheck[] = [];
     for (const id of ids) {
-      const record = databases.find((each) => each.id === id)?.record;
+      const { record, copies = [] } = databases.find((each) => each.id === id) ?? {};
       const found = checkDatabase(
-        { id, record, parameter: parametersOf(information, id) },
+        { id, record, copies, parameter: parametersOf(information, id) },
         nodes,
         await client.machines([], { inspect: id, timeoutMs: TIMEOUT_MS }),
       );

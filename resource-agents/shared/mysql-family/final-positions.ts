@@ -1,0 +1,114 @@
+import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { hasProof, isProofValid } from './completeness.ts';
+import { isEmpty } from './data-directory.ts';
+import { filterReason, isReportedFiltered } from './filters.ts';
+import type { Context, SqlClient } from './flavor.ts';
+import type { Instance } from './instance.ts';
+import { isVerified } from './lineage.ts';
+import { drainRelayLog, isCatchingUp } from './replication-state.ts';
+import type { ReplicationState } from './server-state.ts';
+import { applyRelayLog } from './sessions.ts';
+import { RefusedError, Sql } from './sql.ts';
+
+type CopyReport = replication.CopyReport;
+
+/** Milliseconds of a promotion or demotion reserved for the steps after waiting for replicas. */
+export const RESERVE_MS = 15_000;
+/** Milliseconds to wait for a replica's next monitor to publish a report. */
+const REPORT_MS = 15_000;
+/** Milliseconds that a promotion waits for a relay log. The monitors await the rest, and show its progress. */
+const APPLY_MS = 8000;
+
+/** Stops replication on all reachable replicas and returns their final positions. */
+export async function collectFinalPositions(
+  context: Context,
+  { board, sql, addresses }: Instance,
+  record: replication.ReplicationRecord | undefined,
+  states: Map<string, ReplicationState>,
+): Promise<CopyReport[]> {
+  const cutAt = record?.revision ?? 0;
+  const reports = await board.reports();
+  // Pacemaker, which passes no tolerance, would count a deferred promotion as a failure.
+  const limitMs = context.meta('tolerance') === undefined ? Number.POSITIVE_INFINITY : APPLY_MS;
+  const endMs = performance.now() + Math.min(limitMs, context.remainingMs - RESERVE_MS);
+  let applied: Promise<ReplicationState> | undefined;
+  const ownState = () => {
+    applied ??= applyRelayLog(context, sql, endMs - performance.now());
+    return applied;
+  };
+  /** A replica need not be awaited if this one has applied everything that it has received. */
+  const isCovered = async (state: ReplicationState) =>
+    isCatchingUp(state) && context.flavor.includes([(await ownState()).gtid], state.upstream?.received ?? '');
+  const stateOf = async (other: SqlClient) => {
+    const state = await drainRelayLog(other, 0);
+    return !isCatchingUp(state) || (await isCovered(state))
+      ? state
+      : drainRelayLog(other, endMs - performance.now());
+  };
+  const results = reports.map(async (report): Promise<CopyReport> => {
+    const { node, role } = report;
+    const isOwn = node === context.nodeName;
+    if (isOwn && isEmpty(context)) return { node, role: 'empty', atMs: Date.now(), cutAt };
+    const address = await addresses.of(node);
+    if (!isOwn && role !== 'replica') return report;
+    try {
+      // Do not fall back to the replica's last report, because the replica may have received more since.
+      if (!isOwn && address === undefined) throw new AgentError('the node has not published its address');
+      const state = await (isOwn ? ownState() : stateOf(new Sql(context, address)));
+      if (state.unapplied > 0n && !(await isCovered(state))) {
+        // A replica that its own monitor has given up, as for a full disk, may never finish.
+        if (isCatchingUp(state) && !report.stalled) return { node, role, atMs: report.atMs, applying: true };
+        throw new AgentError(`the replica has not applied its relay log: ${state.upstream?.problem}`);
+      }
+      const isFiltered = isOwn
+        ? filterReason(context, state) !== undefined
+        : isReportedFiltered(report) || (state.upstream !== undefined && state.filters.length > 0);
+      if (isFiltered) return { node, role, atMs: report.atMs, stalled: true };
+      states.set(node, state);
+      const isComplete = isOwn ? hasProof(context, state) : isProofValid(report.session, state);
+      const { position } = state;
+      return {
+        node,
+        role: 'replica',
+        position,
+        atMs: Date.now(),
+        cutAt,
+        ...(isComplete ? {} : { incomplete: true }),
+        ...(isVerified(state, record, report) ? { verified: true } : {}),
+      };
+    } catch (error) {
+      const isRefused = !isOwn && error instanceof RefusedError;
+      // The replication user does not exist before the first promotion, and no replica has had a primary to follow.
+      if (isRefused && !record && report.cutAt === cutAt) return report;
+      const own = isRefused && (await nextReport(context, board, node, cutAt));
+      if (own) return own;
+      // A replica that does not respond is reported without a position.
+      context.log('warn', `cannot determine the GTID position of ${node}: ${(error as Error).message}`);
+      return { node, role, atMs: report.atMs };
+    }
+  });
+  return Promise.all(results);
+}
+
+/**
+ * Waits for a replica's own monitor to stop replication and report. That monitor connects as the administrator, so it
+ * needs neither a free connection nor the replication password. Returns undefined on timeout.
+ */
+async function nextReport(
+  context: Context,
+  board: Instance['board'],
+  node: string,
+  cutAt: number,
+): Promise<CopyReport | undefined> {
+  const read = async () => (await board.reports()).find((each) => each.node === node);
+  const before = await read();
+  let report: CopyReport | undefined;
+  const hasArrived = await context.waitUntil(
+    async () => {
+      report = await read();
+      return report?.cutAt === cutAt && report.atMs !== before?.atMs;
+    },
+    Math.min(REPORT_MS, context.remainingMs - RESERVE_MS),
+  );
+  return hasArrived ? report : undefined;
+}

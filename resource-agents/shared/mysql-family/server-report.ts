@@ -1,0 +1,90 @@
+import type { replication } from '@holdfast/agent-sdk';
+import { diskFullReason } from '../database/disk-space.ts';
+import { obstaclesTo, type RehearsalFacts, recentFacts } from '../database/rehearsal.ts';
+import { proofOf } from './completeness.ts';
+import { filterFlags } from './filters.ts';
+import { type Context, runFile } from './flavor.ts';
+import { pendingOptions } from './pending-restart.ts';
+import { serverFacts } from './rehearsal.ts';
+import { isCatchingUp } from './replication-state.ts';
+import { updateUser } from './replication-user.ts';
+import type { PrimaryParts } from './semi-sync.ts';
+import { optionValue, readConfigOptions, readVerbatimOptions, serverProcess } from './server.ts';
+import type { ReplicationState } from './server-state.ts';
+import { rememberVolumes, volumesOf } from './volumes.ts';
+
+type Report = Omit<replication.CopyReport, 'node'>;
+
+/** Describes a running server. @param more the role, and what only the caller knows */
+export async function describeServer(
+  context: Context,
+  parts: PrimaryParts,
+  state: ReplicationState,
+  more: Partial<Report> & { readonly role: 'primary' | 'replica' },
+): Promise<Report> {
+  const { upstream, position, gtid } = state;
+  const { role, obstacles: known = [] } = more;
+  const isCut = more.cutAt !== undefined;
+  const node = upstream && !isCut ? await parts.addresses.nodeAt(upstream.address) : undefined;
+  // The examination must delay neither a failover nor the news that commits hang.
+  const isUrgent = isCut || known.some(({ prevents }) => prevents === 'commits');
+  const facts = isUrgent ? {} : await examine(context, parts, state);
+  const full = diskFullReason(...volumesOf(context));
+  const warning = full ?? (upstream?.error ? upstream.problem : undefined);
+  const pendingRestart = await readConfigOptions(context).then(
+    (options) => pendingOptions(context, options),
+    () => [],
+  );
+  return {
+    position,
+    shown: gtid,
+    unit: 'transactions',
+    atMs: Date.now(),
+    ...(node === undefined ? {} : { upstream: node }),
+    ...(upstream?.lagMs === undefined ? {} : { lagMs: upstream.lagMs, lagBytes: upstream.lagBytes }),
+    ...(role === 'replica' ? replicaFlags(context, state, { isCut, isFull: full !== undefined }) : {}),
+    ...(pendingRestart.length === 0 ? {} : { pendingRestart }),
+    ...filterFlags(context, state, role),
+    ...(warning === undefined ? {} : { trouble: warning }),
+    ...facts,
+    ...more,
+    obstacles: [...known, ...(facts.obstacles ?? [])],
+  };
+}
+
+function replicaFlags(
+  context: Context,
+  state: ReplicationState,
+  { isCut, isFull }: { readonly isCut: boolean; readonly isFull: boolean },
+): Partial<Report> {
+  const { upstream, unapplied, acknowledges } = state;
+  const isStopped = upstream !== undefined && !upstream.isApplying && (!isCut || unapplied > 0n);
+  const isAwaited = isCatchingUp(state) && !upstream?.isReceiving && !isFull;
+  const session = proofOf(context, state);
+  return {
+    sync: acknowledges ? 'waits' : 'follows',
+    ...(session === undefined ? {} : { session }),
+    ...(session === undefined || isStopped ? { incomplete: true } : {}),
+    ...(isStopped || isFull ? { stalled: true } : {}),
+    ...(isAwaited ? { applying: true, lag: unapplied } : {}),
+  };
+}
+
+function examine(
+  context: Context,
+  { sql }: PrimaryParts,
+  { isWritable }: ReplicationState,
+): Promise<RehearsalFacts> {
+  const key = JSON.stringify([isWritable, serverProcess(context).find()]);
+  return recentFacts({ path: runFile(context, '.rehearsal'), key }, async () => {
+    const options = await readVerbatimOptions(context).catch(() => undefined);
+    if (options !== undefined) rememberVolumes(context, (name) => optionValue(context, options, name));
+    const refusal = await updateUser(context, sql, isWritable).then(
+      () => undefined,
+      (error: Error) => `replication_user cannot be set up: ${error.message}`,
+    );
+    const facts = await serverFacts(context, sql, isWritable);
+    const refused = obstaclesTo(isWritable ? 'copy' : 'promotion', refusal);
+    return { ...facts, obstacles: [...refused, ...(facts.obstacles ?? [])] };
+  });
+}
