@@ -25,7 +25,8 @@ export class Reporter {
   #full = true;
   #attributesSent = -1;
   #outstanding: MemberReport | undefined;
-  #madeAtMs = 0;
+  /** Outlasts a request to start over, which a leader repeats for as long as no report reaches it. */
+  #unacknowledgedSinceMs: number | undefined;
   #repeatAtMs = 0;
 
   constructor(operations: OperationExecutor, repeatMs: number) {
@@ -41,6 +42,7 @@ export class Reporter {
     this.#sequence = 0;
     this.#full = true;
     this.#outstanding = undefined;
+    this.#unacknowledgedSinceMs = undefined;
     if (leader !== undefined) this.#operations.intake.guard.raise(term, 0);
   }
 
@@ -57,6 +59,7 @@ export class Reporter {
       return;
     }
     if (term !== this.#term || this.#outstanding?.sequence !== sequence) return;
+    this.#unacknowledgedSinceMs = undefined;
     this.#outstanding = undefined;
   }
 
@@ -70,7 +73,7 @@ export class Reporter {
       this.#attributesSent !== this.#operations.attributes.version
     ) {
       this.#outstanding = this.#make(basis);
-      this.#madeAtMs = nowMs;
+      this.#unacknowledgedSinceMs ??= nowMs;
     } else {
       return undefined;
     }
@@ -80,7 +83,7 @@ export class Reporter {
 
   /** Since when a report has been unacknowledged; undefined if none is. */
   get outstandingSinceMs(): number | undefined {
-    return this.#outstanding && this.#madeAtMs;
+    return this.#unacknowledgedSinceMs;
   }
 
   #make(basis: ReportBasis): MemberReport {

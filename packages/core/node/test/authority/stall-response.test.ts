@@ -150,6 +150,23 @@ describe('three nodes, of which one exchanges only heartbeats', () => {
     expect(resets(world)).toEqual([]);
   });
 
+  test("recover a service although that node's first report to a new leader never arrives", () => {
+    const world = three();
+    world.encode = ({ name }, envelope) =>
+      name === 'n1'
+        ? { ...envelope, parts: envelope.parts.filter(({ kind }) => kind !== 'report') }
+        : envelope;
+    world.request('n1', { kind: 'timing', toleranceMs: 5000, origin: 'test' });
+    world.run(1000);
+    world.pause('n1');
+    world.run(3000);
+    world.resume('n1');
+    crash(world, 'db');
+    expect(world.run(25_000, () => world.where('db').length === 1)).toBe(true);
+    expect(world.leader()?.name).not.toBe('n1');
+    expect(resets(world)).toEqual([]);
+  });
+
   test('start a new resource without its probe on that node', () => {
     const world = three();
     blockStreams(world, 'n2');
