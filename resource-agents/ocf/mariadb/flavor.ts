@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { ArgumentError, replication } from '@holdfast/agent-sdk';
 import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-family/flavor.ts';
+import { setAsideBinaryLogs } from '../../shared/mysql-family/rebuild.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
 import {
@@ -63,7 +64,10 @@ export const MARIADB: Flavor<MariadbState> = {
   tlsArguments: (ca) =>
     ca ? [`--ssl-ca=${ca}`, '--ssl-verify-server-cert'] : ['--skip-ssl-verify-server-cert'],
   eventScheduler: (_context, configured) => configured ?? 'off',
-  prepareInstallation: async () => ({ program: 'mariadb-install-db', args: ['--skip-test-db'] }),
+  async prepareInstallation(context) {
+    await setAsideBinaryLogs(context);
+    return { program: 'mariadb-install-db', args: ['--skip-test-db'] };
+  },
   requiredOptions: (fromFile) => [
     ...(/^--(binlog-)?expire-logs/m.test(fromFile)
       ? []

@@ -1,10 +1,11 @@
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { join, parse, resolve } from 'node:path';
+import { join } from 'node:path';
 import { ArgumentError } from '@holdfast/agent-sdk';
 import { replaceFileSync } from '@holdfast/store/files';
 import { identityOf, isEmpty } from '../../shared/mysql-family/data-directory.ts';
 import type { Context, Flavor } from '../../shared/mysql-family/flavor.ts';
+import { setAsideBinaryLogs } from '../../shared/mysql-family/rebuild.ts';
 import { optionValue, readVerbatimOptions } from '../../shared/mysql-family/server.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
 
@@ -26,7 +27,7 @@ export function rejectForeignData(context: Context): void {
 export async function prepareInstallation(context: Context): ReturnType<Flavor['prepareInstallation']> {
   const { admin_user, admin_password, datadir } = context.parameters;
   const options = await readVerbatimOptions(context);
-  setAsideBinlogIndex(context, options);
+  await setAsideBinaryLogs(context);
   const account = `${quoted(admin_user)}@localhost`;
   const statements = [
     "set session sql_mode=''",
@@ -46,14 +47,4 @@ export async function prepareInstallation(context: Context): ReturnType<Flavor['
     return value === undefined ? [] : `--${name}=${value || 1}`;
   });
   return { program: 'mysqld', args: ['--initialize-insecure', `--init-file=${script}`, ...fixed], script };
-}
-
-/** Binary logs outside the data directory outlive it, and would lend their GTIDs to a database that lacks the data. */
-function setAsideBinlogIndex(context: Context, options: string): void {
-  const configured =
-    optionValue(context, options, 'log_bin_index') || optionValue(context, options, 'log_bin');
-  if (!configured) return;
-  const { dir, name } = parse(resolve(context.parameters.datadir, configured));
-  const index = join(dir, `${name}.index`);
-  if (existsSync(index)) renameSync(index, `${index}.aside-${Date.now()}`);
 }

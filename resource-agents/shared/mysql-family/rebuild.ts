@@ -1,4 +1,5 @@
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { join, parse, resolve } from 'node:path';
 import type { ReplicationBoard } from '@holdfast/agent-sdk';
 import { dataEntries, setAside } from '../database/set-aside.ts';
 import { makeEmptyDatabase } from './data-directory.ts';
@@ -6,7 +7,7 @@ import { type Context, runFile } from './flavor.ts';
 import { compareWithPrimary } from './lineage.ts';
 import { findRebuildProblem } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
-import { refuseForeignServer, startServer, stopServer } from './server.ts';
+import { optionValue, readVerbatimOptions, refuseForeignServer, startServer, stopServer } from './server.ts';
 import { Sql } from './sql.ts';
 
 /** Returns the path of the file with which a monitor asks the next start to rebuild the replica. */
@@ -66,6 +67,22 @@ export async function resetData(context: Context, board: ReplicationBoard, sourc
   await startServer(context);
   rmSync(rebuildMarker(context), { force: true });
   await recordLoss(context, board, lost, `${context.nodeName}:${asidePath}`);
+}
+
+/**
+ * Binary logs outside the data directory outlive it, and would lend their GTIDs to a database that lacks the data.
+ * A server finds them through their index, and MariaDB also keeps their last GTIDs in a file.
+ */
+export async function setAsideBinaryLogs(context: Context): Promise<void> {
+  const options = await readVerbatimOptions(context);
+  const log = optionValue(context, options, 'log_bin');
+  const files = { index: optionValue(context, options, 'log_bin_index') || log, state: log };
+  for (const [extension, configured] of Object.entries(files)) {
+    if (!configured) continue;
+    const { dir, name } = parse(resolve(context.parameters.datadir, configured));
+    const path = join(dir, `${name}.${extension}`);
+    if (existsSync(path)) renameSync(path, `${path}.aside-${Date.now()}`);
+  }
 }
 
 /** Records how many transactions were lost in the failover that replaced this node as primary. */

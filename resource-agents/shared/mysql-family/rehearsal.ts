@@ -4,8 +4,9 @@ import { directoryFacts, obstaclesTo, type RehearsalFacts, rebuildProblem } from
 import { findProgram } from './data-directory.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { userProblem } from './replication-user.ts';
+import { optionValue, readVerbatimOptions } from './server.ts';
 import { Sql, TooManyConnectionsError } from './sql.ts';
-import { volumesOf } from './volumes.ts';
+import { outsideFilesProblem, volumesOf } from './volumes.ts';
 
 /** Binary logs, relay logs and temporary tablespaces. */
 const NOT_COPIED = /\.\d{6,}$|^ibtmp|^#innodb_temp$/;
@@ -22,12 +23,16 @@ export async function hostFacts(context: Context): Promise<RehearsalFacts> {
     (names) => !names.some((name) => isInstalled(context, name)),
   );
   const reasons = missing.map((names) => `${names.join(' or ')} is missing: install it`);
+  const layout = await readVerbatimOptions(context).then(
+    (options) => outsideFilesProblem(context, (name) => optionValue(context, options, name)),
+    (error: Error) => `its configuration cannot be read: ${error.message}`,
+  );
   // After a package upgrade, a rebuild would use the installed program and not the one that runs.
   const series = seriesOf && missing.length === 0 && seriesOf(await installedVersion(context));
   return {
     ...sizes,
     ...(series && { series }),
-    obstacles: [...obstacles, ...obstaclesTo('rebuild', ...reasons)],
+    obstacles: [...obstacles, ...obstaclesTo('rebuild', ...reasons, layout)],
   };
 }
 

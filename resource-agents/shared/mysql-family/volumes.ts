@@ -21,6 +21,16 @@ export function rememberVolumes(context: Context, option: (name: string) => stri
   writeRunFile(context, '.volumes', directories.join('\n'));
 }
 
+/** Returns why a new database would meet the files of the old one, if it would. */
+export function outsideFilesProblem(
+  context: Context,
+  option: (name: string) => string | undefined,
+): string | undefined {
+  const datadir = resolve(context.parameters.datadir);
+  const name = DIRECTORY_OPTIONS.find((each) => resolve(datadir, option(each) ?? '') !== datadir);
+  return name && `${name} is not the data directory, so its files cannot be moved aside: keep them there`;
+}
+
 /** Returns the directories in which a commit needs space. */
 export function volumesOf(context: Context): string[] {
   return [context.parameters.datadir, ...(readRunFile(context, '.volumes') ?? '').split('\n')].filter(
