@@ -15,9 +15,9 @@ const VOLUMES = `
 install -d -o mysql /srv/mysql /srv/logs && install -d -m 700 /srv/mysql/lost+found &&
 mount --bind /srv/mysql /srv/mysql && mount -t tmpfs -o size=900m,uid=$(id -u mysql) tmpfs /srv/logs`;
 const BOTH_SAFE = /safe to lose: any one of m\d, m\d/;
-/** A statement that takes 30 s, but only where it is applied from the relay log. */
+/** A statement that outlasts the promote timeout, but only where it is applied from the relay log. */
 const SLOW_ON_REPLICA = `set binlog_format = statement;
-  insert into app.notes select 1 + sleep(if(@@global.read_only, 30, 0))`;
+  insert into app.notes select 1 + sleep(if(@@global.read_only, 65, 0))`;
 
 for (const engine of ENGINES.filter(({ name }) => name !== 'PostgreSQL')) {
   const { name, database } = engine;

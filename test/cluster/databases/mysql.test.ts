@@ -86,7 +86,10 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
 
   test('is adopted, but not beside a new installation, and is cloned only with InnoDB tables', async () => {
     const [m1, m2] = cluster.machines as [Machine, Machine];
-    await prints('db check', /m1: a new replica would lack the rows of old.legacy \(MyISAM\)/);
+    await prints(
+      'db check',
+      /m1: no replica could be built, because a new replica would lack the rows of old.legacy \(MyISAM\)/,
+    );
     await Promise.all([m1, m2].map((each) => each.script(SHUT_DOWN)));
     await holdfast('resource manage dbs');
     await prints('db status', 'the data on m1, m2 does not belong to one and the same database');

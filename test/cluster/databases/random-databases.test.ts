@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { describe, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { SHIPPED_TIMING } from '../../harness/timing.ts';
 import { ENGINES } from './random/engines.ts';
 import { Episode } from './random/episode.ts';
 import { describePlan, planEpisode } from './random/episode-plan.ts';
@@ -41,7 +42,7 @@ async function checkGuarantees(cluster: TestedCluster, report: RunReport, known:
 async function runEpisodes(cluster: TestedCluster, report: RunReport): Promise<void> {
   const seed = new RandomChoices(String(SEED));
   const known = new Set<string>();
-  await cluster.open();
+  await cluster.open(SHIPPED_TIMING);
   let primary = await cluster.awaitHealthy();
   const endMs = performance.now() + MINUTES * 60_000;
   const goesOn = () => (MINUTES > 0 ? performance.now() < endMs : report.episodes.length < SHORT.episodes);

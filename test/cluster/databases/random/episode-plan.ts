@@ -1,5 +1,6 @@
 import { ACTIONS } from './actions.ts';
 import { FAULTS } from './faults.ts';
+import { HABITS } from './habits.ts';
 import type { RandomChoices } from './random-choices.ts';
 
 /** When to power off a node that the status reports as safe to lose. */
@@ -7,6 +8,8 @@ export type LossCheck = 'never' | 'before the repair' | 'after the repair';
 
 export interface EpisodePlan {
   readonly number: number;
+  /** The habit that lasts for the whole episode. Every second episode has one. */
+  readonly habit: string | undefined;
   /** Names of faults and of at most one action, each with its delay from the start of the episode. */
   readonly steps: readonly { readonly kind: string; readonly delayMs: number }[];
   /** How long the faults last after the last step. */
@@ -23,7 +26,7 @@ const LOSS_CHECKS: readonly LossCheck[] = [
   'after the repair',
 ];
 
-/** Plans an episode from the seed and its number alone. Each kind comes first in one episode per round. */
+/** Plans an episode from the seed and its number alone. Each kind is drawn first for one episode per round. */
 export function planEpisode(seed: RandomChoices, number: number): EpisodePlan {
   const round = Math.floor((number - 1) / KINDS.length);
   const first = seed.fork(`round ${round}`).shuffle(KINDS)[(number - 1) % KINDS.length] ?? '';
@@ -34,10 +37,15 @@ export function planEpisode(seed: RandomChoices, number: number): EpisodePlan {
   const overlapping = choices.pick([[], [{ kind: second, delayMs: choices.between(0, 8000) }]]);
   const steps = [{ kind: first, delayMs: 0 }, ...overlapping];
   const holdMs = steps.some(({ kind }) => kind in FAULTS) ? choices.between(1000, 20_000) : 0;
-  return { number, steps, holdMs, lossCheck: choices.pick(LOSS_CHECKS) };
+  if (number % 2 === 1)
+    return { number, habit: undefined, steps, holdMs, lossCheck: choices.pick(LOSS_CHECKS) };
+  const habits = seed.fork('habits').shuffle(Object.keys(HABITS));
+  // After a fault, the status often promises nothing that the loss of a node could test.
+  const habit = habits[(number / 2) % habits.length];
+  return { number, habit, steps: choices.pick([[], steps]), holdMs, lossCheck: 'before the repair' };
 }
 
-export function describePlan({ number, steps, lossCheck }: EpisodePlan): string {
+export function describePlan({ number, habit, steps, lossCheck }: EpisodePlan): string {
   const kinds = steps.map(({ kind, delayMs }) => (delayMs > 0 ? `${kind} after ${delayMs} ms` : kind));
-  return `episode ${number}: ${kinds.join(', ')}${lossCheck === 'never' ? '' : `; a node is lost ${lossCheck}`}`;
+  return `episode ${number}: ${[habit ?? [], kinds].flat().join(', ')}${lossCheck === 'never' ? '' : `; a node is lost ${lossCheck}`}`;
 }

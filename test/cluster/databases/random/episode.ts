@@ -1,16 +1,17 @@
 import type { Machine } from '../../../harness/namespaces/machine.ts';
-import { pause, until } from '../../../harness/timing.ts';
+import { pause, SHIPPED_TIMING, until } from '../../../harness/timing.ts';
 import { ACTIONS, type PreparedCommand } from './actions.ts';
 import type { EpisodePlan } from './episode-plan.ts';
 import { FAULTS, type Fault, NOTICE_MS, type Repairs, type Step } from './faults.ts';
+import { HABITS } from './habits.ts';
 import type { RandomChoices } from './random-choices.ts';
 import type { RunReport } from './run-report.ts';
-import { DETECTION_MS, RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
+import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 
 /** Timeout for each step of a command. */
 const COMMAND_WAIT_SECONDS = 90;
 /** Time within which a failed node is declared lost and nodes without quorum start stopping resources. */
-const REACTION_MS = 2.5 * DETECTION_MS;
+const REACTION_MS = 2 * SHIPPED_TIMING.silenceToleranceMs;
 
 /** One episode: faults and commands on a healthy cluster, then the repairs, until it is healthy again. */
 export class Episode {
@@ -30,7 +31,7 @@ export class Episode {
   }
 
   /** Runs the episode and returns the primary afterwards. @throws Error if the database does not recover */
-  async run({ steps, holdMs, lossCheck }: EpisodePlan, primary: Machine): Promise<Machine> {
+  async run({ habit, steps, holdMs, lossCheck }: EpisodePlan, primary: Machine): Promise<Machine> {
     const cluster = this.#cluster;
     const replicas = cluster.cluster.machines.filter((node) => node !== primary);
     const log = (message: string) => this.#report.log(`  ${message}`);
@@ -42,8 +43,13 @@ export class Episode {
       starts.push(async () => {
         await pause(delayMs);
         if (command) await this.#runCommand(kind, command, step);
-        if (fault) await this.#inject(kind, fault, step, delayMs === 0);
+        if (fault) await this.#inject(kind, fault, step, delayMs === 0 && habit === undefined);
       });
+    }
+    if (habit !== undefined) {
+      const step: Step = { cluster, choices: this.#choices.fork(habit), primary, replicas, log };
+      await this.#inject(habit, HABITS[habit]!, step, true);
+      await pauseUntil(this.#noticedMs);
     }
     await Promise.all(starts.map((start) => start()));
     await pause(holdMs);

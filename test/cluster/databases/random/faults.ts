@@ -50,11 +50,11 @@ const PARTITIONS: readonly (readonly Network[])[] = [
 const FREE_BYTES = [48 * 1024 ** 2, 0];
 
 /** Picks a random node, which is the primary in half of all cases. */
-function anyNode({ choices, primary, replicas }: Step): Machine {
+export function anyNode({ choices, primary, replicas }: Step): Machine {
   return choices.pick([primary, primary, ...replicas]);
 }
 
-function someReplicas({ choices, replicas }: Step): Machine[] {
+export function someReplicas({ choices, replicas }: Step): Machine[] {
   return choices.shuffle(replicas).slice(0, choices.between(1, replicas.length + 1));
 }
 
@@ -63,7 +63,7 @@ function namesOf(nodes: readonly Machine[]): string {
 }
 
 /** Returns the PID of a running server. A stale PID file may name another process. */
-async function runningServer({ cluster }: Step, node: Machine): Promise<string> {
+export async function runningServer({ cluster }: Step, node: Machine): Promise<string> {
   const pid = await cluster.serverPid(node.name);
   const program = (await node.exec('cat', `/proc/${pid}/comm`)).trim();
   if (program !== basename(cluster.engine.server)) throw new Error(`no server runs on ${node.name}`);

@@ -9,8 +9,6 @@ import { WriteObserver } from '../fixtures/write-observer.ts';
 import type { Engine, Query } from './engines.ts';
 import { SmallDiskCluster } from './small-disk-cluster.ts';
 
-/** The detection timeout, long enough that a busy host is not mistaken for a lost node. */
-export const DETECTION_MS = 4000;
 /** Timeout for a failover or a recovery, which may include monitor timeouts and rebuilding a replica. */
 export const RECOVERY_MS = 240_000;
 const COMMAND_MS = 600_000;
@@ -54,8 +52,8 @@ export class TestedCluster extends DatabaseCluster {
     return this.#observer;
   }
 
-  override async open(): Promise<void> {
-    await super.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: DETECTION_MS });
+  override async open(settings?: Readonly<Record<string, unknown>>): Promise<void> {
+    await super.open(settings);
     await this.query(this.cluster.machine(await this.ready()), this.engine.schema);
     this.#observer = new WriteObserver(this.cluster.machines, this.database);
     this.#writers = CLIENT_TIMEOUTS_MS.map((timeoutMs) =>
