@@ -21,7 +21,7 @@ import { compareWithPrimary, isVerified, readRecordFor, refusalToFollow, wasGive
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
 import { findOutsideReplicas, outsideReplicaReason } from './outside-replicas.ts';
 import { canRebuild, discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
-import { drainRelayLog, hasLostPosition, isCatchingUp, readReplicationState } from './replication-state.ts';
+import { drainRelayLog, hasLostPosition, isDraining, readReplicationState } from './replication-state.ts';
 import { updateUser } from './replication-user.ts';
 import { mirrorEvents } from './scheduled-events.ts';
 import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
@@ -363,14 +363,14 @@ export class Instance {
       await this.#reportBuilding();
       if (await continueSeeding(context, { address: source, term }))
         await this.#follow(await readReplicationState(this.sql), source, primary);
-    } else if (isCatchingUp(state) && !state.upstream?.isReceiving && state.upstream?.address !== source) {
+    } else if (isDraining(state) && state.upstream?.address !== source) {
       // A change of the source would wait for the statement that is being applied, and block all queries of the state.
       const now = await applyRelayLog(
         context,
         this.sql,
         context.operation === 'notify' ? RETRY_MS : MONITOR_APPLY_MS,
       );
-      await (isCatchingUp(now) ? this.#report(now, 'replica') : this.#follow(now, source, primary));
+      await (isDraining(now) ? this.#report(now, 'replica') : this.#follow(now, source, primary));
     } else await this.#follow(state, source, primary);
   }
 

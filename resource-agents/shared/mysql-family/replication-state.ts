@@ -80,6 +80,11 @@ export function isCatchingUp({ upstream, unapplied }: ReplicationState): boolean
   return upstream?.isApplying === true && !upstream.isDelayed && unapplied > 0n;
 }
 
+/** Returns true if the replica has stopped receiving, and is applying the rest. */
+export function isDraining(state: ReplicationState): boolean {
+  return isCatchingUp(state) && !state.upstream?.isReceiving;
+}
+
 /**
  * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. `unapplied` in the result shows
  * whether it finished.

@@ -6,7 +6,7 @@ import { filterFlags } from './filters.ts';
 import { type Context, runFile } from './flavor.ts';
 import { pendingOptions } from './pending-restart.ts';
 import { serverFacts } from './rehearsal.ts';
-import { isCatchingUp } from './replication-state.ts';
+import { isDraining } from './replication-state.ts';
 import { updateUser } from './replication-user.ts';
 import type { PrimaryParts } from './semi-sync.ts';
 import { optionValue, readConfigOptions, readVerbatimOptions, serverProcess } from './server.ts';
@@ -30,7 +30,8 @@ export async function describeServer(
   const isUrgent = isCut || known.some(({ prevents }) => prevents === 'commits');
   const facts = isUrgent ? {} : await examine(context, parts, state);
   const full = diskFullReason(...volumesOf(context));
-  const warning = full ?? (upstream?.error ? upstream.problem : undefined);
+  // The error with which the connection to a lost primary ended would hide the progress.
+  const warning = full ?? (upstream?.error && !isDraining(state) ? upstream.problem : undefined);
   const pendingRestart = await readConfigOptions(context).then(
     (options) => pendingOptions(context, options),
     () => [],
@@ -59,7 +60,7 @@ function replicaFlags(
 ): Partial<Report> {
   const { upstream, unapplied, acknowledges } = state;
   const isStopped = upstream !== undefined && !upstream.isApplying && (!isCut || unapplied > 0n);
-  const isAwaited = isCatchingUp(state) && !upstream?.isReceiving && !isFull;
+  const isAwaited = isDraining(state) && !isFull;
   const session = proofOf(context, state);
   return {
     sync: acknowledges ? 'waits' : 'follows',
