@@ -82,6 +82,7 @@ export async function bundleCli() {
       { in: join(SOURCES, 'main.ts'), out: 'holdfast' },
       { in: join(ROOT, 'packages/programs/lab/src/dev-main.ts'), out: 'holdfast-dev' },
       { in: join(SOURCES, 'hooks/unknown-command.ts'), out: 'hooks/unknown-command' },
+      { in: join(SOURCES, 'help/holdfast-help.ts'), out: 'help/holdfast-help' },
       ...commands.map((path) => ({ in: path, out: relative(SOURCES, path).replace(/\.ts$/, '') })),
     ],
     chunkNames: 'chunks/[hash]',

@@ -1,9 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { STATEMENT_HELP } from '../../packages/programs/cli/src/help/statement-help.ts';
 import { withAttributes } from './attribute-reference.ts';
 import { cliText, errorsText, exampleText, loadCommands, synopsis } from './generated-docs.ts';
 import { openApiText } from './openapi-document.ts';
+import { withShellHelp } from './shell-reference.ts';
 import { ROOT } from './source-files.ts';
 
 /** Compares a document with its expected content. With HOLDFAST_REWRITE=1, writes it first. */
@@ -32,6 +34,19 @@ describe('generated documents', () => {
       compare(path, withAttributes(readFileSync(join(ROOT, path), 'utf8')));
     },
   );
+
+  it("docs/reference/shell.md matches the shell's help", () => {
+    const path = 'docs/reference/shell.md';
+    compare(path, withShellHelp(readFileSync(join(ROOT, path), 'utf8')));
+  });
+
+  it.each([
+    ['resources', ['primitive', 'group', 'clone', 'rsc_template', 'tag', 'rsc_defaults', 'op_defaults']],
+    ['constraints', ['location', 'colocation', 'order', 'rsc_ticket']],
+  ])("docs/reference/%s.md has the synopses of the shell's help", (name, keywords) => {
+    const page = readFileSync(join(ROOT, `docs/reference/${name}.md`), 'utf8');
+    for (const keyword of keywords) expect(page).toContain(`\n${STATEMENT_HELP[keyword]?.syntax}\n`);
+  });
 
   it('docs/openapi.json matches the routes and their types', () => {
     compare('docs/openapi.json', openApiText());

@@ -8,9 +8,9 @@ describe('crmsh command lines', () => {
   test.each([
     ['status', 'tool', 'crm_mon -1 -r'],
     ['status bynode inactive --socket /s', 'tool', '--socket /s crm_mon -1 -n -r'],
-    ['configure help primitive', 'help', 'configure'],
-    ['resource help migrate', 'help', 'resource:move'],
-    ['help ra', 'help', 'agent'],
+    ['configure help primitive', 'help', 'crm configure primitive'],
+    ['resource help migrate', 'help', 'crm resource migrate'],
+    ['help ra', 'help', 'crm ra'],
     ['configure show', 'configure:show', ''],
     ['configure primitive web Dummy', 'configure', 'primitive web Dummy'],
     ['cf sh', undefined, ''],

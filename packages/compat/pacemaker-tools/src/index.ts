@@ -11,6 +11,7 @@ export {
   type ShadowCibStore,
   type ToolResult,
 } from './command-call.ts';
+export { liveIntervalMs } from './crm-mon/crm-mon.ts';
 export { localAttributes } from './crm-resource/resource-agent-actions.ts';
 export { isExpired } from './crm-resource/resource-moves.ts';
 export { FenceQueryRunner } from './fencing/fence-query-runner.ts';

@@ -118,7 +118,7 @@ export { type DurationLimits, readDuration } from './read-duration.ts';
 export { DisplayReader } from './reading/display-reader.ts';
 export { describeStaleness, type Staleness, stalenessOf } from './reading/staleness.ts';
 export { readSimulationInput } from './simulation/read-input.ts';
-export type { SimulationRequest } from './simulation/simulation-request.ts';
+export type { ProposedChange, SimulationRequest } from './simulation/simulation-request.ts';
 export { spawnDashboard } from './spawn-dashboard.ts';
 export { formatConfiguredNodes } from './status/configured-nodes.ts';
 export { explainPlacement, explainWithoutLeader } from './status/explain-placement.ts';

@@ -74,6 +74,33 @@ export async function crmMon(call: CommandCall, cluster: Cluster): Promise<ToolR
   return report ? { ...succeed(''), report } : show();
 }
 
+/** The options with which `crm_mon` does not take over a terminal. */
+const NOT_LIVE = [
+  'one-shot',
+  'as-xml',
+  'as-html',
+  'web-cgi',
+  'simple-status',
+  'daemonize',
+  'output-to',
+  'disable-ncurses',
+];
+const LIVE_INTERVAL_MS = 2000;
+
+/** Returns how often `crm_mon` redraws a terminal, or undefined if it runs once with these arguments. */
+export function liveIntervalMs(args: readonly string[]): number | undefined {
+  try {
+    const given = readOptions(args, RULES);
+    sectionsOf(args, false);
+    if (NOT_LIVE.some((name) => given.has(name)) || (given.get('output-as') ?? 'console') !== 'console')
+      return undefined;
+    return given.has('interval') ? secondsOf(given) * 1000 : LIVE_INTERVAL_MS;
+  } catch {
+    // The single run prints the help, or reports the invalid arguments.
+    return undefined;
+  }
+}
+
 async function shown(
   call: CommandCall,
   cluster: Cluster,

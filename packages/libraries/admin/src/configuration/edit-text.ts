@@ -12,17 +12,24 @@ export interface EditedText {
   readonly remove: () => void;
 }
 
+/** The editors that take `+LINE`. Others would open a file of that name. */
+const TAKES_LINE =
+  /^(\S*\/)?(n?vi|[gn]?vim(\.\w+)?|nano|pico|emacs(client)?|joe|mcedit|micro|(sensible-)?editor)(\s|$)/;
+
 /** Opens a text in the user's editor, using a temporary file. @throws HoldfastError EDITOR_FAILED */
-export function editText(text: string, editor: string): EditedText {
+export function editText(text: string, editor: string, line?: number): EditedText {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-edit-'));
   const file = join(directory, 'configuration.crm');
   writeFileSync(file, text, { mode: 0o600 });
+  const command = line !== undefined && TAKES_LINE.test(editor) ? `${editor} +${line}` : editor;
   // The editor runs through the shell because EDITOR may contain arguments.
-  const { status, error } = spawnSync('/bin/sh', ['-c', `${editor} "$1"`, 'sh', file], { stdio: 'inherit' });
+  const { status, signal, error } = spawnSync('/bin/sh', ['-c', `${command} "$1"`, 'sh', file], {
+    stdio: 'inherit',
+  });
   if (error || status !== 0)
     throw new HoldfastError('EDITOR_FAILED', {
       editor,
-      problem: error?.message ?? `exit status ${status}`,
+      problem: `${error?.message ?? signal ?? `exit status ${status}`}; the text is in ${file}`,
     });
   return {
     text: readTextFile(file),

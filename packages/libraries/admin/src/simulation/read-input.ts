@@ -6,6 +6,8 @@ import {
   changeToJson,
   diffConfigurations,
   HoldfastError,
+  withRecordsOf,
+  withRecordsRenamed,
 } from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
@@ -46,6 +48,11 @@ async function read(
   if (input.kind === 'live')
     return (await readAssumed(reader?.())) ?? { information: await readLive(await client()) };
   if (input.kind === 'kept') return { information: await (await client()).historyInput(input.transition) };
+  if (input.kind === 'change') {
+    const { before, after } = input;
+    const apply: Update = (live) => (before ? withRecordsRenamed(before, after) : withRecordsOf(live, after));
+    return (await readAssumed(reader?.(), apply)) ?? readMerged(await client(), apply, before);
+  }
   const { path, merge } = input;
   const text = await readInput(path);
   const update = (before: Configuration): Configuration => {
@@ -101,9 +108,13 @@ async function readLastTransition(client: ControlClient): Promise<ClusterInforma
   return { ...answer.input, configuration: { ...configuration, nodes: answer.input.configuration.nodes } };
 }
 
-/** Returns the cluster state as it would be after `configure load update`. */
-async function readMerged(client: ControlClient, update: Update): Promise<SimulationInput> {
-  const { configuration } = await fetchConfiguration(client);
+/** Returns the cluster state as it would be after an update of `base`, by default the current configuration. */
+async function readMerged(
+  client: ControlClient,
+  update: Update,
+  base?: Configuration,
+): Promise<SimulationInput> {
+  const configuration = base ?? (await fetchConfiguration(client)).configuration;
   const after = update(configuration);
   const preview = await previewChange(client, changeToJson(diffConfigurations(configuration, after)));
   if (preview) return { information: preview.after, now: preview.now };

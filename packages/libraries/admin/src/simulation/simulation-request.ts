@@ -1,4 +1,12 @@
+import type { Configuration } from '@holdfast/model';
 import type { SimulateEventsOptions } from '@holdfast/what-if';
+
+/** A configuration that has not been committed. */
+export interface ProposedChange {
+  /** The configuration that was edited. If it is absent, `after` replaces everything except the runtime records. */
+  readonly before?: Configuration;
+  readonly after: Configuration;
+}
 
 /** The parameters of one simulator run. */
 export interface SimulationRequest extends SimulateEventsOptions {
@@ -10,6 +18,7 @@ export interface SimulationRequest extends SimulateEventsOptions {
         readonly merge?: 'always' | 'if-possible';
       }
     | { readonly kind: 'live' }
+    | ({ readonly kind: 'change' } & ProposedChange)
     /** The recorded input of a past transition. */
     | { readonly kind: 'kept'; readonly transition: string };
   /** Whether to also draw actions that are not part of the transition graph. @default false */

@@ -23,6 +23,10 @@ export async function confirm(question: string): Promise<boolean> {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
   try {
     return /^y(es)?$/i.test((await lines.question(`${question} (y/n) `)).trim());
+  } catch (error) {
+    // Ctrl-C and Ctrl-D abort the question.
+    if ((error as Error).name === 'AbortError') return false;
+    throw error;
   } finally {
     lines.close();
   }

@@ -4,6 +4,7 @@ import { readCrmOptions, translateCrm, useLocalAgents } from '@holdfast/crmsh-pc
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
 import { chooseShadow, cibFileOf } from '../command/cib-selection.ts';
+import { isTerminal } from '../command/confirmation.ts';
 import { createClient } from '../command/create-client.ts';
 import type { ChangeFlags } from '../command/edit-command.ts';
 import { entersConfigureLevel, linesWithCommit, scriptLines } from '../shell/script-lines.ts';
@@ -36,9 +37,17 @@ const WAIT_FOR_IDLE = ['crm_resource', '--wait'];
 export class Crm extends Command {
   static override summary =
     'Run a crmsh command: configure, resource, node, status, history, cluster, ra, verify or report.';
+  static override description =
+    'Without a command, crm starts an interactive shell. With only a level, such as "configure", it starts in that ' +
+    'level. In the shell, changes to the configuration are pending until "commit", and "simulate" previews them. A ' +
+    'command on the command line takes effect at once.\n\n' +
+    '"crm help" lists the levels, and "crm help LEVEL" lists the commands of one. "crm help primitive" shows the ' +
+    'syntax of a statement with an example.\n\n' +
+    '-F answers questions with yes, and overrides the checks of agent parameters. -w waits until the cluster is idle. ' +
+    '-c operates on a shadow CIB. -f runs a file. The exit code is 1 after any error. See docs/reference/shell.md.';
   static override examples = [
     '<%= config.bin %> crm configure show',
-    '<%= config.bin %> crm resource migrate web n2',
+    '<%= config.bin %> crm resource move web n2',
     '<%= config.bin %> crm -F node standby n1',
   ];
   static override strict = false;
@@ -71,6 +80,11 @@ export class Crm extends Command {
     }
     const { id, argv } = translateCrm(this.argv);
     if (id === 'configure') return this.#configure(argv);
+    if (id === 'history' && this.argv.length === 1 && isTerminal())
+      return this.config.runCommand('shell', ['--keep-going', 'history', '-']);
+    // Only a session has both the shadow CIB and the cluster whose state the simulation needs.
+    if (id === 'simulate' && process.env.CIB_shadow && argv.every((each) => /^\w+$/.test(each)))
+      return this.config.runCommand('shell', ['configure', ['simulate', ...argv].join(' ')]);
     // Like crmsh, an interactive or piped session continues after a line fails.
     const isSession = id === 'shell' && (argv.includes('-') || argv.every((each) => each.startsWith('--')));
     const result = await this.config.runCommand(id, isSession ? ['--keep-going', ...argv] : [...argv]);

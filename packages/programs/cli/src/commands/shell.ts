@@ -1,6 +1,6 @@
-import { createInterface, type Interface } from 'node:readline/promises';
+import { createInterface } from 'node:readline/promises';
 import { describeLocalAgents, withFlags } from '@holdfast/crmsh-pcs';
-import { HoldfastError } from '@holdfast/model';
+import { EXIT, HoldfastError } from '@holdfast/model';
 import { Errors, Flags } from '@oclif/core';
 import { takeShadow } from '../command/cib-selection.ts';
 import { recordedAs } from '../command/command-line.ts';
@@ -8,7 +8,9 @@ import { explainError } from '../command/explain-error.ts';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { ShellTranscript } from '../command/shell-transcript.ts';
 import { openSession } from '../shell/open-session.ts';
+import { runInteractively } from '../shell/run-interactively.ts';
 import type { ShellSession } from '../shell/shell-session.ts';
+import { askYesOrNo, QuestionCancelled } from '../shell/shell-terminal.ts';
 
 /** `holdfast shell`, and `crm` without a command. */
 export class Shell extends HoldfastCommand {
@@ -16,8 +18,8 @@ export class Shell extends HoldfastCommand {
   static override description =
     '"configure", "resource", "node" and "cluster" enter a level, "up" leaves it, and "quit" exits. At the ' +
     'configure level, changes are pending until "commit" applies them as one transaction; "show", "verify", ' +
-    '"delete", "rename" and "modgroup" work on the pending configuration. If you pass lines as arguments, the shell ' +
-    'runs them instead of reading input.';
+    '"diff" and "simulate" work on the pending configuration. If you pass lines as arguments, the shell ' +
+    'runs them instead of reading input. See docs/reference/shell.md.';
   static override examples = [
     '<%= config.bin %> shell',
     "<%= config.bin %> shell configure 'set web.target-role Started' commit",
@@ -52,24 +54,25 @@ export class Shell extends HoldfastCommand {
       client.change = (...request) =>
         recordedAs(this.#transcript.transaction, () => this.client(flags).change(...request));
     const isTerminal = process.stdin.isTTY === true;
-    let lines: Interface | undefined;
-    const ask = async (question: string): Promise<boolean> =>
-      isTerminal && /^y/i.test((await lines?.question(`${question} (y/n) `)) ?? '');
     const session = await openSession(client, {
       isFile,
       asks: !isFile && !flags.yes,
       ...(isFile || shadow !== undefined ? { describeAgents: describeLocalAgents } : {}),
       initialShadow: shadow,
-      run: async (id, argv, file) => {
+      run: async (id, argv, file, change) => {
         const original = [isFile ? '--file' : '--socket', client.socketPath];
         const to = id === 'help' ? [] : file === undefined ? original : ['--file', file];
         // oclif would otherwise read a missing argument from standard input and consume the following lines.
         const command = await this.config.findCommand(id)?.load();
         for (const each of Object.values(command?.args ?? {})) each.ignoreStdin = true;
         const args = [...withFlags({ id, argv }, to)];
+        if (change) {
+          const { Simulate } = await import('./simulate.ts');
+          return void (await Simulate.preview(change, args, this.config).catch(refuseLine));
+        }
         await recordedAs(this.#transcript.line, () => this.config.runCommand(id, args)).catch(refuseLine);
       },
-      confirm: ask,
+      confirm: async (question) => isTerminal && askYesOrNo(question),
       isScript: !isTerminal || (argv.length > 0 && !continues),
       print: (line) => this.printLines(line),
       warn: (line) => this.logToStderr(line),
@@ -82,42 +85,30 @@ export class Shell extends HoldfastCommand {
       }
       if (!continues) return;
     }
+    const execute = (line: string) => this.#executeLine(session, line, isTerminal);
+    if (isTerminal) return runInteractively(session, { execute, warn: (line) => this.logToStderr(line) });
     // readline drops lines that arrive before a consumer is attached, so it is created last.
-    lines = createInterface({
-      input: process.stdin,
-      output: process.stdout,
-      terminal: isTerminal,
-      completer: async (line: string): Promise<[string[], string]> => [
-        await session.suggest(line),
-        line.split(/\s+/).at(-1) ?? '',
-      ],
-    });
-    await this.#loop(lines, session, isTerminal);
-    lines.close();
-  }
-
-  async #loop(lines: Interface, session: ShellSession, isTerminal: boolean): Promise<void> {
-    const ask = (): void => {
-      lines.setPrompt(session.prompt);
-      if (isTerminal) lines.prompt();
-    };
-    ask();
-    for await (const line of lines) {
-      if (!(await this.#executeLine(session, line, isTerminal))) return;
-      ask();
+    const lines = createInterface({ input: process.stdin });
+    try {
+      for await (const line of lines) if (!(await execute(line))) return;
+      await execute('quit');
+    } finally {
+      lines.close();
     }
-    await this.#executeLine(session, 'quit', isTerminal);
   }
 
   /** Executes a line and prints any error. Returns false if the shell should exit. */
   async #executeLine(session: ShellSession, line: string, isTerminal: boolean): Promise<boolean> {
     try {
-      const continues = await this.#transcript.execute(session, line);
-      if (isTerminal) process.exitCode = 0;
-      return continues;
+      return await this.#transcript.execute(session, line);
     } catch (error) {
-      if (!(error instanceof HoldfastError)) throw error;
-      for (const each of explainError(error, line)) this.logToStderr(each);
+      if (!(error instanceof HoldfastError)) {
+        if (!isTerminal) throw error;
+        if (!(error instanceof QuestionCancelled)) this.logToStderr(`error: ${(error as Error).message}`);
+        process.exitCode = EXIT.error;
+        return true;
+      }
+      for (const each of explainError(error, session.sourceText)) this.logToStderr(each);
       process.exitCode = error.exitCode;
       if (isTerminal) return true;
       // A script stops here by default, because later lines may depend on the failed one.

@@ -1,8 +1,8 @@
-import { readSimulationInput } from '@holdfast/admin';
+import { type ProposedChange, readSimulationInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { formatExplanation } from '@holdfast/policy-engine';
 import { computePreview, previewLines, simulationToJson } from '@holdfast/what-if';
-import { Args, Flags } from '@oclif/core';
+import { Args, type Config, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { runBatch } from '../simulate/run-batch.ts';
 import { runSimulation } from '../simulate/run-simulation.ts';
@@ -104,6 +104,15 @@ export class Simulate extends HoldfastCommand {
     }),
   };
 
+  #change: ProposedChange | undefined;
+
+  /** Runs the command on the current state with an uncommitted change. */
+  static preview(change: ProposedChange, argv: string[], config: Config): Promise<unknown> {
+    const command = new Simulate(argv, config);
+    command.#change = change;
+    return command._run();
+  }
+
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Simulate);
     const nowSeconds = Math.floor(Date.now() / 1000);
@@ -117,8 +126,10 @@ export class Simulate extends HoldfastCommand {
     const { transition } = flags;
     if (transition !== undefined && args.file !== undefined)
       throw new HoldfastError('USAGE', { problem: 'FILE and --transition cannot be used together' });
-    const alone =
-      transition === undefined ? ({ kind: 'live' } as const) : ({ kind: 'kept', transition } as const);
+    const current = this.#change
+      ? ({ kind: 'change', ...this.#change } as const)
+      : ({ kind: 'live' } as const);
+    const alone = transition === undefined ? current : ({ kind: 'kept', transition } as const);
     // These formats cannot say that a state is only assumed.
     const needsLeader = flags.xml || (flags['save-input'] ?? flags['save-output']) !== undefined;
     const { information, now, assumption } = await readSimulationInput(
@@ -168,7 +179,7 @@ export class Simulate extends HoldfastCommand {
     this.printLines((flags.xml ? outcome.xml('holdfast simulate') : outcome.text()).trimEnd());
     if (now && !flags.quiet && !flags.xml) {
       const lines = previewLines(computePreview(now, information));
-      this.printLines('', `Effects of ${args.file} on the running cluster:`);
+      this.printLines('', `Effects of ${args.file ?? 'the changes'} on the running cluster:`);
       this.printLines(
         ...(lines.length > 0 ? lines : ['nothing would stop, start or move']).map((line) => `  * ${line}`),
       );

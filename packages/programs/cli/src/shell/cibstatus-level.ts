@@ -1,3 +1,4 @@
+import type { ProposedChange } from '@holdfast/admin';
 import {
   type Configuration,
   HoldfastError,
@@ -42,13 +43,14 @@ export class CibStatusLevel {
     this.#host = host;
   }
 
-  /** The `simulate` flags that inject the collected events. */
-  get flags(): readonly string[] {
-    return this.#flags;
+  /** Simulates the collected events together with the pending changes. */
+  simulate(words: readonly string[], pending: ProposedChange | undefined): Promise<void> {
+    const shown = words.filter((each) => SHOWN.includes(each)).map((each) => `--${each}`);
+    return this.#host.run('simulate', [...this.#flags, ...shown], pending);
   }
 
   /** Executes a `cibstatus` subcommand. @throws HoldfastError USAGE, NO_SUCH_OBJECT */
-  async execute([command = 'show', ...words]: readonly string[]): Promise<void> {
+  async execute([command = 'show', ...words]: readonly string[], pending?: ProposedChange): Promise<void> {
     const [first = '', second = ''] = words;
     switch (command) {
       case 'node':
@@ -65,10 +67,8 @@ export class CibStatusLevel {
       case 'op':
         return this.#add(await this.#operation(words), '--op', 'op OPERATION RESOURCE CODE [STATUS] NODE');
       case 'run':
-      case 'simulate': {
-        const shown = words.filter((each) => SHOWN.includes(each)).map((each) => `--${each}`);
-        return this.#host.run('simulate', [...this.#flags, ...shown]);
-      }
+      case 'simulate':
+        return this.simulate(words, pending);
       case 'show':
         if (first !== 'changed')
           throw usageError('to show the live status, run "cibadmin --query --scope status"');

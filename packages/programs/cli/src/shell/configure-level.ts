@@ -1,7 +1,7 @@
 import {
   configurationDifference,
-  type EditedText,
   optionOrDefault,
+  type ProposedChange,
   SHOWN_SCHEMA,
   showConfiguration,
   showXml,
@@ -30,6 +30,7 @@ import {
   type RevisionedConfiguration,
   validateConfiguration,
 } from '@holdfast/model';
+import { editUntilAccepted } from '../command/edit-until-accepted.ts';
 import type { CibStatusLevel } from './cibstatus-level.ts';
 import { setDefaultTimeouts } from './default-timeouts.ts';
 import type { Preferences } from './preferences.ts';
@@ -86,6 +87,8 @@ export class ConfigureLevel {
   #base: RevisionedConfiguration | undefined;
   #draft: ConfigurationDraft | undefined;
   #changed = false;
+  /** The text that was parsed last, to which the position of an error refers. */
+  sourceText: string | undefined;
 
   constructor(host: ShellHost, preferences: Preferences, events: CibStatusLevel) {
     this.#host = host;
@@ -95,6 +98,14 @@ export class ConfigureLevel {
 
   get changed(): boolean {
     return this.#changed;
+  }
+
+  /** The uncommitted changes, as `commit` would make them. */
+  get pending(): ProposedChange | undefined {
+    const before = this.#base?.configuration;
+    return this.#changed && before && this.#draft
+      ? { before, after: this.#draft.copy().result(before) }
+      : undefined;
   }
 
   /** Returns the ids in the draft, for completion. */
@@ -154,7 +165,7 @@ export class ConfigureLevel {
         for (const id of words) draft.get(id);
         return this.#verify(draft.configuration());
       case 'simulate':
-        return this.#simulate();
+        return this.#events.simulate(words, this.pending);
       case 'schema':
         return this.#host.print(SHOWN_SCHEMA);
       case 'commit': {
@@ -167,6 +178,10 @@ export class ConfigureLevel {
       }
       case 'refresh':
         return this.close();
+      case 'edit':
+        this.#draft = await this.#edited(draft, words);
+        if (this.#draft === draft) return;
+        break;
       case 'load':
         this.#draft = await this.#loaded(draft.copy(), words);
         break;
@@ -239,48 +254,43 @@ export class ConfigureLevel {
         // An empty filter command would produce no output and so delete every selected object.
         if (first.trim() === '')
           throw new HoldfastError('USAGE', { problem: 'missing program; usage: filter PROGRAM [OBJECT]...' });
-        this.#replace(draft, words.slice(1), (each) => this.#host.filter(first, each));
-        break;
-      case 'edit':
-        this.#editInEditor(draft, words);
+        this.#filter(draft, first, words.slice(1));
         break;
       default: {
         const instead = replacementOf(['configure', command]);
         if (instead !== undefined)
           throw new HoldfastError('USAGE', { problem: `"${command}" is not supported; instead: ${instead}` });
-        draft.update(readStatements(text), 'create');
+        draft.update(this.#parse(text), 'create');
       }
     }
   }
 
-  /** Opens objects in the editor. On error, keeps the temporary file so that the user's work is not lost. */
-  #editInEditor(draft: ConfigurationDraft, words: readonly string[]): void {
-    let edited: EditedText | undefined;
-    try {
-      this.#replace(draft, words, (text) => {
-        edited = this.#host.edit(text, this.#preferences.get('editor'));
-        return edited.text;
-      });
-    } catch (error) {
-      if (edited) this.#host.print(`your edits are saved in ${edited.file}`);
-      throw error;
-    }
-    edited?.remove();
+  /** Opens objects in the editor, and returns the draft with the result. */
+  #edited(draft: ConfigurationDraft, words: readonly string[]): Promise<ConfigurationDraft> {
+    const { text, ids } = selection(draft, words);
+    return editUntilAccepted(text, {
+      edit: (current, line) => this.#host.edit(current, this.#preferences.get('editor'), line),
+      confirm: this.#host.isScript ? undefined : (question) => this.#host.confirm(question),
+      report: (line) => this.#host.print(line),
+      accept: async (changed) => {
+        if (changed === text) return draft;
+        const next = draft.copy();
+        next.replaceSelection(ids, this.#parse(changed));
+        next.configuration();
+        return next;
+      },
+    });
   }
 
-  /** Replaces the selected objects with the result of transforming their text. */
-  #replace(draft: ConfigurationDraft, words: readonly string[], change: (text: string) => string): void {
-    const isXml = words[0] === 'xml';
-    const objects = selectObjects(draft.objects(), isXml ? words.slice(1) : words);
-    const wanted = new Set(objects);
-    const text = isXml
-      ? showXml(draft.configuration())
-      : printConfiguration(draft.configuration(), {
-          oneLine: true,
-          filter: ({ statement }) => wanted.has(draft.get(nameOf(statement))),
-        });
-    const changed = change(text);
-    if (changed !== text) draft.replaceSelection(objects.map(nameOf), readStatements(changed));
+  #filter(draft: ConfigurationDraft, program: string, words: readonly string[]): void {
+    const { text, ids } = selection(draft, words);
+    const changed = this.#host.filter(program, text);
+    if (changed !== text) draft.replaceSelection(ids, this.#parse(changed));
+  }
+
+  #parse(text: string, source?: string): ReturnType<typeof readStatements> {
+    this.sourceText = text;
+    return readStatements(text, source === undefined ? {} : { source });
   }
 
   async #open(): Promise<{ base: RevisionedConfiguration; draft: ConfigurationDraft }> {
@@ -339,7 +349,7 @@ export class ConfigureLevel {
     const [method, file] = given.length === 1 ? ['update', given[0]] : given;
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))
       throw new HoldfastError('USAGE', { problem: 'usage: load [xml] update|replace|push FILE' });
-    const statements = readStatements(await this.#host.read(file), { source: file });
+    const statements = this.#parse(await this.#host.read(file), file);
     if (method === 'update') preserveRuntimeRecords(draft, () => draft.update(statements));
     else {
       const isPush = method === 'push';
@@ -367,17 +377,6 @@ export class ConfigureLevel {
     }
   }
 
-  /** Simulates the committed configuration. Refuses if there are changes, as the cluster cannot see the draft. */
-  async #simulate(): Promise<void> {
-    if (this.#changed)
-      throw new HoldfastError('USAGE', {
-        problem:
-          'cannot simulate uncommitted changes: commit first, or run "save FILE" and then ' +
-          '"holdfast configure load replace FILE --dry-run"',
-      });
-    await this.#host.run('simulate', this.#events.flags);
-  }
-
   async #verify(configuration: Configuration): Promise<void> {
     const { errors, warnings } = validateConfiguration(configuration);
     const agents = await this.#host.agents(configuration);
@@ -385,6 +384,20 @@ export class ConfigureLevel {
     for (const each of [...problems(errors), ...agents.errors]) this.#host.print(`error: ${each}`);
     for (const each of [...problems(warnings), ...agents.warnings]) this.#host.print(`warning: ${each}`);
   }
+}
+
+/** Returns the ids and the text of the objects that the arguments of `edit` or `filter` select. */
+function selection(draft: ConfigurationDraft, words: readonly string[]): { text: string; ids: string[] } {
+  const isXml = words[0] === 'xml';
+  const objects = selectObjects(draft.objects(), isXml ? words.slice(1) : words);
+  const wanted = new Set(objects);
+  const text = isXml
+    ? showXml(draft.configuration())
+    : printConfiguration(draft.configuration(), {
+        oneLine: true,
+        filter: ({ statement }) => wanted.has(draft.get(nameOf(statement))),
+      });
+  return { text, ids: objects.map(nameOf) };
 }
 
 function nameOf(statement: Statement): string {

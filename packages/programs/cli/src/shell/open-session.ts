@@ -8,6 +8,7 @@ import {
   describeStaleness,
   editText,
   fetchConfiguration,
+  type ProposedChange,
   readInput,
   secretParameters,
 } from '@holdfast/admin';
@@ -24,7 +25,12 @@ import { ShellSession } from './shell-session.ts';
 export interface ShellSessionOptions
   extends Pick<ShellHost, 'initialShadow' | 'confirm' | 'isScript' | 'print' | 'warn'> {
   /** Runs a `holdfast` command by its id. @param file the shadow CIB file to operate on, if any */
-  readonly run: (id: string, argv: readonly string[], file: string | undefined) => Promise<void>;
+  readonly run: (
+    id: string,
+    argv: readonly string[],
+    file: string | undefined,
+    change?: ProposedChange,
+  ) => Promise<void>;
   /** Whether a commit that stops resources needs confirmation. False for a CIB file. */
   readonly asks: boolean;
   /** Whether the client operates on a CIB file. @default false */
@@ -47,12 +53,22 @@ export async function openSession(
   use(options.initialShadow);
   const { cluster } = await client.status();
   const agentSource = describeAgents ? { describeAgents } : original;
+  const simulate = async (argv: readonly string[], pending: ProposedChange | undefined): Promise<void> => {
+    if (file === undefined) return run('simulate', argv, undefined, pending);
+    if (await isReachable(original)) {
+      const after = pending?.after ?? (await fetchConfiguration(client)).configuration;
+      return run('simulate', argv, undefined, { after });
+    }
+    options.warn?.('warning: no daemon responds, so this does not show the effects on the cluster');
+    return run('simulate', argv, file, pending);
+  };
   return new ShellSession({
     ...options,
     clusterName: cluster.name,
     use,
     // Shadow CIBs are created from and committed to the original target, never the current shadow.
-    run: (id, argv) => run(id, argv, id === 'configure:copy' ? undefined : file),
+    run: (id, argv, pending) =>
+      id === 'simulate' ? simulate(argv, pending) : run(id, argv, id === 'configure:copy' ? undefined : file),
     shown: async (configuration) =>
       process.stdout.isTTY
         ? withoutSecrets(configuration, await secretParameters(client, configuration))
@@ -85,6 +101,16 @@ export async function openSession(
     filter: filterText,
     edit: editText,
   });
+}
+
+async function isReachable(client: ControlClient): Promise<boolean> {
+  try {
+    await client.status();
+    return true;
+  } catch (error) {
+    if (error instanceof HoldfastError && error.code === 'NOT_CONNECTED') return false;
+    throw error;
+  }
 }
 
 function writeText(path: string, text: string): void {

@@ -93,17 +93,18 @@ export class ShadowCibLevel {
   }
 
   async #use(name: string | undefined, rebase: () => Promise<boolean>): Promise<void> {
-    const before = this.#name;
     const next = name === 'live' ? undefined : name;
     if (next !== undefined && !shadowNames().includes(next))
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'shadow CIB', id: next });
     this.#host.use(next);
-    if (await rebase()) this.#name = next;
-    else {
-      this.#host.use(before);
-      throw new HoldfastError('USAGE', {
-        problem: 'the uncommitted changes are based on a different configuration: commit or refresh first',
-      });
+    try {
+      if (!(await rebase()))
+        throw new HoldfastError('USAGE', {
+          problem: 'the uncommitted changes are based on a different configuration: commit or refresh first',
+        });
+      this.#name = next;
+    } finally {
+      this.#host.use(this.#name);
     }
   }
 }

@@ -1,4 +1,4 @@
-import type { AgentFindings, EditedText, EditResult } from '@holdfast/admin';
+import type { AgentFindings, EditedText, EditResult, ProposedChange } from '@holdfast/admin';
 import type { NodeReport } from '@holdfast/client';
 import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
 import type { Configuration, RevisionedConfiguration, SecretTest } from '@holdfast/model';
@@ -27,8 +27,8 @@ export interface ShellHost {
   /** Returns the timeouts and intervals that an agent recommends. @throws HoldfastError NO_SUCH_OBJECT */
   advice(agent: string): Promise<readonly AdvisedAction[]>;
   readonly names: KnownNames;
-  /** Runs a `holdfast` command by its id. The command prints its own output. */
-  run(id: string, argv: readonly string[]): Promise<void>;
+  /** Runs a `holdfast` command by its id. The command prints its own output. `simulate` previews `pending`. */
+  run(id: string, argv: readonly string[], pending?: ProposedChange): Promise<void>;
   confirm(question: string): Promise<boolean>;
   /** Whether the session is non-interactive. A script commits pending changes on exit. @default false */
   readonly isScript?: boolean;
@@ -41,5 +41,5 @@ export interface ShellHost {
   /** Pipes text through a shell command. @throws HoldfastError USAGE if the command fails */
   filter(command: string, text: string): string;
   /** Opens text in an editor. @throws HoldfastError EDITOR_FAILED */
-  edit(text: string, editor: string): EditedText;
+  edit(text: string, editor: string, line?: number): EditedText;
 }

@@ -9,10 +9,11 @@ import {
   translateCrm,
 } from '@holdfast/crmsh-pcs';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
-import { HoldfastError } from '@holdfast/model';
+import { type Configuration, HoldfastError } from '@holdfast/model';
 import { completeWords } from '../complete/complete-words.ts';
 import { CibStatusLevel, EVENT_COMMANDS } from './cibstatus-level.ts';
 import { CONFIGURE_COMMANDS, ConfigureLevel } from './configure-level.ts';
+import { holdsSecret } from './holds-secret.ts';
 import { Preferences } from './preferences.ts';
 import { SHADOW_COMMANDS, ShadowCibLevel } from './shadow-cib-level.ts';
 import type { ShellHost } from './shell-host.ts';
@@ -36,6 +37,8 @@ const UNSUPPORTED_LEVELS = ['template', 'script'] as const;
 type Level = 'root' | (typeof LEVELS)[number] | (typeof UNSUPPORTED_LEVELS)[number];
 
 const TIMEFRAME = ['limit', 'timeframe'];
+/** Matches assignments, and `set` and `filter` with their abbreviations. */
+const MAY_SET_VALUE = /=|(^|\s)(set?|fi\w*)\s/;
 const LEAVE = ['up', 'end', 'back'];
 const QUIT = ['quit', 'exit', 'bye'];
 
@@ -76,8 +79,30 @@ export class ShellSession {
     return this.#configure.changed;
   }
 
+  /** The configuration with the uncommitted changes; undefined if there are none. */
+  get pendingConfiguration(): Configuration | undefined {
+    return this.#configure.pending?.after;
+  }
+
+  /** The text to which the position in the last line's error refers. */
+  get sourceText(): string | undefined {
+    return this.#configure.sourceText;
+  }
+
+  /** Returns true if a line that has been executed may contain a secret. */
+  async mayHoldSecret(line: string): Promise<boolean> {
+    if (holdsSecret(line)) return true;
+    if (!MAY_SET_VALUE.test(line)) return false;
+    // Only agents tell which other parameters are private, and a dry run leaves no resource that names its agent.
+    if (line.includes('--dry-run')) return true;
+    const configuration =
+      this.pendingConfiguration ?? (await this.#host.fetchForDisplay()).base.configuration;
+    return holdsSecret(line, await this.#host.secrets(configuration), configuration);
+  }
+
   /** Executes one line. Returns false if the shell should exit. @throws HoldfastError if the command fails */
   async execute(line: string): Promise<boolean> {
+    this.#configure.sourceText = undefined;
     try {
       return await this.#execute(line);
     } catch (error) {
@@ -182,12 +207,12 @@ export class ShellSession {
     const [command = ''] = words;
     const level = this.#levelOf(command === 'cd' ? words[1] : command);
     if (level !== undefined && words.length === (command === 'cd' ? 2 : 1)) return this.#enter(level);
-    if (command === 'help') {
+    if (command === 'help' || command === '?') {
       const within = this.#level === 'root' ? undefined : this.#level;
       return this.#host.run('help', helpTopic(words.slice(1), within));
     }
     const whole = this.#qualifiedCommand(words);
-    if (whole[0] === 'cibstatus') return this.#events.execute(whole.slice(1));
+    if (whole[0] === 'cibstatus') return this.#events.execute(whole.slice(1), this.#configure.pending);
     if (whole[0] === 'cib') return this.#shadow.execute(whole.slice(1), () => this.#configure.rebase());
     this.#shadow.refuseAfterFailedSwitch();
     if (this.#level === 'configure' && whole[0] === 'configure') return this.#configure.execute(text, words);

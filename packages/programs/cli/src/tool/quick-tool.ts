@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
-import { PROGRAMS } from '@holdfast/pacemaker-tools';
+import { liveIntervalMs, PROGRAMS } from '@holdfast/pacemaker-tools';
 import { exitOnBrokenPipe } from '../command/broken-pipe.ts';
-import type { Destination } from '../command/cib-selection.ts';
+import { cibFileOf, type Destination } from '../command/cib-selection.ts';
+import { runLiveMonitor } from './live-monitor.ts';
 import { runPacemakerCommand } from './run-pacemaker-command.ts';
 
 /**
@@ -14,6 +15,9 @@ export async function quickTool(
 ): Promise<boolean> {
   if (!PROGRAMS.includes(program)) return false;
   exitOnBrokenPipe();
+  const isWatched = program === 'crm_mon' && process.stdout.isTTY && cibFileOf(to) === undefined;
+  const intervalMs = isWatched ? liveIntervalMs(args) : undefined;
+  if (intervalMs !== undefined) return runLiveMonitor(args, to, intervalMs);
   const { code, stdout, stderr, apart, report } = await runPacemakerCommand(program, args, to);
   if (apart) return false;
   if (report) writeFileSync(report.file, stdout);

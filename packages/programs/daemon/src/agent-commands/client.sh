@@ -23,6 +23,10 @@ bySocket() {
 # Agents pipe in what cibadmin has just told them, for the sake of an older schema: the daemon knows that by itself.
 case $name:${OCF_RESOURCE_INSTANCE:+${CIB_file-}} in crm_mon:/dev/fd/*) unset CIB_file ;; esac
 [ -z "${CIB_file-}${CIB_shadow-}" ] || apart "$@"
+# The daemon answers once. Only the command line program can keep a terminal up to date.
+if [ "$name" = crm_mon ] && [ -t 1 ]; then
+  case " $* " in *" -1"* | *" --one-shot "*) ;; *) bySocket "$@" ;; esac
+fi
 if ! [ -e "$folder/daemon" ]; then
   case $standalone in *" $name "*) apart "$@" ;; esac
   echo "$name: Could not connect to the cluster: the cluster is not running on this node" >&2

@@ -6,13 +6,16 @@ import {
   showConfiguration,
 } from '@holdfast/admin';
 import { readStatements } from '@holdfast/formats';
+import { confirm, isTerminal } from '../../command/confirmation.ts';
 import { EditCommand } from '../../command/edit-command.ts';
+import { editUntilAccepted } from '../../command/edit-until-accepted.ts';
 
 export class ConfigureEdit extends EditCommand {
   static override summary = 'Edit the configuration or selected objects in $EDITOR, and commit the result.';
   static override description =
     'Objects that you remove from the text are deleted, and objects that you add are created. If the text cannot be ' +
-    'parsed or the result is invalid, nothing is changed and your edits are saved in a file.';
+    'parsed or the result is invalid, nothing is changed, and the command offers to reopen the editor at the error. ' +
+    'If you decline, your edits are saved in a file.';
   static override examples = [
     '<%= config.bin %> configure edit web',
     '<%= config.bin %> configure edit type:location',
@@ -27,23 +30,16 @@ export class ConfigureEdit extends EditCommand {
     const { configuration } = base;
     const text = showConfiguration(configuration, { words });
     const ids = selectedIds(configuration, words);
-    const edited = editText(text, process.env.VISUAL ?? process.env.EDITOR ?? 'vi');
-    if (edited.text === text) {
-      this.printLines('nothing was changed');
-      return undefined;
-    }
-    this.sourceText = edited.text;
-    try {
-      const statements = readStatements(edited.text);
-      const result = await this.change(flags, (draft) => draft.replaceSelection(ids, statements), {
-        done: 'done',
-        base,
-      });
-      edited.remove();
-      return result;
-    } catch (error) {
-      this.logToStderr(`your edits are saved in ${edited.file}`);
-      throw error;
-    }
+    return editUntilAccepted(text, {
+      edit: (current, line) => editText(current, process.env.VISUAL ?? process.env.EDITOR ?? 'vi', line),
+      confirm: isTerminal() ? confirm : undefined,
+      report: (line) => this.logToStderr(line),
+      accept: async (edited) => {
+        if (edited === text) return void this.printLines('nothing was changed');
+        this.sourceText = edited;
+        const statements = readStatements(edited);
+        return this.change(flags, (draft) => draft.replaceSelection(ids, statements), { done: 'done', base });
+      },
+    });
   }
 }
