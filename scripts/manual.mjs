@@ -5,11 +5,15 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { ROOT } from './setup.mjs';
 
-/** Returns the visible commands from the oclif manifest, sorted by id. */
+/** Returns the visible commands and flags from the oclif manifest, sorted by id. */
 export function readCommands() {
   const { commands } = JSON.parse(readFileSync(join(ROOT, 'packages/cli/oclif.manifest.json'), 'utf8'));
   return Object.values(commands)
     .filter(({ hidden }) => !hidden)
+    .map((command) => ({
+      ...command,
+      flags: Object.fromEntries(Object.entries(command.flags ?? {}).filter(([, { hidden }]) => !hidden)),
+    }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
@@ -49,16 +53,7 @@ ${optionsText(globalFlags(commands))}${ENDING}`;
 }
 
 function commandPage(command, version) {
-  const {
-    id,
-    summary = '',
-    description,
-    usage,
-    args = {},
-    flags = {},
-    examples = [],
-    aliases = [],
-  } = command;
+  const { id, summary = '', description, usage, args = {}, flags = {}, examples = [] } = command;
   const words = id.replaceAll(':', ' ');
   const shown = Object.entries(args).map(([name, { required }]) =>
     required ? name.toUpperCase() : `[${name.toUpperCase()}]`,
@@ -70,7 +65,6 @@ function commandPage(command, version) {
   const sections = [
     ['DESCRIPTION', `${roff([summary, description].filter(Boolean).join(' '))}\n${meanings.join('')}`],
     ['OPTIONS', optionsText(own)],
-    ['ALIASES', aliases.map((each) => `holdfast ${roff(each.replaceAll(':', ' '))}\n.br\n`).join('')],
     ['EXAMPLES', examples.length > 0 ? `.nf\n${examples.map(exampleText).map(roff).join('\n')}\n.fi\n` : ''],
   ];
   return `${title(pageOf(command).toUpperCase(), 1, version)}.SH NAME

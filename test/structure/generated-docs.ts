@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CATALOGUE, type CatalogueEntry, EXIT, formatDuration } from '@holdfast/model';
+import { groupByTask } from '../../packages/programs/cli/src/help/command-tasks.ts';
 import { ROOT } from './source-files.ts';
 
 /** Generates the content of docs/reference/errors.md from the error catalogue. */
@@ -34,6 +35,8 @@ interface CommandClass {
   readonly description?: string;
   readonly usage?: string;
   readonly aliases?: readonly string[];
+  readonly hiddenAliases?: readonly string[];
+  readonly hidden?: boolean;
   readonly examples?: readonly string[];
   readonly args?: Readonly<Record<string, { readonly description?: string; readonly required?: boolean }>>;
   readonly flags?: Readonly<Record<string, Flag>>;
@@ -43,6 +46,8 @@ interface CommandClass {
 }
 
 interface Flag {
+  readonly aliases?: readonly string[];
+  readonly hidden?: boolean;
   readonly char?: string;
   readonly description?: string;
   readonly default?: unknown;
@@ -73,14 +78,12 @@ export async function loadCommands(): Promise<Map<string, CommandClass>> {
 
 /** Generates the content of docs/reference/cli.md: every command with its arguments and flags. */
 export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
-  const topics = Map.groupBy(commands.keys(), (name) => name.split(' ')[0]);
-  const link = (name: string) => `[${name.replace(/^\S+ /, '')}](#${name.replaceAll(' ', '-')})`;
-  const single = [...topics.values()].filter((names) => names.length === 1).flat();
-  const list = [...topics]
-    .filter(([, names]) => names.length > 1)
-    .map(([topic, names]) => `- **${topic}**: ${names.map(link).join(', ')}`);
-  const others = single.map((name) => `[${name}](#${name.replaceAll(' ', '-')})`);
-  const blocks = [...commands].map(([name, command]) => commandText(name, command));
+  const shown = [...commands].filter(([, { hidden }]) => !hidden);
+  const link = (name: string) => `[${name}](#${name.replaceAll(' ', '-')})`;
+  const list = groupByTask(shown.map(([name]) => name)).map(
+    ([task, names]) => `- **${task}**: ${names.map(link).join(', ')}`,
+  );
+  const blocks = shown.map(([name, command]) => commandText(name, command));
   return `# Commands
 
 Run a command as \`holdfast COMMAND\`. The programs \`crm\` and \`pcs\` are the same tool with the syntax of crmsh and pcs. Every command
@@ -94,12 +97,12 @@ accepts these flags:
 - \`--timeout DURATION\`: How long to wait for a response.
 
 A synopsis shows the arguments and the required flags. \`[ ]\` encloses an optional part, and \`|\` separates alternatives. A
-\`DURATION\` takes a unit: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`.
+\`DURATION\` takes a unit: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`. \`--for\` says how long a change lasts, and \`--valid-for\` how long a
+token does. \`--wait\` waits for the result of a command, whereas \`--timeout\` limits each request to the daemon.
 
 The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others.
 
 ${list.join('\n')}
-- Others: ${others.join(', ')}
 
 ## changes
 
@@ -118,8 +121,8 @@ ${blocks.join('\n')}`;
 }
 
 function commandText(name: string, command: CommandClass): string {
-  const { args = {}, summary = '', description, aliases = [], examples = [] } = command;
-  const all = Object.entries({ ...command.baseFlags, ...command.flags });
+  const { args = {}, summary = '', description, examples = [] } = command;
+  const all = Object.entries({ ...command.baseFlags, ...command.flags }).filter(([, { hidden }]) => !hidden);
   const flags = all.filter(([, { helpGroup }]) => helpGroup !== 'GLOBAL' && helpGroup !== 'CHANGE');
   const isChange = all.some(([, { helpGroup }]) => helpGroup === 'CHANGE');
   const parts = [
@@ -127,9 +130,6 @@ function commandText(name: string, command: CommandClass): string {
     summary,
     description ?? '',
     `\`\`\`\nholdfast ${synopsis(name, command)}\n\`\`\``,
-    aliases.length > 0
-      ? `Aliases: ${aliases.map((each) => `\`${each.replaceAll(':', ' ')}\``).join(', ')}.`
-      : '',
     [
       ...Object.entries(args).map(([arg, each]) => `- \`${arg.toUpperCase()}\`: ${each.description ?? ''}`),
       ...flags.map(([flag, each]) => `- ${flagText(flag, each)}`),

@@ -36,12 +36,13 @@ export async function surfaceLines(): Promise<string[]> {
 async function commandLines(): Promise<string[]> {
   return [...(await loadCommands())].flatMap(([name, command]) => {
     const id = name.replaceAll(' ', ':');
-    const { aliases = [], args = {}, baseFlags, flags, enableJsonFlag } = command;
+    const { hiddenAliases = [], args = {}, baseFlags, flags, enableJsonFlag } = command;
     const all = Object.entries({ ...baseFlags, ...flags });
     return [
-      ...[id, ...aliases].map((each) => `command ${each}`),
+      ...[id, ...hiddenAliases].map((each) => `command ${each}`),
       ...Object.keys(args).map((arg) => `command ${id} argument ${arg}`),
       ...all.map(([flag, { char }]) => `command ${id} flag --${flag}${char ? ` -${char}` : ''}`),
+      ...all.flatMap(([, { aliases = [] }]) => aliases.map((flag) => `command ${id} flag --${flag}`)),
       ...(enableJsonFlag ? [`command ${id} flag --json`] : []),
     ];
   });

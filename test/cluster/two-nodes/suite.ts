@@ -75,7 +75,7 @@ async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
   for (const step of stepsIn('Set up the cluster')) {
     const { node: name, command } = step;
     if (!names.includes('m3') && (name === 'm3' || command.includes('--witness'))) continue;
-    if (setup !== OBJECT && /configure property|cluster witness/.test(command)) continue;
+    if (setup !== OBJECT && /configure property|cluster tiebreaker/.test(command)) continue;
     const typed = command
       .replace('TOKEN', token)
       .replace('shop.crm', file)
@@ -254,9 +254,9 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
         });
 
     if (setup === OBJECT)
-      test('cluster witness shows the object store and its role, and no warning demands fencing', async () => {
+      test('cluster tiebreaker shows the object store and its role, and no warning demands fencing', async () => {
         const { runner } = await eventContext();
-        const shown = await runner.holdfast('cluster witness');
+        const shown = await runner.holdfast('cluster tiebreaker');
         expect(shown).toMatch(
           new RegExp(
             'm1: can use the object store .*\\nm2: can use the object store .*\\n' +

@@ -30,7 +30,7 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
       subjects,
       text: 'is in maintenance mode: its resources are not monitored',
       manyText: 'are in maintenance mode: their resources are not monitored',
-      ...command('node', 'ready', name),
+      ...command('node', 'maintenance', name, 'off'),
     });
   const down = links.filter(({ up }) => !up).map(({ link }) => link);
   if (state === 'online' && status.quorate && down.length > 0)

@@ -161,7 +161,7 @@ function leaveMaintenanceCommand(status: StatusReport, id: string): string {
     return 'holdfast maintenance off';
   const here = nodesOf(status, id);
   const node = status.nodes.find(({ name, maintenance }) => maintenance && here.includes(name));
-  return node ? `holdfast node ready ${node.name}` : `holdfast resource maintenance ${id} off`;
+  return node ? `holdfast node maintenance ${node.name} off` : `holdfast resource maintenance ${id} off`;
 }
 
 /** Suggests a command for each obstacle that keeps the resource from running. */

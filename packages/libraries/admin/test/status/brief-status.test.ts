@@ -466,7 +466,7 @@ describe('a degraded cluster is not reported as healthy', () => {
     expect(one).toContain(
       'All 2 resources are running, as far as is known: 1 of them\nis in maintenance mode and not monitored.',
     );
-    expect(one).toContain('holdfast node ready n1');
+    expect(one).toContain('holdfast node maintenance n1 off');
     expect(brief({ resources: [web] })).toContain(
       'The only resource is running, as far as is known: it is in\nmaintenance mode',
     );

@@ -3,6 +3,7 @@ import { runCrmSimulate } from '../simulate/crm-simulate-program.ts';
 
 /** `holdfast crm-simulate`: the simulator with the options and output of Pacemaker's `crm_simulate`. */
 export class CrmSimulate extends Command {
+  static override hidden = true;
   static override summary = 'Run the simulator with the options and output of crm_simulate.';
   static override description = 'See `crm_simulate --help-all` for its options.';
   static override examples = ['<%= config.bin %> crm-simulate -x cib.xml -S'];

@@ -30,7 +30,7 @@ interface ExampleResult {
 }
 
 interface ExampleFlags extends ChangeFlags {
-  readonly for?: string | undefined;
+  readonly nodes?: string | undefined;
   readonly set?: readonly string[] | undefined;
   readonly values?: string | undefined;
 }
@@ -58,12 +58,13 @@ export class Example extends EditCommand {
     'the effects.';
   static override examples = [
     '<%= config.bin %> example',
-    '<%= config.bin %> example hot-standby --for n1,n2 > cluster.crm',
-    '<%= config.bin %> example postgres --for n1,n2,n3 --set address=192.0.2.10 --set power=none --load',
+    '<%= config.bin %> example hot-standby --nodes n1,n2 > cluster.crm',
+    '<%= config.bin %> example postgres --nodes n1,n2,n3 --set address=192.0.2.10 --set power=none --load',
   ];
   static override args = { name: Args.string({ description: 'Example name; omit it to list all examples' }) };
   static override flags = {
-    for: Flags.string({
+    nodes: Flags.string({
+      aliases: ['for'],
       description: 'Node names in order, such as n1,n2 (default with --load: all nodes)',
       helpValue: 'NODE,NODE...',
     }),
@@ -99,7 +100,7 @@ export class Example extends EditCommand {
     let values: ExampleValues;
     try {
       const named =
-        flags.for ?? (members && supportsNodeCount(example, members.length) ? members.join() : undefined);
+        flags.nodes ?? (members && supportsNodeCount(example, members.length) ? members.join() : undefined);
       const question = `node names (${machinesText(example)}): `;
       machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseMissingNodes(example));
       // Skip this check for a CIB file, which may not list the cluster's nodes.
@@ -133,7 +134,7 @@ export class Example extends EditCommand {
       return { name, title: example.title, machines: machinesText(example) };
     });
     this.printLines(...formatTable(examples.map(({ name, title }) => [name, title])));
-    this.printLines('', 'To generate one for your nodes: holdfast example NAME --for n1,n2');
+    this.printLines('', 'To generate one for your nodes: holdfast example NAME --nodes n1,n2');
     return { examples };
   }
 
@@ -206,6 +207,6 @@ function withoutPasswords({ placeholders }: Design, values: ExampleValues): Exam
 }
 
 function refuseMissingNodes(example: Design): never {
-  const problem = `missing node names: pass --for n1,n2 (${example.name} is for ${machinesText(example)})`;
+  const problem = `missing node names: pass --nodes n1,n2 (${example.name} is for ${machinesText(example)})`;
   throw new HoldfastError('USAGE', { problem });
 }

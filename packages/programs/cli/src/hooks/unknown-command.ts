@@ -16,7 +16,7 @@ const MEANINGS: readonly (readonly [typed: RegExp, command: string])[] = [
   [/^resource disable$/, 'holdfast resource stop ID'],
   [/^node (delete|remove|rm)$/, 'holdfast cluster remove ID'],
   [/^resource unmaintenance$/, 'holdfast resource maintenance ID off'],
-  [/^node unmaintenance$/, 'holdfast node ready ID'],
+  [/^node unmaintenance$/, 'holdfast node maintenance ID off'],
   [/^node offline$/, 'holdfast node standby ID'],
   [/^node unstandby$/, 'holdfast node online ID'],
   [/^(node|cluster) add$/, 'holdfast cluster token'],

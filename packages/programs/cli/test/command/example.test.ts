@@ -173,7 +173,7 @@ test('a loaded example runs only on the named nodes, which must belong to the cl
     const strange = await load('health-check', '--for', 'n1,n7', ...check('192.0.2.9'));
     expect(strange.err).toContain('n7 is not a node of this cluster (nodes: n1, n2)');
     const few = await load('spares');
-    expect(few.err).toContain('missing node names: pass --for n1,n2 (spares is for 3 to 5 nodes)');
+    expect(few.err).toContain('missing node names: pass --nodes n1,n2 (spares is for 3 to 5 nodes)');
     expect(server.state.configuration.resources).toEqual([]);
     const files = ['--for', 'n2', ...set('device=-L files', 'unit=nginx')];
     expect(await load('read-only-clones', ...files)).toMatchObject({ code: 0 });

@@ -46,7 +46,8 @@ export function isDisruptive({ about, kind }: OperatorAction): boolean {
 /** Returns the `holdfast` arguments that perform an action. */
 export function actionArguments(action: OperatorAction): string[] {
   const { name } = action;
-  if (action.about === 'member') return ['node', action.kind, name];
+  if (action.about === 'member')
+    return action.kind === 'ready' ? ['node', 'maintenance', name, 'off'] : ['node', action.kind, name];
   if (action.kind === 'ready') return ['resource', 'maintenance', name, 'off'];
   const to = action.kind === 'move' && action.to !== undefined ? [action.to] : [];
   return ['resource', action.kind, name, ...to];

@@ -64,7 +64,7 @@ export async function deployExample(machines: ContainerCluster, options: LoadOpt
     runArgv([...containerPrefix(record.machinesPid, directory, name), ...command], PREPARE_MS);
   await runArgv([...clientPrefix(record.machinesPid), ...hookCommand(scenario, 'around', ...hello)]);
   await Promise.all(names.map((name, at) => on(name, hookCommand(scenario, 'prepare', String(at + 1)))));
-  progress?.(`holdfast example ${design.name} --for ${names.join(',')} --load`);
+  progress?.(`holdfast example ${design.name} --nodes ${names.join(',')} --load`);
   const text = await renderExample(options, names);
   await loadConfiguration(clientOf(record.members[0]!), text, design.name);
   const wait = { operation: `the start of ${scenario.active}`, timeoutMs: PREPARE_MS, signal };

@@ -244,7 +244,8 @@ export const CATALOGUE = {
     what: 'cannot connect to the daemon at {socket}',
     why: '{problem}',
     action:
-      'start holdfastd, check why it exited (systemctl status holdfastd), or specify its socket with --socket',
+      'start holdfastd, check why it exited (systemctl status holdfastd), or specify its socket with --socket; ' +
+      'on a new host, run holdfast cluster init or holdfast cluster join',
     exitCode: EXIT.notConnected,
   },
   NO_QUORUM: {
@@ -505,7 +506,7 @@ export const CATALOGUE = {
     why: 'it runs in containers with systemd and their own network, which requires root and kernel namespaces',
     action:
       'run it as root on a Linux host with systemd, or generate the configuration for your own nodes: ' +
-      'holdfast example NAME --for n1,n2',
+      'holdfast example NAME --nodes n1,n2',
     exitCode: EXIT.unavailable,
   },
   ACCESS_DENIED: {

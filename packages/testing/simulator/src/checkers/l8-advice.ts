@@ -138,7 +138,7 @@ export class AdviceChecker {
         return yield* change((draft) => setNodeSwitch(draft, name, 'standby', false));
       case 'node drain':
         return yield* sendRequest(site, { kind: 'drain', step: 'clear', id: 'clear', origin: ORIGIN }, host);
-      case 'node ready':
+      case 'node maintenance':
         return yield* change((draft) => setNodeSwitch(draft, name, 'maintenance', false));
       case 'maintenance off':
         return yield* change(load('property maintenance-mode=false'));

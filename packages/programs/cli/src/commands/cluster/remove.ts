@@ -13,7 +13,10 @@ export class ClusterRemove extends HoldfastCommand {
   static override examples = ['<%= config.bin %> cluster remove n3'];
   static override args = { node: Args.string({ description: 'Node to remove', required: true }) };
   static override flags = {
-    within: durationFlagOr('10min', 'How long to wait for resources to move off the node'),
+    wait: {
+      ...durationFlagOr('10min', 'How long to wait for resources to move off the node'),
+      aliases: ['within'],
+    },
   };
 
   override async run(): Promise<unknown> {
@@ -22,7 +25,7 @@ export class ClusterRemove extends HoldfastCommand {
     const file = this.fileOf(flags);
     if (file !== undefined) return this.config.runCommand('configure:delete', [args.node, '--file', file]);
     const client = this.client(flags);
-    const untilMs = performance.now() + flags.within;
+    const untilMs = performance.now() + flags.wait;
     let isAnnounced = false;
     while (performance.now() < untilMs) {
       const answer = await client.removeMember(args.node).catch((error: unknown) => {
@@ -46,7 +49,7 @@ export class ClusterRemove extends HoldfastCommand {
     const problem = `resources have not moved off ${args.node}`;
     throw new HoldfastError('TIMEOUT', {
       operation: 'node removal',
-      timeoutMs: flags.within,
+      timeoutMs: flags.wait,
       problem,
     });
   }

@@ -32,7 +32,7 @@ export class ClusterStop extends PreviewableCommand {
   override async run(): Promise<unknown> {
     const { flags } = await this.parse(ClusterStop);
     const client = this.client(flags);
-    const { answeredBy, leader, resources } = await client.status();
+    const { answeredBy, leader, resources, nodes } = await client.status();
     const unmanaged = resources.filter(
       ({ managed, blocked, nodes }) => !managed && !blocked && nodes.length > 0,
     );
@@ -44,9 +44,15 @@ export class ClusterStop extends PreviewableCommand {
     if (flags.all)
       return flags.wait === 0 ? this.#stopAll(client) : this.#stopAllAndWait(client, unmanaged, flags.wait);
     const isLocking = leader !== null && (await locksResources(client));
+    const hasTarget = nodes.some(
+      ({ name, state, standby, witness }) =>
+        name !== answeredBy && state === 'online' && !standby && !witness,
+    );
     const what = isLocking
       ? 'stopping the resources of this node, which shutdown-lock keeps from moving'
-      : 'moving resources off this node';
+      : hasTarget
+        ? 'moving resources off this node'
+        : 'stopping the resources of this node, because no other node can take them';
     const leave = async () => {
       const answer = await client.leave({ timeoutMs: flags.within });
       this.printLines(`${what}; the daemon will then exit`);

@@ -6,11 +6,15 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class ClusterToken extends HoldfastCommand {
   static override summary = 'Create a join token and print the join command for new nodes.';
   static override examples = [
-    '<%= config.bin %> cluster token --for n4',
+    '<%= config.bin %> cluster token --node n4',
     '<%= config.bin %> cluster token --witness',
   ];
   static override flags = {
-    for: Flags.string({ helpValue: 'NODE', description: 'Accept the token only from a node with this name' }),
+    node: Flags.string({
+      aliases: ['for'],
+      helpValue: 'NODE',
+      description: 'Accept the token only from a node with this name',
+    }),
     machines: Flags.integer({
       helpValue: 'COUNT',
       description: 'Number of nodes that can join with the token',
@@ -36,7 +40,7 @@ export class ClusterToken extends HoldfastCommand {
   override async run(): Promise<TokenAnswer> {
     const { flags } = await this.parse(ClusterToken);
     const answer = await this.client(flags).token({
-      ...(flags.for === undefined ? {} : { name: flags.for }),
+      ...(flags.node === undefined ? {} : { name: flags.node }),
       voter: !flags['no-vote'],
       witness: flags.witness,
       machines: flags.machines,

@@ -10,6 +10,7 @@ import { ConfigureLoad } from './load.ts';
 const ACTIONS = ['list', 'new', 'reset', 'diff', 'delete', 'commit'];
 
 export class ConfigureCopy extends HoldfastCommand {
+  static override hidden = true;
   static override summary = 'Manage shadow CIBs, which are drafts of the configuration.';
   static override description =
     'A shadow CIB does not affect the cluster until you commit it. To edit one, pass its path to other commands ' +

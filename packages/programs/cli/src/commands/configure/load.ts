@@ -19,14 +19,15 @@ export class ConfigureLoad extends EditCommand {
   static override summary = 'Load crmsh statements or CIB XML from a file, as one transaction.';
   static override description =
     '"update" (the default) adds new objects and replaces existing ones. "replace" replaces the whole configuration ' +
-    'with the file. "push" is like "replace", but keeps options that the file does not set.\n\n' +
+    'with a backup, including its maintenance and standby settings. To make the cluster match files that you ' +
+    'maintain, use "configure apply".\n\n' +
     'The file can be UTF-8 or UTF-16. Lines that only control the crm shell are ignored. Runtime records, such as ' +
     'the primary of a replicated database, are not changed.';
   static override examples = [
     '<%= config.bin %> configure load web.crm',
     '<%= config.bin %> configure load replace cib.xml',
   ];
-  static override usage = 'configure load [update|replace|push] FILE';
+  static override usage = 'configure load [update|replace] FILE';
   static override flags = {
     'keep-nodes': Flags.boolean({
       description: 'When replacing the configuration, keep nodes that are not in the file',
@@ -39,7 +40,7 @@ export class ConfigureLoad extends EditCommand {
   };
   static override args = {
     method: Args.string({
-      description: 'Load method: update, replace or push; a single argument is treated as FILE',
+      description: 'Load method: update or replace; a single argument is treated as FILE',
       required: true,
     }),
     file: Args.string({ description: 'File to load, or "-" for standard input' }),

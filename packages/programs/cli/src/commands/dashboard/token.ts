@@ -1,8 +1,10 @@
 import type { ControlClient, PageTokenReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { durationFlagOr } from '../../command/duration-flag.ts';
+import { durationFlag, durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
+
+const LIFETIME = { min: 3_600_000, max: 366 * DAY_MS };
 
 const DAY_MS = 86_400_000;
 
@@ -12,7 +14,7 @@ export class DashboardToken extends HoldfastCommand {
     '"create NAME" creates a token for a user and prints it only once. "list" shows the tokens and their IDs. ' +
     '"revoke ID" revokes a token.';
   static override examples = [
-    '<%= config.bin %> dashboard token create alice --role viewer --days 7',
+    '<%= config.bin %> dashboard token create alice --role viewer --valid-for 7d',
     '<%= config.bin %> dashboard token list',
     '<%= config.bin %> dashboard token revoke 3f9a01bc',
   ];
@@ -32,11 +34,12 @@ export class DashboardToken extends HoldfastCommand {
         'be repeated (default: the permissions of acl_target NAME)',
       multiple: true,
     }),
-    days: durationFlagOr('30d', 'Lifetime of the token, in days unless it has a unit', {
-      unit: 'd',
-      min: 3_600_000,
-      max: 366 * DAY_MS,
+    'valid-for': durationFlagOr('30d', 'Lifetime of the token, such as 12h or 7d', {
+      ...LIFETIME,
+      unit: 'min',
     }),
+    // COMPATIBILITY: not an alias, because a number without a unit means days here.
+    days: { ...durationFlag('Lifetime of the token in days', { ...LIFETIME, unit: 'd' }), hidden: true },
   };
 
   protected override readonly keepsJsonList = true;
@@ -63,7 +66,7 @@ export class DashboardToken extends HoldfastCommand {
     const made = await client.addPageToken({
       name: subject,
       roles: flags.role ?? [],
-      validMs: flags.days,
+      validMs: flags.days ?? flags['valid-for'],
     });
     this.printLines(made.token);
     this.logToStderr(

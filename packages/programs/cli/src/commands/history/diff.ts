@@ -11,16 +11,16 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class HistoryDiff extends HoldfastCommand {
   static override summary = 'Compare the configuration, nodes and resource placement at two points in time.';
   static override description =
-    'Each point is a transition ID from "history" whose input is still retained, a configuration version such as ' +
-    'v17, or "now". With a version, only the configuration is compared.';
+    'Each point is a transition ID from "history" whose input is still retained, or "now". To compare versions of ' +
+    'the configuration, use "configure diff".';
   static override examples = [
     '<%= config.bin %> history diff 3.12 3.14',
     '<%= config.bin %> history diff 3.12',
   ];
   static override args = {
-    from: Args.string({ description: 'Earlier transition or version', required: true }),
+    from: Args.string({ description: 'Earlier transition', required: true }),
     to: Args.string({
-      description: 'Later transition or version, or "now" for the current state',
+      description: 'Later transition, or "now" for the current state',
       default: 'now',
     }),
   };

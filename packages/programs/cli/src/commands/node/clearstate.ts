@@ -4,6 +4,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast node clearstate NODE`: works only on a CIB file. A live cluster requires `node confirm`. */
 export class NodeClearstate extends HoldfastCommand {
+  static override hidden = true;
   static override summary = 'Clear the state of a node in a CIB file, as if it had shut down cleanly.';
   static override examples = ['<%= config.bin %> node clearstate n2 --file cib.xml'];
   static override args = { node: Args.string({ description: 'Node name', required: true }) };

@@ -3,6 +3,7 @@ import { setNodeSwitch } from '@holdfast/formats';
 import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
 export class NodeReady extends NodeEditCommand {
+  static override hidden = true;
   static override summary = 'Take a node out of maintenance mode.';
   static override examples = ['<%= config.bin %> node ready n2'];
   static override args = NODE_ARGS;

@@ -17,14 +17,14 @@ export class NodeVote extends HoldfastCommand {
     state: Args.string({ description: 'Whether the node votes', options: ['on', 'off'], required: true }),
   };
   static override flags = {
-    within: durationFlagOr('1min', 'How long to wait for the new voter list'),
+    wait: { ...durationFlagOr('1min', 'How long to wait for the new voter list'), aliases: ['within'] },
   };
 
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(NodeVote);
     const client = this.client(flags);
     const voter = args.state === 'on';
-    const timeoutMs = flags.within;
+    const timeoutMs = flags.wait;
     let problem = 'the voter list has not changed yet';
     for (const untilMs = performance.now() + timeoutMs; performance.now() < untilMs; await sleep(POLL_MS)) {
       const answer = await client.memberVote(args.node, voter).catch((error: unknown) => {

@@ -4,6 +4,7 @@ import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ResourceLocate extends HoldfastCommand {
+  static override hidden = true;
   static override summary = 'Show where a resource is running, or why it is not.';
   static override examples = ['<%= config.bin %> resource locate web'];
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
