@@ -95,7 +95,9 @@ function stateOf(report: ResourceReport, nodes: readonly NodeReport[]): Resource
   if (report.removed) return 'removed';
   if (report.blocked && !report.isAgentBroken) return 'blocked';
   const intact = instances.filter((each) => !each.failed);
-  const working = intact.filter(({ node }) => !nodes.some((each) => each.name === node && isUnheardOf(each)));
+  const isInDoubt = (node: string) =>
+    report.exitedOn?.includes(node) || nodes.some((each) => each.name === node && isUnheardOf(each));
+  const working = intact.filter(({ node }) => !isInDoubt(node));
   const isUp = serves(report, working);
   if (report.failed) return isUp && !report.disabled && !report.suspended ? 'degraded' : 'failed';
   if (report.suspended) return 'suspended';
@@ -105,7 +107,7 @@ function stateOf(report: ResourceReport, nodes: readonly NodeReport[]): Resource
   if (!isUp) return outageOf(report, instances);
   // The service was left as it is, and nothing can tell whether it still works.
   if (report.isAgentBroken) return 'unknown';
-  if (report.lacking || report.overlapping) return 'degraded';
+  if (report.lacking || report.overlapping || report.exitedOn) return 'degraded';
   return instances.every(isSteady) ? 'running' : 'changing';
 }
 

@@ -92,6 +92,8 @@ function predicateOf(
   const bad = on(report.copies?.filter(({ failed, blocked }) => failed || blocked) ?? []);
   const pending = PENDING_ROLES[state];
   if (pending) return being(`${state}${on(instances.filter(({ role }) => role === pending))}`);
+  if (report.exitedOn && !report.failed && (state === 'unknown' || state === 'degraded'))
+    return { text: 'has exited', manyText: 'have exited' };
   switch (state) {
     case 'blocked':
       return being(`blocked${bad}`);

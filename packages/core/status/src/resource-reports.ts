@@ -37,6 +37,8 @@ export interface ResourceFacts {
   readonly away: ReadonlySet<string>;
   /** Per resource, the nodes on which it may be active although it is not reported as active there. @default none */
   readonly unreported?: ReadonlyMap<string, readonly string[]>;
+  /** Per resource, the nodes on which its process has exited while no monitor ran. @default none */
+  readonly exited?: ReadonlyMap<string, readonly string[]>;
   /** Starts that the start gate refused, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
   /** Resources that an absent node may run under another name. @default none */
@@ -83,6 +85,7 @@ export function resourceReports(
     held: heldBy(replica.state, replica.facts, 'lost'),
     away: heldBy(replica.state, replica.facts, 'left'),
     unreported: unreportedInstances(replica, leadership),
+    exited: exitedInstances(replica.state, leadership.reports),
     refused: new Map([...leadership.current.refused, ...renamed]),
     renamed: new Set(renamed.keys()),
     keepsRemoved: !replica.facts.value('stop-removed-resources'),
@@ -121,6 +124,17 @@ function unreportedInstances(
       if (!nodes.includes(name)) found.set(resource, [...nodes, name]);
     }
   }
+  return found;
+}
+
+function exitedInstances(state: ReplicatedState, registry: LeaderView['reports']): Map<string, string[]> {
+  const found = new Map<string, string[]>();
+  for (const { name, incarnation } of state.members.values())
+    for (const { id, exited } of registry.current(name, incarnation)?.histories.values() ?? []) {
+      if (!exited) continue;
+      const { resource } = ownershipSubject(id);
+      found.set(resource, [...(found.get(resource) ?? []), name]);
+    }
   return found;
 }
 
@@ -246,6 +260,11 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   const { id, role } = report;
   const { held, away, refused } = facts;
   const mayRunOn = facts.unreported?.get(id)?.filter((node) => !report.nodes.includes(node)) ?? [];
+  const exitedOn = report.nodes.filter((node) => facts.exited?.get(id)?.includes(node));
+  const exit =
+    exitedOn.length > 0
+      ? `its process exited on ${exitedOn.join(', ')}, where it is not monitored`
+      : undefined;
   const isHeld = held.has(id);
   const isRenamed = facts.renamed?.has(id) === true;
   const isAway = away.has(id) && !isRenamed;
@@ -279,8 +298,11 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     failed: report.failed || unusable !== undefined,
     blocked,
     ...(isAgentBroken && { isAgentBroken }),
+    ...(exitedOn.length > 0 && { exitedOn }),
     ...(mayRunOn.length > 0 ? { mayRunOn } : {}),
-    ...(role === 'Stopped' || blocked || isAway ? why() : { reason: facts.postponed.get(id) ?? null }),
+    ...(role === 'Stopped' || blocked || isAway
+      ? why()
+      : { reason: exit ?? facts.postponed.get(id) ?? null }),
   };
 }
 

@@ -13,6 +13,7 @@ export {
   pullImagesFor,
 } from './configuration/edit-configuration.ts';
 export { type EditedText, editText } from './configuration/edit-text.ts';
+export { endedMaintenance } from './configuration/ended-maintenance.ts';
 export { isUnconfigured, writeInitialDefaults } from './configuration/initial-defaults.ts';
 export {
   adviceOf,

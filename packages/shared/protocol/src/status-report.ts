@@ -238,6 +238,8 @@ export interface ResourceReport {
   readonly blocked: boolean;
   /** Set if it is blocked only because its agent cannot run on a node where it may be active. */
   readonly isAgentBroken?: true;
+  /** The nodes on which its process has exited while no monitor ran, as in maintenance. It may have been restarted. */
+  readonly exitedOn?: readonly string[];
   /** What it keeps when nodes lose contact (rule 30). Absent for fence devices, orphans, and before version 0.11.0. */
   readonly guarantee?: 'exclusivity' | 'availability';
   /** Set if it has `guarantee=availability`, is not cloned, and is reported active on several nodes. */

@@ -152,13 +152,15 @@ export class MonitorScheduler {
   /**
    * Reschedules a resource after an operation has finished or was cancelled. An unexplained process exit triggers a
    * monitor now, because an earlier one may have been cancelled or run too soon. If there is no monitor, the exit is
-   * logged.
+   * only logged and reported. A probe would release a service that an operator may be about to start again (rule 21).
    */
   reschedule(slot: ResourceSlot, nowMs: number): void {
     if (slot.hasUnexplainedExit && slot.idle) {
       if (slot.recurring.size > 0) slot.bringForward(nowMs);
       else {
         slot.hasUnexplainedExit = false;
+        slot.hasUnmonitoredExit = true;
+        this.#parts.changes.changed(slot.id);
         this.#logUnmonitoredExit(slot.id);
       }
     }

@@ -102,6 +102,8 @@ export class ResourceSlot {
   deviceRegistered = false;
   /** Whether a process of the resource has exited and no operation has shown the effect yet. */
   hasUnexplainedExit = false;
+  /** Whether a process has exited while no monitor was scheduled, and no operation has examined the resource since. */
+  hasUnmonitoredExit = false;
   /** From when the latest start counts as stable. Undefined once the instance was seen to work after that time. */
   stableAtMs: number | undefined;
   /** Timeout of the most recent monitor or probe, in milliseconds. */
@@ -187,7 +189,8 @@ export class ResourceSlot {
       return { ...history, triedWith: parameterDigest(new Map(Object.entries(parameters))) };
     }
     const { options, privateCounts } = this.instance;
-    return { ...history, copy: { ...(options && { options }), ...(privateCounts && { privateCounts }) } };
+    const copy = { ...(options && { options }), ...(privateCounts && { privateCounts }) };
+    return { ...history, copy, ...(this.hasUnmonitoredExit && { exited: true }) };
   }
 
   /**
@@ -236,6 +239,7 @@ export class ResourceSlot {
   /** Marks a process exit as explained by a finished operation, unless the result may predate the exit. */
   explainExit({ job, startedAfterExit }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     if (result.opStatus === OP_STATUS.cancelled) return;
+    this.hasUnmonitoredExit = false;
     // The resource's process has exited, which normally calls for an extra monitor. None is needed after a failed
     // result, even an earlier one: it already triggers recovery, and another failure would be counted twice.
     const explains = startedAfterExit || job.operation !== 'monitor' || result.rcCode !== job.targetRc;

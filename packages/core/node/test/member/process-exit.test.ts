@@ -1,6 +1,7 @@
 // @module-tag system
 
-import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import { assess } from '@holdfast/health';
+import { bootCluster, CrmCluster, FENCING, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import type { Configuration, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 
@@ -85,6 +86,28 @@ describe("the exit of a service's process", () => {
     world.run(2 * INTERVAL_MS);
     expect(world.where('web')).toEqual([]);
     expect(world.host('n1').logs.filter((line) => line.includes(' process-ended '))).toHaveLength(1);
+  });
+
+  test.each([
+    ['location near web 100: n3', 'unknown'],
+    ['clone webs web', 'degraded'],
+  ])('during maintenance is shown until a monitor runs, and causes no operation: %s', (statement, state) => {
+    const world = new CrmCluster(FENCING);
+    world.load(`primitive web ocf:test:Dummy op monitor interval=1s\n${statement}`);
+    world.load('property maintenance-mode=true');
+    expect(assess(world.status()).isWell).toBe(true);
+    const runs: string[] = [];
+    world.onRun = (_, { operation }) => runs.push(operation);
+    world.feed(world.host('n3'), { kind: 'processEnded', resource: 'web' });
+    world.run(500);
+    const { isWell, wanted, problems } = assess(world.status());
+    expect([isWell, wanted[0]?.state, runs]).toEqual([false, state, []]);
+    expect(problems).toContainEqual(
+      expect.objectContaining({ text: 'has exited', cause: expect.stringContaining('n3') }),
+    );
+    world.load('property maintenance-mode=false');
+    expect(assess(world.status()).isWell).toBe(true);
+    expect(runs).not.toContain('stop');
   });
 
   test('is always detected within a minute, however long the monitor interval is', () => {

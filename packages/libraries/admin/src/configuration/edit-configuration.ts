@@ -57,6 +57,8 @@ export interface CommitOptions {
   readonly confirmDeletion?: (harm: string, plan: TransitionPreview | undefined) => Promise<void>;
   /** Callback for warnings about lost redundancy, called before the commit. Omit it to skip that check. */
   readonly warn?: (sentence: string) => void;
+  /** Callback that sees a valid change before it is applied, also in a dry run, and throws to cancel it. */
+  readonly review?: (before: Configuration, after: Configuration) => Promise<void>;
   /** Callback for progress messages while container images are pulled before the commit. */
   readonly progress?: (line: string) => void;
 }
@@ -190,6 +192,7 @@ async function checkAndSend(
   if (agents.errors.length > 0 && !force) throw agentError(agents.errors);
   warnings.push(...agents.errors.map((each) => `forced: ${each}`), ...agents.warnings);
   warnings.push(...(await unitRiskWarnings(client, before, after)));
+  await options.review?.(before, after);
   const json = changeToJson(change);
   const isLocal = dryRun && options.reader?.staleness !== undefined;
   if (warn && !isLocal && affectsPlacement(change, before))

@@ -196,6 +196,9 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
       ? `holdfast resource manage ${id}`
       : '',
     reports.some(({ maintenance }) => maintenance) ? leaveMaintenanceCommand(status, id) : '',
+    reports.some(({ exitedOn }) => exitedOn)
+      ? `if you have started it by hand: holdfast resource refresh ${id}`
+      : '',
     ...new Set(broken.map(({ exitReason }) => `repair the agent: ${exitReason}`)),
     needsCleanup ? `fix the cause of the failure, then: holdfast resource cleanup ${id}` : '',
     manual.length > 0 ? `holdfast resource clear ${id}` : '',

@@ -56,7 +56,10 @@ function formatResource(resource: ResourceReport, indent: string, paint: Paint):
 function statesOf(resource: ResourceReport, paint: Paint): string {
   const nodesByState = new Map<string, string[]>();
   for (const { node, ...instance } of instancesOf(resource)) {
-    const state = roleOf({ ...instance, disabled: resource.disabled }, paint);
+    const state =
+      resource.exitedOn?.includes(node) && !instance.failed
+        ? paint.bad('EXITED')
+        : roleOf({ ...instance, disabled: resource.disabled }, paint);
     nodesByState.set(state, [...(nodesByState.get(state) ?? []), node]);
   }
   if (nodesByState.size === 0) return roleOf(resource, paint);

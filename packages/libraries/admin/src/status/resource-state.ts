@@ -100,6 +100,7 @@ function explainReported(status: StatusReport | undefined, id: string): string {
   const [missing] = report.missing ?? [];
   if (missing) return `${missing.resource} is not running${missing.reason ? `: ${missing.reason}` : ''}`;
   const why = report.reason ? `: ${report.reason}` : '';
+  if (report.exitedOn && !report.failed) return `${report.id} is not known to be running${why}`;
   const state = report.failed ? `FAILED (${report.role})` : report.role;
   return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;
 }

@@ -1,5 +1,6 @@
 import {
   configurationDifference,
+  endedMaintenance,
   optionOrDefault,
   type ProposedChange,
   SHOWN_SCHEMA,
@@ -184,6 +185,8 @@ export class ConfigureLevel {
         break;
       case 'load':
         this.#draft = await this.#loaded(draft.copy(), words);
+        for (const each of endedMaintenance(draft.configuration(), this.#draft.configuration()))
+          this.#host.warn?.(`warning: ${each}`);
         break;
       case 'default-timeouts': {
         const next = draft.copy();

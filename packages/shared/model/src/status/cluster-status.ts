@@ -23,6 +23,8 @@ export interface ResourceHistory {
     /** Set if a changed private parameter counts like any other. Pacemaker's simulations of files ignore one. */
     readonly privateCounts?: true;
   };
+  /** Set if a process of the instance has exited while no monitor ran. Only the status uses it. Not part of the CIB. */
+  readonly exited?: true;
   /** Digest of the parameters of the last attempt. Set if an operation failed and no instance is known. */
   readonly triedWith?: string;
   /** Set if the node was never granted the resource and no instance was ever found there. Not part of the CIB. */

@@ -86,6 +86,7 @@ const history = shape<ResourceHistory>({
   operations: list(operation, 1000),
   extra: optional(textRecord),
   copy: optional(shape({ options: optional(instanceOptions), privateCounts: mark })),
+  exited: mark,
   triedWith: optional(text),
   neverRan: mark,
 });

@@ -8,14 +8,15 @@ import {
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../../command/confirmation.ts';
-import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
+import type { ChangeFlags } from '../../command/edit-command.ts';
+import { RestoringCommand } from '../../command/restoring-command.ts';
 
 /** The load methods. As in crmsh, `push` is like `replace` but keeps options that the file does not set. */
 const METHODS = ['update', 'replace', 'push'];
 /** Loading this empty file erases the configuration on purpose, so it needs no confirmation. */
 const NULL_DEVICE = '/dev/null';
 
-export class ConfigureLoad extends EditCommand {
+export class ConfigureLoad extends RestoringCommand {
   static override summary = 'Load crmsh statements or CIB XML from a file, as one transaction.';
   static override description =
     '"update" (the default) adds new objects and replaces existing ones. "replace" replaces the whole configuration ' +

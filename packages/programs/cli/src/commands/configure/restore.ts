@@ -15,14 +15,14 @@ import {
   withRecordsOf,
 } from '@holdfast/model';
 import { Args } from '@oclif/core';
-import { EditCommand } from '../../command/edit-command.ts';
+import { RestoringCommand } from '../../command/restoring-command.ts';
 
-export class ConfigureRestore extends EditCommand {
+export class ConfigureRestore extends RestoringCommand {
   static override summary = 'Restore an earlier version of the configuration, as one transaction.';
   static override description =
     'The command first shows the differences, and which resources would stop, start or move. With --dry-run, it ' +
     'changes nothing. A restore creates a new version, so you can undo it too. It does not affect runtime records, ' +
-    'or nodes that were added or removed since that version.';
+    'or nodes that were added or removed since that version. It warns first if it would end a maintenance or a standby.';
   static override examples = [
     '<%= config.bin %> configure restore 17 --dry-run',
     '<%= config.bin %> configure restore 17',

@@ -15,7 +15,7 @@ export class ResourceLocate extends HoldfastCommand {
     const reports = reportsOf(status, args.id);
     if (reports.length === 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'resource', id: args.id });
     const lines = reports
-      .flatMap(instancesOf)
+      .flatMap((each) => instancesOf(each).filter(({ node }) => !each.exitedOn?.includes(node)))
       .map(({ node, role }) => `${node}${role === 'Promoted' ? ' Promoted' : ''}`);
     const unique = [...new Set(lines)];
     for (const each of unique) this.printLines(`resource ${args.id} is running on: ${each}`);
