@@ -1,4 +1,5 @@
 import { expandVariables } from '@holdfast/model';
+import { currentAction } from './current-action.ts';
 import { AgentError } from './exit-code.ts';
 import type { Parameters, ParameterValues } from './parameter.ts';
 import { asIdentity } from './process/identity.ts';
@@ -123,6 +124,8 @@ export class AgentContext<P extends Parameters = Parameters> {
     condition: () => boolean | Promise<boolean>,
     timeoutMs = this.remainingMs,
   ): Promise<boolean> {
+    const action = currentAction.getStore();
+    if (action) action.hasWaited = true;
     const endMs = performance.now() + timeoutMs;
     // Poll quickly at first, because most services start at once and a failover waits for them.
     for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.5, 250)) {

@@ -1,6 +1,8 @@
 import { replicaReportToText } from '@holdfast/model';
+import { openTrace } from './action-trace.ts';
 import { recordActive, wasActive } from './active-marker.ts';
 import { AgentContext } from './agent-context.ts';
+import { currentAction } from './current-action.ts';
 import type { Agent, AgentState } from './define-agent.ts';
 import {
   type ActionResult,
@@ -11,6 +13,7 @@ import {
 } from './exit-code.ts';
 import { actionNames, metadataXml } from './metadata-xml.ts';
 import { type Parameters, readParameters } from './parameter.ts';
+import { awaitEarlyExit, describeEarlyExit } from './process/early-exit.ts';
 import { SupervisedProcess } from './process/supervised-process.ts';
 
 /** The action to run, with its environment and logger. */
@@ -26,6 +29,23 @@ export interface ActionOptions {
  * a monitor before reporting success.
  */
 export async function executeAction<P extends Parameters>(
+  agent: Agent<P>,
+  options: ActionOptions,
+): Promise<ActionResult> {
+  const trace = openTrace(agent.name, options);
+  const log: ActionOptions['log'] = (level, message) => {
+    trace?.(`${level}: ${message}`);
+    options.log(level, message);
+  };
+  trace?.(`${options.action} begins`);
+  const result = await currentAction.run({ trace, started: new Map() }, () =>
+    dispatch(agent, { ...options, log }),
+  );
+  trace?.(`${options.action} ends with ${result.code}${result.reason ? `: ${result.reason}` : ''}`);
+  return result;
+}
+
+async function dispatch<P extends Parameters>(
   agent: Agent<P>,
   options: ActionOptions,
 ): Promise<ActionResult> {
@@ -123,6 +143,7 @@ async function perform<P extends Parameters>(
 
 async function monitor<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<AgentState> {
   const state = await agent.monitor(context);
+  currentAction.getStore()?.trace?.(`monitor finds the resource ${state}`);
   // A pid file serves the same purpose. Calls by hand have no resource name, and would share one marker.
   if (agent.pidFile === undefined && context.environment.OCF_RESOURCE_INSTANCE !== undefined)
     recordActive(context, state !== 'stopped');
@@ -132,11 +153,16 @@ async function monitor<P extends Parameters>(agent: Agent<P>, context: AgentCont
 async function start<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<number> {
   await agent.validate?.(context);
   if ((await monitor(agent, context)) !== 'stopped') return EXIT_CODE.ok;
-  await agent.start(context);
-  if ((await monitor(agent, context)) === 'stopped') {
-    throw new AgentError('the resource is not running after the start');
+  try {
+    await agent.start(context);
+    if (agent.pidFile !== undefined) await awaitEarlyExit(context);
+    if ((await monitor(agent, context)) !== 'stopped') return EXIT_CODE.ok;
+  } catch (error) {
+    const exit = describeEarlyExit();
+    if (exit) context.log('error', exit);
+    throw error;
   }
-  return EXIT_CODE.ok;
+  throw new AgentError(describeEarlyExit() ?? 'the resource is not running after the start');
 }
 
 async function stop<P extends Parameters>(agent: Agent<P>, context: AgentContext<P>): Promise<number> {

@@ -183,3 +183,4 @@ export * from './values/secret-names.ts';
 export * from './values/secret-references.ts';
 export * from './values/secret-values.ts';
 export * from './values/table.ts';
+export { DEFAULT_TRACE_DIRECTORY } from './values/trace-directory.ts';

@@ -1,5 +1,6 @@
 import { type ExecFileOptions, execFile } from 'node:child_process';
 import { isShortage } from '@holdfast/model';
+import { currentAction } from '../current-action.ts';
 import { retrySpawn } from './retry-spawn.ts';
 
 /** Result of a command. */
@@ -25,8 +26,12 @@ export async function runCommand(
   args: readonly string[],
   { startWaitMs, ...options }: RunOptions,
 ): Promise<CommandResult> {
+  const trace = currentAction.getStore()?.trace;
+  trace?.(`run: ${[file, ...args].join(' ')}`);
   try {
-    return await retrySpawn(startWaitMs ?? options.timeoutMs, () => runOnce(file, args, options));
+    const result = await retrySpawn(startWaitMs ?? options.timeoutMs, () => runOnce(file, args, options));
+    trace?.(`${file} exited with ${result.code}\n${result.stdout}${result.stderr}`);
+    return result;
   } catch (error) {
     if (!isShortage((error as NodeJS.ErrnoException).code)) throw error;
     return { code: 128, stdout: '', stderr: (error as Error).message };

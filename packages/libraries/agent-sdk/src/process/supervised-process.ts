@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdirSync, openSync, readFileSync, statSync, unlinkSync } from 'node:fs';
+import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, statSync, unlinkSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname } from 'node:path';
 import { replaceFileSync } from '@holdfast/store/files';
 import { unlessAbsent } from '../absence.ts';
+import { currentAction } from '../current-action.ts';
 import { AgentError } from '../exit-code.ts';
 import { asIdentity } from './identity.ts';
 import { findByEnvironment, findProcess, type HostProcess, listProcesses } from './list-processes.ts';
@@ -78,6 +79,9 @@ export class SupervisedProcess {
     const { command: file, args, ...ids } = asIdentity(command.command, command.args, command);
     const log = openSync(command.logFile, 'a', 0o640);
     try {
+      const logOffset = fstatSync(log).size;
+      const action = currentAction.getStore();
+      action?.trace?.(`run in the background: ${[file, ...args].join(' ')}`);
       const child = spawn(file, args, {
         detached: true,
         stdio: ['ignore', log, log],
@@ -86,6 +90,7 @@ export class SupervisedProcess {
         ...ids,
       });
       await once(child, 'spawn');
+      action?.started.set(this.#pidFile, { logFile: command.logFile, logOffset });
       return child;
     } finally {
       closeSync(log);

@@ -2,34 +2,59 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
+import { pythonAgent } from './python-template.ts';
+import { shellAgent } from './shell-template.ts';
 
 /** Initial tool versions of a new project. Updating them is up to the agent's author. */
 const TOOLS = { '@types/node': '^24.0.0', esbuild: '^0.28.2', typescript: '^7.0.2' };
+
+export const LANGUAGES = ['typescript', 'shell', 'python'] as const;
 
 export interface NewProject {
   /** The directory to create. It may already exist if it is empty. */
   readonly folder: string;
   readonly name: string;
+  readonly language: (typeof LANGUAGES)[number];
   readonly promotable: boolean;
   /** Directory of the SDK package in this installation. */
   readonly sdk: string;
 }
 
 /**
- * Creates an agent project that needs only npm. The SDK is included as a tarball, so that it matches this Holdfast
- * version and need not be in a registry.
+ * Creates a project with a working agent and its test.
  * @throws HoldfastError USAGE if the directory is not empty, or this installation has no SDK
  */
-export function makeProject({ folder, name, promotable, sdk }: NewProject): void {
+export function makeProject(project: NewProject): void {
+  const { folder, name, promotable, language } = project;
   if (existsSync(folder) && readdirSync(folder).length > 0)
     throw new HoldfastError('USAGE', { problem: `directory ${folder} is not empty` });
   mkdirSync(folder, { recursive: true });
+  const writeProgram = (file: string, text: string) =>
+    writeFileSync(join(folder, file), text, { mode: 0o755 });
+  if (language === 'typescript') writeSdkProject(project);
+  else writeProgram(name, (language === 'shell' ? shellAgent : pythonAgent)(name, promotable));
+  writeProgram('test.sh', testScript(language === 'typescript' ? `dist/${name}` : `./${name}`));
+}
+
+function testScript(agent: string): string {
+  return `#!/bin/sh
+# Starts and stops the real resource on this host, and checks the agent against the OCF rules.
+set -eu
+cd "$(dirname "$0")"
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+holdfast agent test ${agent} path="$scratch/state"
+`;
+}
+
+/** The SDK is included as a tarball, so that it matches this Holdfast version and need not be in a registry. */
+function writeSdkProject({ folder, name, promotable, sdk }: NewProject): void {
   const manifest = {
     name,
     version: '1.0.0',
     private: true,
     type: 'module',
-    scripts: { check: 'tsc', build: 'tsc && holdfast agent build' },
+    scripts: { check: 'tsc', build: 'tsc && holdfast agent build', test: 'npm run build && ./test.sh' },
     dependencies: { '@holdfast/agent-sdk': `file:${packSdk(sdk, folder)}` },
     devDependencies: TOOLS,
   };
@@ -79,6 +104,11 @@ function packSdk(sdk: string, directory: string): string {
 }
 
 const SDK = "'@holdfast/agent-sdk'";
+const SET_SCORE = `
+      // Only an instance with a promotion score can be promoted.
+      await context.run('crm_master', ['-l', 'reboot', '-v', '10']);`;
+const DELETE_SCORE = `
+      await context.run('crm_master', ['-l', 'reboot', '-D']);`;
 
 function agentText(name: string, promotable: boolean): string {
   const promotion = `
@@ -93,9 +123,9 @@ function agentText(name: string, promotable: boolean): string {
   const running = promotable
     ? `return readFileSync(parameters.path, 'utf8') === 'promoted' ? 'promoted' : 'running';`
     : `return 'running';`;
-  const files = ['existsSync', ...(promotable ? ['readFileSync'] : []), 'rmSync', 'writeFileSync'];
+  const files = [...(promotable ? ['readFileSync'] : []), 'rmSync', 'writeFileSync'];
   return `import { ${files.join(', ')} } from 'node:fs';
-import { defineAgent, parameter, runAgent } from ${SDK};
+import { defineAgent, parameter, pathExists, runAgent } from ${SDK};
 
 // This example manages a file that exists while the resource is running. Replace it with your service.
 await runAgent(
@@ -108,19 +138,19 @@ await runAgent(
       path: parameter.string({ text: 'Path of the file', required: true, uniqueGroup: 'path' }),
     },
 
-    // Reports the current state. Must not change anything.
+    // Reports the current state. Must not change anything, and must throw if the state is unknown.
     async monitor({ parameters }) {
-      if (!existsSync(parameters.path)) return 'stopped';
+      if (!pathExists(parameters.path)) return 'stopped';
       ${running}
     },
 
     // Called only while the resource is stopped.
-    async start({ parameters }) {
-      writeFileSync(parameters.path, 'started');
+    async start(context) {
+      writeFileSync(context.parameters.path, 'started');${promotable ? SET_SCORE : ''}
     },
 
-    async stop({ parameters }) {
-      rmSync(parameters.path);
+    async stop(context) {${promotable ? DELETE_SCORE : ''}
+      rmSync(context.parameters.path);
     },
 ${promotable ? promotion : ''}  }),
 );

@@ -1,5 +1,6 @@
 import {
   type AttributeBlock,
+  DEFAULT_TRACE_DIRECTORY,
   HoldfastError,
   type OperationDefinition,
   type Primitive,
@@ -8,9 +9,6 @@ import {
 import type { ConfigurationDraft } from './configuration-draft.ts';
 import { findInBlocks, setInBlocks } from './edit-attributes.ts';
 import { refersTo } from './resolve-references.ts';
-
-/** The default directory in which the OCF shell library writes agent traces. */
-const DEFAULT_TRACE_DIRECTORY = '/var/lib/heartbeat/trace_ra';
 
 /** Selects the operations of a resource to trace. */
 export interface TraceOptions {

@@ -3,20 +3,20 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { makeProject } from '../../agents/new-project.ts';
+import { LANGUAGES, makeProject } from '../../agents/new-project.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** Matches agent names that every resource manager and file system accepts. */
 const NAME = /^[a-z][\w-]*$/i;
 
 export class AgentNew extends HoldfastCommand {
-  static override summary = 'Create a TypeScript project for a new resource agent.';
+  static override summary = 'Create a project with a working resource agent and its test.';
   static override description =
-    'The project requires only Node.js and npm. It includes the SDK as an archive, so you can develop it on any ' +
-    'host, without a cluster.';
+    'A TypeScript project requires only Node.js and npm. It includes the SDK as an archive, so you can develop it on any ' +
+    'host, without a cluster. Shell and Python agents require the package resource-agents.';
   static override examples = [
     '<%= config.bin %> agent new counter',
-    '<%= config.bin %> agent new counter --promotable',
+    '<%= config.bin %> agent new counter --language shell --promotable',
   ];
   static override args = {
     folder: Args.string({
@@ -25,6 +25,9 @@ export class AgentNew extends HoldfastCommand {
     }),
   };
   static override flags = {
+    language: Flags.option({ description: 'Language of the agent', options: LANGUAGES })({
+      default: 'typescript',
+    }),
     promotable: Flags.boolean({ description: 'Include the promote and demote actions', default: false }),
   };
 
@@ -36,13 +39,13 @@ export class AgentNew extends HoldfastCommand {
       throw new HoldfastError('USAGE', {
         problem: `invalid agent name "${name}": start with a letter, and use only letters, digits, - and _`,
       });
-    makeProject({ folder, name, promotable: flags.promotable, sdk: sdkDirectory() });
+    const { language, promotable } = flags;
+    makeProject({ folder, name, language, promotable, sdk: sdkDirectory() });
+    const usesSdk = language === 'typescript';
     this.printLines(
-      `Created a working agent in ${join(args.folder, 'agent.ts')}. Next steps:`,
+      `Created a working agent in ${join(args.folder, usesSdk ? 'agent.ts' : name)}. Next steps:`,
       `  cd ${args.folder}`,
-      '  npm install',
-      '  npm run build',
-      `  holdfast agent test dist/${name} path=/tmp/${name}`,
+      ...(usesSdk ? ['  npm install', '  npm test'] : ['  ./test.sh']),
     );
     return { folder, name };
   }

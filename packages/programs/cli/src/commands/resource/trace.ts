@@ -1,12 +1,15 @@
 import type { EditResult } from '@holdfast/admin';
 import { traceOperations } from '@holdfast/formats';
+import { DEFAULT_TRACE_DIRECTORY } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { EditCommand } from '../../command/edit-command.ts';
+import { TraceCommand } from '../../command/trace-command.ts';
 
-export class ResourceTrace extends EditCommand {
+export class ResourceTrace extends TraceCommand {
   static override summary = 'Turn on tracing for the operations of a resource.';
   static override description =
-    'Tracing requires a shell agent that uses the OCF library. Traces are written to /var/lib/heartbeat/trace_ra.';
+    'Tracing requires an agent that uses the SDK or the OCF shell library. Traces are written to ' +
+    '/var/lib/heartbeat/trace_ra. Tracing the start restarts a running resource. The command shows that first, and ' +
+    'asks for confirmation on a terminal.';
   static override examples = [
     '<%= config.bin %> resource trace web start',
     '<%= config.bin %> resource trace web monitor 10s',
@@ -31,6 +34,7 @@ export class ResourceTrace extends EditCommand {
       ...(interval === undefined ? {} : { interval }),
       ...(flags.folder === undefined ? {} : { folder: flags.folder }),
     };
-    return this.change(flags, (draft) => traceOperations(draft, id, options), 'done');
+    const done = `done; agents that use the SDK or ocf-shellfuncs write traces below ${flags.folder ?? DEFAULT_TRACE_DIRECTORY}`;
+    return this.change(flags, (draft) => traceOperations(draft, id, options), done);
   }
 }

@@ -1,9 +1,9 @@
 import type { EditResult } from '@holdfast/admin';
 import { untraceOperations } from '@holdfast/formats';
 import { Args } from '@oclif/core';
-import { EditCommand } from '../../command/edit-command.ts';
+import { TraceCommand } from '../../command/trace-command.ts';
 
-export class ResourceUntrace extends EditCommand {
+export class ResourceUntrace extends TraceCommand {
   static override summary = 'Turn off tracing for the operations of a resource.';
   static override examples = ['<%= config.bin %> resource untrace web'];
   static override args = {
