@@ -59,3 +59,11 @@ export function maintenanceEnd(duration: string | undefined, on: boolean, nowMs:
 export function forText(duration: string | undefined): string {
   return duration === undefined ? '' : ` for ${duration.replace(/\d$/, '$& s')}`;
 }
+
+/** Returns a flag with a name that the help omits: its own, or further ones. */
+export function withHiddenName<T>(
+  flag: T,
+  names: { readonly hidden: true } | { readonly aliases: string[] },
+): T {
+  return { ...flag, ...names };
+}

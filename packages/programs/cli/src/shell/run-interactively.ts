@@ -3,6 +3,8 @@ import { ShellFiles } from './shell-files.ts';
 import type { ShellSession } from './shell-session.ts';
 import { ShellTerminal } from './shell-terminal.ts';
 
+const CONTINUED = /\\\s*$/;
+
 export interface InteractiveOptions {
   /** Executes a line, and sets the exit code if it fails. Returns false if the shell should exit. */
   readonly execute: (line: string) => Promise<boolean>;
@@ -21,25 +23,25 @@ export async function runInteractively(
     warn('  To resume, run "load replace FILE" and "diff" at the configure level. Then delete the file.');
   }
   for (let continues = true; continues && process.stdin.readable; ) {
-    const typed = await readCommand(terminal, session.prompt);
+    const lines = await readCommand(terminal, session.prompt);
     process.exitCode = 0;
-    continues = await despiteInterrupt(() => execute(typed ?? 'quit'), warn);
+    for (const line of lines ?? ['quit']) continues = await despiteInterrupt(() => execute(line), warn);
     files.savePending(session.pendingConfiguration);
+    const typed = lines?.map((line) => line.replace(CONTINUED, '').trim()).join(' ');
     // A line that has failed may have a secret in any place.
-    if (typed?.trim() && !process.exitCode && !(await session.mayHoldSecret(typed).catch(() => true)))
+    if (typed && !process.exitCode && !(await session.mayHoldSecret(typed).catch(() => true)))
       files.addToHistory(typed);
   }
 }
 
-/** Reads a line with its continuations. Returns an empty line after Ctrl-C, and undefined at the end of the input. */
-async function readCommand(terminal: ShellTerminal, prompt: string): Promise<string | undefined> {
-  for (let text = ''; ; ) {
-    const typed = await terminal.read(text === '' ? prompt : '   > ');
+/** Reads a line with its continuations. Returns none after Ctrl-C, and undefined at the end of the input. */
+async function readCommand(terminal: ShellTerminal, prompt: string): Promise<string[] | undefined> {
+  for (const lines: string[] = []; ; ) {
+    const typed = await terminal.read(lines.length === 0 ? prompt : '   > ');
     if (typed === 'end') return undefined;
-    if (typed === 'interrupt') return '';
-    const continued = /^(.*)\\\s*$/.exec(typed.line)?.[1];
-    if (continued === undefined) return text + typed.line;
-    text += continued;
+    if (typed === 'interrupt') return [];
+    lines.push(typed.line);
+    if (!CONTINUED.test(typed.line)) return lines;
   }
 }
 

@@ -348,3 +348,15 @@ test('a stale configuration is shown, but never becomes the base of a draft', as
   expect(printed.join('\n')).toContain('primitive old');
   await expect(session.execute('commit')).rejects.toMatchObject({ code: 'NO_LEADER' });
 });
+
+test.each([
+  ['primitive b Dummy params motto=other', true],
+  ['set a.motto other', true],
+  ['filter "sed s/qu1et/other/"', true],
+  ['alert chat slack to https://hooks.example.com/T0/B0/XYZ', true],
+  ['primitive b Dummy op monitor interval=5s', false],
+])('with the private parameter motto, "%s" may hold a secret: %s', async (line, expected) => {
+  host.secrets = async () => (name) => name === 'motto';
+  await type('configure', 'primitive a Dummy params motto=qu1et');
+  expect(await session.mayHoldSecret(line)).toBe(expected);
+});

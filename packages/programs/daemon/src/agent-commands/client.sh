@@ -25,7 +25,9 @@ case $name:${OCF_RESOURCE_INSTANCE:+${CIB_file-}} in crm_mon:/dev/fd/*) unset CI
 [ -z "${CIB_file-}${CIB_shadow-}" ] || apart "$@"
 # The daemon answers once. Only the command line program can keep a terminal up to date.
 if [ "$name" = crm_mon ] && [ -t 1 ]; then
-  case " $* " in *" -1"* | *" --one-shot "*) ;; *) bySocket "$@" ;; esac
+  once=
+  for word; do case $word in -[1d]* | -[!-]*d* | --one-shot | --daemonize) once=1 ;; esac; done
+  [ -n "$once" ] || bySocket "$@"
 fi
 if ! [ -e "$folder/daemon" ]; then
   case $standalone in *" $name "*) apart "$@" ;; esac

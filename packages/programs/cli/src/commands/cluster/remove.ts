@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
-import { durationFlagOr } from '../../command/duration-flag.ts';
+import { durationFlagOr, withHiddenName } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const POLL_MS = 500;
@@ -9,14 +9,14 @@ const POLL_MS = 500;
 export class ClusterRemove extends HoldfastCommand {
   static override summary = 'Move resources off a node and remove it from the cluster permanently.';
   static override description =
-    'A lost node must first be fenced, or confirmed off with "holdfast node confirm".';
+    'A lost node must first be fenced, or confirmed off with "holdfast node confirm". The fence device of the ' +
+    'node and the constraints that name it remain; delete them with "configure delete".';
   static override examples = ['<%= config.bin %> cluster remove n3'];
   static override args = { node: Args.string({ description: 'Node to remove', required: true }) };
   static override flags = {
-    wait: {
-      ...durationFlagOr('10min', 'How long to wait for resources to move off the node'),
+    wait: withHiddenName(durationFlagOr('10min', 'How long to wait for resources to move off the node'), {
       aliases: ['within'],
-    },
+    }),
   };
 
   override async run(): Promise<unknown> {

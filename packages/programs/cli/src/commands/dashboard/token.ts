@@ -1,12 +1,11 @@
 import type { ControlClient, PageTokenReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { durationFlag, durationFlagOr } from '../../command/duration-flag.ts';
+import { durationFlag, durationFlagOr, withHiddenName } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-const LIFETIME = { min: 3_600_000, max: 366 * DAY_MS };
-
 const DAY_MS = 86_400_000;
+const LIFETIME = { min: 3_600_000, max: 366 * DAY_MS };
 
 export class DashboardToken extends HoldfastCommand {
   static override summary = 'Create, list or revoke tokens for network access to the dashboard.';
@@ -39,7 +38,9 @@ export class DashboardToken extends HoldfastCommand {
       unit: 'min',
     }),
     // COMPATIBILITY: not an alias, because a number without a unit means days here.
-    days: { ...durationFlag('Lifetime of the token in days', { ...LIFETIME, unit: 'd' }), hidden: true },
+    days: withHiddenName(durationFlag('Lifetime of the token in days', { ...LIFETIME, unit: 'd' }), {
+      hidden: true,
+    }),
   };
 
   protected override readonly keepsJsonList = true;

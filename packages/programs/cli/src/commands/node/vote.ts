@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
-import { durationFlagOr } from '../../command/duration-flag.ts';
+import { durationFlagOr, withHiddenName } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const POLL_MS = 200;
@@ -17,7 +17,9 @@ export class NodeVote extends HoldfastCommand {
     state: Args.string({ description: 'Whether the node votes', options: ['on', 'off'], required: true }),
   };
   static override flags = {
-    wait: { ...durationFlagOr('1min', 'How long to wait for the new voter list'), aliases: ['within'] },
+    wait: withHiddenName(durationFlagOr('1min', 'How long to wait for the new voter list'), {
+      aliases: ['within'],
+    }),
   };
 
   override async run(): Promise<unknown> {
