@@ -10,7 +10,8 @@ export class PseudoTerminal {
 
   constructor(command: string, env: Readonly<Record<string, string>>) {
     this.#child = spawn('script', ['-qefc', `stty cols 200 rows 50; exec ${command}`, '/dev/null'], {
-      env: { ...process.env, TERM: 'xterm', ...env },
+      // With NODE_ENV=test, oclif prints warnings for developers.
+      env: { ...process.env, TERM: 'xterm', NODE_ENV: '', ...env },
     });
     this.#child.stdout.on('data', (chunk) => {
       this.#output += chunk;

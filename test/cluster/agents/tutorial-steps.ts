@@ -77,5 +77,5 @@ export class TutorialSteps {
 
 /** The cluster may choose any node. */
 function withoutNode(output: string): string {
-  return output.replace(/ on: n\d$/gm, ' on: NODE');
+  return output.replace(/ Started n\d/g, ' Started NODE');
 }

@@ -148,7 +148,7 @@ test('previews, crm_mon, tracing and maintenance follow a running cluster', { ta
   process.kill(Number(read('pid')), 'SIGKILL');
   await expect.poll(() => holdfast('status'), { timeout: 30_000 }).toContain('web has exited');
   holdfast('status --wait well --within 1s', 124);
-  console.log(holdfast('status'), holdfast('resource why web'), holdfast('resource list'));
+  expect(holdfast('resource list')).toContain('EXITED n2');
   holdfast('resource refresh web');
   await expect.poll(() => holdfast('status'), { timeout: 30_000 }).toContain('web is not running');
   holdfast('maintenance off');

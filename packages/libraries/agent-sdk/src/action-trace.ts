@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DEFAULT_TRACE_DIRECTORY, isTrue } from '@holdfast/model';
-import type { ActionOptions } from './execute-action.ts';
+import type { AgentContext } from './agent-context.ts';
 
 /**
  * Returns a function that adds to the trace of an action, or undefined if `trace_ra` is not set. The file is where the
@@ -9,7 +9,8 @@ import type { ActionOptions } from './execute-action.ts';
  */
 export function openTrace(
   type: string,
-  { action, environment, log }: ActionOptions,
+  action: string | undefined,
+  { environment, log }: Pick<AgentContext, 'environment' | 'log'>,
 ): ((text: string) => void) | undefined {
   if (!isTrue(environment.OCF_TRACE_RA ?? environment.OCF_RESKEY_trace_ra)) return undefined;
   const { OCF_RESOURCE_INSTANCE = 'default', OCF_RESOURCE_TYPE = type, OCF_TRACE_FILE = '' } = environment;

@@ -32,7 +32,7 @@ export async function executeAction<P extends Parameters>(
   agent: Agent<P>,
   options: ActionOptions,
 ): Promise<ActionResult> {
-  const trace = openTrace(agent.name, options);
+  const trace = openTrace(agent.name, options.action, options);
   const log: ActionOptions['log'] = (level, message) => {
     trace?.(`${level}: ${message}`);
     options.log(level, message);

@@ -19,7 +19,7 @@ const agent = defineAgent({
   async start(context) {
     context.log('debug', 'preparing');
     await context.run('/bin/echo', ['hello'], { input: 'hunter2' });
-    const args = ['-c', 'sleep 0.02; echo unknown option >&2; exit 2'];
+    const args = ['-c', 'echo unknown option >&2; exit 2'];
     await new SupervisedProcess(context).start({ command: '/bin/sh', args, env: process.env, logFile });
   },
   stop: async () => {},

@@ -5,7 +5,7 @@ import { durationFlag, durationFlagOr, withHiddenName } from '../../command/dura
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const DAY_MS = 86_400_000;
-const LIFETIME = { min: 3_600_000, max: 366 * DAY_MS };
+const LIFETIME = { min: 60_000, max: 366 * DAY_MS };
 
 export class DashboardToken extends HoldfastCommand {
   static override summary = 'Create, list or revoke tokens for network access to the dashboard.';
