@@ -107,7 +107,9 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
       'error: unknown command "resource strat"; did you mean "holdfast resource start"?',
     ]);
     const topic = await run(program('holdfast'), ['cluster', 'xyzzy'], server.socket);
-    expect(topic.err).toContain('available commands: check, init, join, recover, remove, stop, timing');
+    expect(topic.err).toContain(
+      'available commands: check, init, join, recover, remove, stop, tiebreaker, timing',
+    );
   });
 
   test('exits with the codes of the error catalogue', async () => {
