@@ -161,7 +161,7 @@ function leaveMaintenanceCommand(status: StatusReport, id: string): string {
     return 'holdfast maintenance off';
   const here = nodesOf(status, id);
   const node = status.nodes.find(({ name, maintenance }) => maintenance && here.includes(name));
-  return node ? `holdfast node ready ${node.name}` : `holdfast resource maintenance ${id} off`;
+  return node ? `holdfast node maintenance ${node.name} off` : `holdfast resource maintenance ${id} off`;
 }
 
 /** Suggests a command for each obstacle that keeps the resource from running. */
@@ -196,6 +196,9 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
       ? `holdfast resource manage ${id}`
       : '',
     reports.some(({ maintenance }) => maintenance) ? leaveMaintenanceCommand(status, id) : '',
+    reports.some(({ exitedOn }) => exitedOn)
+      ? `if you have started it by hand: holdfast resource refresh ${id}`
+      : '',
     ...new Set(broken.map(({ exitReason }) => `repair the agent: ${exitReason}`)),
     needsCleanup ? `fix the cause of the failure, then: holdfast resource cleanup ${id}` : '',
     manual.length > 0 ? `holdfast resource clear ${id}` : '',

@@ -23,6 +23,12 @@ bySocket() {
 # Agents pipe in what cibadmin has just told them, for the sake of an older schema: the daemon knows that by itself.
 case $name:${OCF_RESOURCE_INSTANCE:+${CIB_file-}} in crm_mon:/dev/fd/*) unset CIB_file ;; esac
 [ -z "${CIB_file-}${CIB_shadow-}" ] || apart "$@"
+# The daemon answers once. Only the command line program can keep a terminal up to date.
+if [ "$name" = crm_mon ] && [ -t 1 ]; then
+  once=
+  for word; do case $word in -[1d]* | -[!-]*d* | --one-shot | --daemonize) once=1 ;; esac; done
+  [ -n "$once" ] || bySocket "$@"
+fi
 if ! [ -e "$folder/daemon" ]; then
   case $standalone in *" $name "*) apart "$@" ;; esac
   echo "$name: Could not connect to the cluster: the cluster is not running on this node" >&2

@@ -4,6 +4,7 @@ import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 export class ResourceLocate extends HoldfastCommand {
+  static override hidden = true;
   static override summary = 'Show where a resource is running, or why it is not.';
   static override examples = ['<%= config.bin %> resource locate web'];
   static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
@@ -14,7 +15,7 @@ export class ResourceLocate extends HoldfastCommand {
     const reports = reportsOf(status, args.id);
     if (reports.length === 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'resource', id: args.id });
     const lines = reports
-      .flatMap(instancesOf)
+      .flatMap((each) => instancesOf(each).filter(({ node }) => !each.exitedOn?.includes(node)))
       .map(({ node, role }) => `${node}${role === 'Promoted' ? ' Promoted' : ''}`);
     const unique = [...new Set(lines)];
     for (const each of unique) this.printLines(`resource ${args.id} is running on: ${each}`);
