@@ -1,5 +1,5 @@
 import { instancesOf, isServing, isSteady } from '@holdfast/health';
-import type { CopyReport as DatabaseReport } from '@holdfast/model';
+import { type CopyReport as DatabaseReport, isOwnDatabaseAgent } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
 import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-response.ts';
@@ -120,7 +120,7 @@ function checkInstance({ view, node, question, resource, instance }: InstanceChe
       state: 'down',
       text: instance.failed ? `${name} has failed` : `I/O is suspended on ${name}`,
     };
-  const refusal = mismatchReason(instance.role, question, replication);
+  const refusal = mismatchReason(instance.role, question, replication, resource);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
   const isUnwanted = resource.disabled || resource.removed === true || instance.removed === true;
@@ -136,6 +136,7 @@ function mismatchReason(
   role: CopyReport['role'],
   { role: requested, probe, maxLagBytes }: HealthCheckQuery,
   replication: Replication | undefined,
+  resource: ResourceReport,
 ): string | undefined {
   const promoted = role === 'Promoted';
   const synchronous = !promoted && replication?.synchronous === true;
@@ -149,13 +150,25 @@ function mismatchReason(
     asynchronous: role === 'Unpromoted' && replication?.synchronous === false,
   };
   if (requested !== undefined && !fits[requested]) return `is ${role.toLowerCase()}`;
-  const report = replication?.report;
-  if (probe === 'readiness' && !promoted && report && !isStreaming(report))
-    return 'is not streaming from a primary';
+  const isForReads = probe === 'readiness' || (requested !== undefined && requested !== 'running');
+  const problem = isForReads && !promoted ? readProblem(resource, replication?.report) : undefined;
+  if (problem !== undefined) return problem;
   if (maxLagBytes === undefined || promoted) return undefined;
   if (replication === undefined || replication.lagBytes === null)
     return 'does not report its replication lag';
   return replication.lagBytes > maxLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
+}
+
+/** Returns why an unpromoted instance should get no queries. Its start succeeds long before its server answers. */
+function readProblem({ agent }: ResourceReport, report: DatabaseReport | undefined): string | undefined {
+  if (!report) {
+    const [standard, provider, type] = agent.split(':');
+    return isOwnDatabaseAgent({ class: standard, provider, type }) ? 'has not reported its state' : undefined;
+  }
+  // A database that elects its own primary has no promoted instance.
+  if (report.replicaSet && report.role === 'primary') return undefined;
+  if (!isStreaming(report)) return 'is not streaming from a primary';
+  return report.stalled ? 'is not applying the changes that it receives' : undefined;
 }
 
 /** Returns the only promotable resource, for a query that names none, or else an error message. */

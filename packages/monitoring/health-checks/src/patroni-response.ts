@@ -20,8 +20,9 @@ export interface PatroniDocument {
 type Instance = Pick<CopyReport, 'role' | 'failed'>;
 
 /** True for a replica that receives changes from a primary. */
-export function isStreaming({ role, upstream }: DatabaseReport): boolean {
-  return role === 'replica' && upstream !== undefined;
+export function isStreaming({ role, upstream, unit, lagMs }: DatabaseReport): boolean {
+  // MySQL and MariaDB name their upstream even while they are disconnected, but then know no delay.
+  return role === 'replica' && upstream !== undefined && (unit !== 'transactions' || lagMs !== undefined);
 }
 
 /** Describes the instance of a database on one node. */

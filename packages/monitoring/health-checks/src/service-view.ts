@@ -23,6 +23,7 @@ function replicationIn(
   const report = text === undefined ? undefined : replicaReportFromText('', text);
   if (!report) return undefined;
   // A replica that is disconnected from its primary reports a stale lag, which is treated as unknown.
-  const isKnown = report.trouble === undefined && report.unit !== 'transactions' && report.lag !== undefined;
-  return { lagBytes: isKnown ? Number(report.lag) : null, synchronous: report.sync === 'waits', report };
+  const ownLag = report.trouble === undefined ? report.lag : undefined;
+  const lag = report.unit === 'transactions' ? report.lagBytes : ownLag;
+  return { lagBytes: lag === undefined ? null : Number(lag), synchronous: report.sync === 'waits', report };
 }

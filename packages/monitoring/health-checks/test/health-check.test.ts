@@ -19,6 +19,7 @@ const instance = (id: string, on: string, role: CopyReport['role'], more = {}) =
 });
 const resource = (id: string, parents: string[], instances: unknown[], more = {}) => ({
   id,
+  agent: 'ocf:heartbeat:Stateful',
   parents,
   managed: true,
   disabled: false,
@@ -83,6 +84,22 @@ test('a replica whose lag is too high or unknown fails a check with a lag limit'
   expect(at({ lagBytes: 2 ** 21, synchronous: false })).toEqual(['down', 'up', 'down', 'up']);
   expect(at()).toEqual(['down', 'up', 'down', 'down']);
   expect(check('/primary?lag=1MB').state).toBe('up');
+});
+
+test.each([
+  ['up', { upstream: 'n1' }],
+  ['up', { upstream: 'n1', unit: 'transactions', lagMs: 0 }],
+  ['down', { upstream: 'n1', unit: 'transactions' }],
+  ['down', { upstream: 'n1', role: 'building' }],
+  ['down', { upstream: 'n1', stalled: true }],
+  ['down', { role: 'stopped' }],
+  ['down', {}],
+  ['down', undefined],
+])('checks for reads are %s if a database reports %j', (state, fields) => {
+  const resources = [{ ...db, agent: 'ocf:holdfast:postgres' }];
+  const behind = fields && { lagBytes: null, synchronous: false, report: { role: 'replica', ...fields } };
+  const paths = ['/replica', '/read-only', '/async', '/readiness', '/db'];
+  expect(states(paths, { on: 'n2', resources, behind })).toEqual([state, state, state, state, 'up']);
 });
 
 test('liveness checks the daemon, and readiness requires a primary or a streaming replica', () => {

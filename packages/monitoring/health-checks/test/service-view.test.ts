@@ -22,5 +22,6 @@ async function lagOf(report: Partial<CopyReport>): Promise<number | null | undef
 test('the lag of a replica that is disconnected from its primary is unknown, whatever it last was', async () => {
   expect(await lagOf({ lag: 5n })).toBe(5);
   expect(await lagOf({ lag: 5n, unit: 'transactions' })).toBeNull();
+  expect(await lagOf({ lag: 5n, unit: 'transactions', lagBytes: 900n })).toBe(900);
   expect(await lagOf({ lag: 0n, trouble: 'it receives nothing from n2' })).toBeNull();
 });
