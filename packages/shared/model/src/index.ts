@@ -151,6 +151,7 @@ export {
 } from './validate/find-guarantee-errors.ts';
 export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ineffective-settings.ts';
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
+export { replicatedRedisIds } from './validate/find-redis-risks.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';

@@ -169,6 +169,11 @@ export interface MachineFacts {
   readonly enabled?: readonly string[];
   /** What could start the requested agents' units outside the cluster; absent if unknown, and before version 0.12.0. */
   readonly unitRisks?: readonly UnitRisk[];
+  /** The persistence settings that Redis resources lack on the host; absent if there is none, and before version 0.12.0. */
+  readonly redisRisks?: readonly {
+    readonly resource: string;
+    readonly kind: 'appendonly' | 'appendfsync' | 'unreadable';
+  }[];
   /** The links on which the node often misses heartbeats of a peer; absent before version 0.11.0. */
   readonly lossyLinks?: readonly { readonly peer: string; readonly link: number }[];
   /** The locally configured watchdog device and whether it exists; null if none is configured. */

@@ -14,6 +14,7 @@ import {
 } from '@holdfast/model';
 import { checkAgentFiles } from './check-agent-files.ts';
 import { checkLossyLinks } from './check-lossy-links.ts';
+import { checkRedis } from './check-redis.ts';
 import { checkSecrets } from './check-secrets.ts';
 import type { CheckInput, Finding } from './finding.ts';
 
@@ -36,6 +37,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkTolerance,
     checkAgents,
     checkUnits,
+    checkRedis,
     checkSecrets,
     checkFencing,
     checkTotalPowerLoss,

@@ -50,6 +50,14 @@ describe('cluster check', () => {
     expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
   });
 
+  test('names the node on which Redis lacks a persistence setting', () => {
+    const findings = found([
+      machine('a'),
+      machine('b', { redisRisks: [{ resource: 'r', kind: 'appendfsync' }] }),
+    ]);
+    expect(textsOf(findings, 'agents')).toContain('advice: r on b can lose writes that WAIT has confirmed');
+  });
+
   test.each([
     [3, false, /^advice: .*until an operator confirms/, /^configure watchdogs as a fallback [^ ]*, or/],
     [2, true, /^advice: .*until an operator confirms/, /^add a witness or an S3 tiebreaker, or/],

@@ -34,6 +34,7 @@ import { hostUnitRisks } from '../machines/host-unit-risks.ts';
 import { INSPECT_TIMEOUT_MS, inspectData } from '../machines/inspect-data.ts';
 import { MachineDirectory, type MachineQuery } from '../machines/machine-directory.ts';
 import { machineFacts } from '../machines/machine-facts.ts';
+import { hostRedisRisks } from '../machines/redis-persistence.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { MemberAdapters } from './member-adapters.ts';
@@ -167,9 +168,11 @@ export class PeerRequests {
 
   async #facts(agents: readonly string[]): Promise<MachineFacts> {
     const { configuration, adapters, transport, linkQuality, runners, applied } = this.#options;
-    const [missing, unitRisks] = await Promise.all([
+    const current = applied();
+    const [missing, unitRisks, redisRisks] = await Promise.all([
       adapters.missingAgents(configuration, agents),
-      hostUnitRisks(runners.alerts, agents, applied()),
+      hostUnitRisks(runners.alerts, agents, current),
+      current && agents.includes('ocf:heartbeat:redis') ? hostRedisRisks(current) : [],
     ]);
     const enabled = unitRisks?.flatMap((each) =>
       each.kind === 'enabled' && isOwnUnit(each) ? each.agent : [],
@@ -181,6 +184,7 @@ export class PeerRequests {
       noDatagramsFrom: peersWithoutDatagrams(transport.links()),
       lossyLinks: linkQuality().flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
       missing,
+      ...(redisRisks.length > 0 && { redisRisks }),
       ...(enabled && unitRisks && { enabled, unitRisks }),
     };
   }

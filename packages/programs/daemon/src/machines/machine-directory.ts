@@ -4,6 +4,7 @@ import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { encodeJson } from '../join/join-requests.ts';
 import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
 import { readSecretsReport } from '../secrets/check-secrets.ts';
+import { redisRiskIn } from './redis-persistence.ts';
 
 /** The agents that a host should have, and the optional checks that it is to run. */
 export interface MachineQuery {
@@ -117,6 +118,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
       more.unrecordedAddresses.every(isHostAndPort) && { unrecordedAddresses: more.unrecordedAddresses }),
     ...(isStringArray(more.enabled) && { enabled: more.enabled }),
     ...(Array.isArray(more.unitRisks) && { unitRisks: more.unitRisks.flatMap(unitRiskIn) }),
+    ...(Array.isArray(more.redisRisks) && { redisRisks: more.redisRisks.flatMap(redisRiskIn) }),
     ...(Array.isArray(more.lossyLinks) && { lossyLinks: more.lossyLinks.flatMap(linkIn) }),
     ...(secrets && { secrets }),
     ...(typeof more.data === 'string' && { data: more.data }),

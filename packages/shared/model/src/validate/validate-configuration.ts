@@ -15,6 +15,7 @@ import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findIneffectiveSettings } from './find-ineffective-settings.ts';
 import { findLoops } from './find-loops.ts';
 import { findProposalErrors } from './find-proposal-errors.ts';
+import { findRedisRisks } from './find-redis-risks.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
 import { findTooManyPairs } from './find-too-many-pairs.ts';
 import type { Finding } from './finding.ts';
@@ -50,6 +51,7 @@ export function validateConfiguration(
     ...monitorWarnings(configuration),
     ...nodeWarnings(configuration, options.nodes),
     ...fencingWarnings(configuration),
+    ...findRedisRisks(configuration),
     ...findSharedAddresses(configuration),
     ...findProposalErrors(entities),
     ...findGuaranteeErrors(configuration),
