@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
 import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
-import { setAside } from '../../shared/database/set-aside.ts';
+import { finishSetAside, setAside } from '../../shared/database/set-aside.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
@@ -15,11 +15,19 @@ import {
   streamSettings,
 } from './cluster-view.ts';
 import { createReplica } from './create-replica.ts';
-import { pgdataFullReason, readControl } from './data-files.ts';
-import { type DivergedWal, divergedWal, keepDivergedWal, skippedWal } from './lost-wal.ts';
+import { holdsForeignFiles, pgdataFullReason, readControl, removeForeignEntries } from './data-files.ts';
+import { replayInIsolation, STOP_TIMEOUT_MS } from './isolated-replay.ts';
+import {
+  type DivergedWal,
+  divergedWal,
+  hasReplayedPastFork,
+  keepDivergedWal,
+  walPastFork,
+} from './lost-wal.ts';
 import type { Context } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
+import { checkRebuild } from './rehearsal-facts.ts';
 import { prepareForRewind } from './remote-primary.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo, setDataAside, wasShutDownCleanly } from './rewind.ts';
 import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
@@ -38,8 +46,6 @@ const LONG_RECOVERY_MS = 60_000;
 /** Number of attempts before a failure is reported to the cluster. */
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;
-/** Timeout for stopping the server, independent of how long this process has been running. */
-const STOP_TIMEOUT_MS = 120_000;
 const LOST_COMMITS =
   'this instance has commits that the primary lacks, although the promotion was recorded as lossless; ' +
   'check the mounts, or move its data aside with `holdfast db reinit`';
@@ -136,8 +142,8 @@ export async function bringUp(context: Context, need: Repair): Promise<void> {
 }
 
 /**
- * Performs one bring-up step. Returns a reason to wait, `again` after making progress, `renew` if the server does not
- * start on its data, or undefined once it is running.
+ * Performs one bring-up step. Returns a reason to wait, `again` after making progress, `renew` if the server cannot
+ * follow on its data, or undefined once it is running.
  */
 async function nextStep(
   context: Context,
@@ -153,6 +159,8 @@ async function nextStep(
   const { pgdata } = context.parameters;
   // Only the operator ends this state, by restarting the instance.
   if (view.own?.hasLostCommits) return LOST_COMMITS;
+  finishSetAside(pgdata);
+  if (isHalfRewound(context)) await checkRebuild(context, view);
   const dropped = dropHalfRewound(context);
   if (dropped) await noteInHistory(context, `moved the partly rewound data directory to ${dropped}`);
   const state = directoryState(pgdata);
@@ -162,8 +170,10 @@ async function nextStep(
     if (connection === undefined)
       return 'the data directory has no database, and there is no primary to copy it from';
     // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
-    if (state === 'unfinished' && !isBeingCreated(pgdata))
+    if (state === 'unfinished' && !isBeingCreated(pgdata)) {
+      await checkRebuild(context, view);
       await noteInHistory(context, `moved the unfinished data directory to ${setAside(pgdata)}`);
+    }
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
     await createReplica(context, connection);
     return 'again';
@@ -194,10 +204,25 @@ async function nextStep(
   const yields = context.parameters.on_crash === 'switch' && (record?.acknowledgement.count ?? 0) > 0;
   if (hasCrashed && yields && waitedMs < TAKEOVER_WAIT_MS)
     return 'the server crashed; waiting for a standby to take over';
-  const skipped = await skippedWal(context, view);
-  if (skipped.some(({ isUnexplained }) => isUnexplained)) return LOST_COMMITS;
-  for (const each of skipped) await keepDivergedWal(context, view, each);
-  return (await startStandby(context, view)) ? undefined : 'renew';
+  return (await stepIfAhead(context, view)) ?? ((await startStandby(context, view)) ? undefined : 'renew');
+}
+
+/** Keeps a standby from serving changes that a promotion has left behind. Returns undefined if it may start. */
+async function stepIfAhead(context: Context, view: ClusterView): Promise<string | undefined> {
+  const repair = view.primary
+    ? 'renew'
+    : 'this data and that of the last promotion have diverged; waiting for a primary';
+  if (await hasReplayedPastFork(context, view)) return repair;
+  const found = await walPastFork(context, view);
+  if (found.length === 0) return undefined;
+  // Every failover leaves a fork, so unreadable WAL is no sign of commits. It is replayed to find out, never skipped.
+  const unread = found.filter(({ range }) => range?.last === undefined);
+  const withCommits = found.filter((each) => !unread.includes(each) && each.bytes > 0n);
+  if (withCommits.some(({ isUnexplained }) => isUnexplained)) return LOST_COMMITS;
+  for (const each of withCommits) await keepDivergedWal(context, view, each);
+  markAsStandby(context);
+  if (!(await replayInIsolation(context, unread.at(-1)?.range?.timeline))) return 'renew';
+  return (await hasReplayedPastFork(context, view)) ? repair : undefined;
 }
 
 /** Rewinds or rebuilds the data to follow the primary's timeline, saving and reporting any lost WAL. */
@@ -212,16 +237,19 @@ async function rejoinPrimary(
   if (diskError !== undefined) throw new AgentError(diskError);
   await prepareForRewind(context, connection);
   // Without a known fork, a rewind could discard anything.
-  if (diverged && diverged.range === undefined) return rebuild(context, connection);
+  if (diverged && diverged.range === undefined) return rebuild(context, view, connection);
   if (diverged) await keepDivergedWal(context, view, diverged);
+  // pg_rewind would delete them, because the primary does not have them.
+  if (holdsForeignFiles(context)) return rebuild(context, view, connection);
   if (isStandby(context) && !(await wasShutDownCleanly(context))) {
     // A crashed standby must be recovered as a standby, so that it replays its WAL without writing any.
-    await startStandby(context, view);
-    await stopPostgres(context, STOP_TIMEOUT_MS);
+    markAsStandby(context);
+    await replayInIsolation(context, (await readControl(context)).timeline);
   }
   try {
     // With `renew`, rebuild even if no rewind was needed, because the primary lacks the required WAL.
     const isRewound = await rewindTo(context, connection);
+    removeForeignEntries(context.parameters.pgdata);
     if (isRewound) await noteInHistory(context, `rewound the data to follow ${view.primary?.node}`);
     if (isRewound || need !== 'renew') {
       markAsStandby(context);
@@ -232,10 +260,11 @@ async function rejoinPrimary(
     if (!isHalfRewound(context)) throw error;
     context.log('warn', `${(error as Error).message}; rebuilding the standby`);
   }
-  await rebuild(context, connection);
+  await rebuild(context, view, connection);
 }
 
-async function rebuild(context: Context, connection: string): Promise<void> {
+async function rebuild(context: Context, view: ClusterView, connection: string): Promise<void> {
+  await checkRebuild(context, view);
   await noteInHistory(
     context,
     `moved the old data directory to ${setDataAside(context)} to rebuild the replica`,

@@ -20,6 +20,8 @@ const SIGNIFICANT_FIELDS = [
   'trouble',
   'cutAt',
   'stalled',
+  'applying',
+  'series',
   'incomplete',
   'recovering',
   'hasLostCommits',
@@ -90,8 +92,11 @@ export async function publishReport(
   { board, own }: ClusterView,
   report: Omit<replication.CopyReport, 'node'>,
 ): Promise<void> {
+  const obstaclesOf = ({ obstacles = [] }: typeof report) => obstacles.map(replication.obstacleText).join();
   const isSame =
-    own !== undefined && SIGNIFICANT_FIELDS.every((name) => String(own[name]) === String(report[name]));
+    own !== undefined &&
+    obstaclesOf(own) === obstaclesOf(report) &&
+    SIGNIFICANT_FIELDS.every((name) => String(own[name]) === String(report[name]));
   if (!isSame || report.atMs - own.atMs >= REPORT_MS) await board.report(report);
 }
 

@@ -11,7 +11,7 @@ import {
   runAsServerUser,
 } from '../../shared/database/server-programs.ts';
 import { replaceStagingPath } from './auto-conf.ts';
-import { COPY_MS, readControl } from './data-files.ts';
+import { COPY_MS, readControl, removeForeignEntries } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { identifyPrimary, tablespacesOfPrimary } from './remote-primary.ts';
 import { clearRestoreMark, isRestorePending, markRestored } from './restored-replica.ts';
@@ -28,6 +28,7 @@ export async function createReplica(context: Context, standbyConnection: string)
     claimTablespaces(context, await tablespacesOfPrimary(context, connection).catch(() => []));
     if (!(await tryCommand(context, connection, directory)))
       await takeBaseBackup(context, connection, directory);
+    removeForeignEntries(directory);
     // Create standby.signal before the files are moved into place, or they could be started as a primary.
     becomeStandby(directory);
     keepTablespaces(context);

@@ -1,8 +1,9 @@
-import { constants, copyFileSync, rmSync } from 'node:fs';
+import { constants, copyFileSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../../shared/database/disk-space.ts';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import type { Context } from './parameters.ts';
 import { endOfWal, parseLsn } from './wal-position.ts';
 
@@ -16,6 +17,8 @@ export interface ControlData {
   /** `shut down`, `in production`, `shut down in recovery`, `in archive recovery` ... */
   readonly state: string;
   readonly checkpoint: string;
+  /** A standby's files contain changes up to this LSN. */
+  readonly replayed: string;
   readonly timeline: number;
   readonly system: string;
   readonly segment: string;
@@ -33,6 +36,7 @@ export async function readControl(
   return {
     state,
     checkpoint: value('Latest checkpoint location'),
+    replayed: value('Minimum recovery ending location'),
     // After a promotion, the last checkpoint can still be on the old timeline for a while.
     timeline: Math.max(
       Number(value("Latest checkpoint's TimeLineID")),
@@ -87,4 +91,20 @@ export function hasSpaceToTakeOver({ parameters: { pgdata } }: Context): boolean
 export function copyOver(from: string, to: string): void {
   rmSync(to, { force: true });
   copyFileSync(from, to, constants.COPYFILE_EXCL);
+}
+
+export function isMountPoint(directory: string): boolean {
+  return statSync(directory).dev !== statSync(`${directory}/..`).dev;
+}
+
+/** Returns true if the data directory contains files that are not its database, such as data that was moved aside. */
+export function holdsForeignFiles({ parameters: { pgdata } }: Context): boolean {
+  return FOREIGN_ENTRIES.map((name) => join(pgdata, name)).some(
+    (path) => existsSync(path) && readdirSync(path).length > 0,
+  );
+}
+
+/** Removes such files from a fresh copy of the primary's directory. The primary keeps the originals. */
+export function removeForeignEntries(copy: string): void {
+  for (const name of FOREIGN_ENTRIES) rmSync(join(copy, name), { recursive: true, force: true });
 }

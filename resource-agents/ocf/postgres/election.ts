@@ -19,7 +19,8 @@ export async function chooseAmong(
   const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
   const choice = replication.chooseCopy({
     record,
-    reports,
+    // A standby's position includes the WAL that it is still replaying, and another can fetch that WAL meanwhile.
+    reports: reports.map(({ applying: _applying, ...report }) => report),
     // Also expect nodes known only from their slots. If the record was deleted, one may have been the primary.
     expected: record ? [] : [...(await board.expectedNodes(reports)), ...absentMembers(reports)],
     acceptsLoss: acceptedLoss(context),

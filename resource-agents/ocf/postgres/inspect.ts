@@ -6,6 +6,7 @@ import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import { inspectedFacts } from './rehearsal-facts.ts';
 import { configErrorIn } from './server-log.ts';
 import { positionOf, readServerStatus, type ServerStatus } from './server-status.ts';
 import { voidingSettings } from './voiding-settings.ts';
@@ -19,7 +20,7 @@ export async function inspect(context: Context): Promise<Omit<replication.CopyRe
   const facts = answer instanceof Error ? undefined : answer;
   const hazards = await hazardsOf(context, facts);
   if (answer instanceof Error) hazards.push(`the settings of roles are unknown: ${answer.message}`);
-  const common = { atMs: Date.now(), hazards };
+  const common = { atMs: Date.now(), hazards, ...(await inspectedFacts(context, facts)) };
   let isWritable = facts?.recovery === false;
   try {
     if (directoryState(pgdata) === 'empty') return { ...common, role: 'empty' };

@@ -22,6 +22,7 @@ export interface DivergedWal {
   readonly range?: {
     readonly timeline: number;
     readonly fork: bigint;
+    readonly end: bigint;
     readonly first: string;
     readonly last: string | undefined;
   };
@@ -39,15 +40,30 @@ export async function divergedWal(context: Context, view: ClusterView): Promise<
   return compareWal(context, view, control, view.primary?.position?.[control.system]?.branches);
 }
 
+/** Returns true if a stopped standby's files contain changes that a later promotion has left behind. */
+export async function hasReplayedPastFork(context: Context, view: ClusterView): Promise<boolean> {
+  const { system, timeline, checkpoint, replayed } = await readControl(context);
+  const own = timelineHistory(context.parameters.pgdata, timeline) ?? [];
+  const { fork, later = 0 } = forkOf(own, promotedHistory(view, system)) ?? {};
+  return fork !== undefined && later > 0 && (parseLsn(replayed) > fork || parseLsn(checkpoint) >= fork);
+}
+
+/** The archive has the new timeline even while the primary is down. */
+function promotedHistory(
+  { primary, record }: ClusterView,
+  system: string,
+): readonly replication.HistoryBranch[] {
+  return (primary?.position ?? record?.since)?.[system]?.branches ?? [];
+}
+
 /**
- * Finds the commits that a stopped standby would skip at its start. Unless it has written a page after the fork, it
- * takes the newest timeline from the archive or from pg_wal without an error, and so is never rewound.
+ * Finds the WAL that a stopped standby has, or may have, after a fork. At its start it skips that WAL if the archive has
+ * the first segment of the new timeline, and otherwise replays it. Neither causes an error.
  */
-export async function skippedWal(context: Context, view: ClusterView): Promise<DivergedWal[]> {
+export async function walPastFork(context: Context, view: ClusterView): Promise<DivergedWal[]> {
   const { pgdata } = context.parameters;
   const control = await readControl(context);
-  // The archive has the new timeline even while the primary is down.
-  const theirs = (view.primary?.position ?? view.record?.since)?.[control.system]?.branches ?? [];
+  const theirs = promotedHistory(view, control.system);
   const found: DivergedWal[] = [];
   // The control file of a crashed standby may not show the last timelines that it has received.
   for (let timeline = control.timeline; timeline < Number(theirs.at(-1)?.name); timeline++) {
@@ -57,8 +73,7 @@ export async function skippedWal(context: Context, view: ClusterView): Promise<D
     const name = historyName(timeline).replace('.history', segmentName(fork, BigInt(control.segment)));
     if (!existsSync(join(pgdata, 'pg_wal', name))) continue;
     const wal = await compareWal(context, view, { ...control, timeline }, theirs);
-    // Every failover leaves a fork, so WAL that cannot be read is no sign of commits here.
-    if (wal?.range?.last !== undefined && wal.bytes > 0n) found.push(wal);
+    if (wal?.range && (wal.range.last === undefined || wal.range.end > fork)) found.push(wal);
   }
   return found;
 }
@@ -88,6 +103,7 @@ async function compareWal(
   const range = {
     timeline,
     fork,
+    end,
     first: segmentName(fork, size),
     last: isRead ? segmentName(end + size, size) : undefined,
   };

@@ -8,12 +8,13 @@ import {
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
 import { directoryState } from '../../shared/database/new-database.ts';
+import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
-import { isRecordedPrimary, readClusterView, standbyName } from './cluster-view.ts';
+import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';
 import { hazardsOf, inspect } from './inspect.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
@@ -21,7 +22,13 @@ import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { honorReinitRequest } from './reinit.ts';
-import { becomeStandby, isStandby, readServerStatus, type ServerStatus } from './server-status.ts';
+import {
+  becomeStandby,
+  isStandby,
+  NO_CONNECTION,
+  readServerStatus,
+  type ServerStatus,
+} from './server-status.ts';
 import { stopPrimary } from './stop-primary.ts';
 import { cleanShutdownOf, wakeStoppedPrimary } from './stopped-primary.ts';
 
@@ -94,7 +101,7 @@ export const postgres = defineAgent({
     // Skip the query when verifying another action, which has just changed the server and has little time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
     const facts = await statusOrFailure(context);
-    if (facts && isRecurring(context)) await reconcile(context, facts);
+    if (isRecurring(context)) await (facts ? reconcile(context, facts) : reportUnverified(context));
     return (facts ? facts.recovery : isStandby(context)) ? 'running' : 'promoted';
   },
 
@@ -178,7 +185,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | undefin
       return undefined;
     });
   let facts = await tryQuery();
-  if (facts || /too many clients|connection slots/.test(String(problem))) return facts;
+  if (facts || NO_CONNECTION.test(String(problem))) return facts;
   // With `on_crash=restart`, wait, because the postmaster recovers from a backend crash by itself.
   if (context.parameters.on_crash === 'restart')
     await context.waitUntil(async () => {
@@ -195,6 +202,18 @@ async function reconcile(context: Context, facts: ServerStatus): Promise<void> {
     if (!facts.recovery) return reconcilePrimary(context, facts);
     const need = await reconcileStandby(context, facts);
     if (need) await startBringUp(context, need);
+  });
+}
+
+/** Withdraws the claims of the last report that need a connection to the server. */
+async function reportUnverified(context: Context): Promise<void> {
+  await bestEffort(context, async () => {
+    const view = await readClusterView(context);
+    if (!view.own) return;
+    const { upstream: _upstream, lag: _lag, lagMs: _lagMs, ...last } = view.own;
+    const reason = 'the agent cannot verify or change anything without a free connection: end a session';
+    const steps = isStandby(context) ? (['promotion'] as const) : (['failover', 'copy'] as const);
+    await publishReport(view, { ...last, obstacles: steps.flatMap((step) => obstaclesTo(step, reason)) });
   });
 }
 

@@ -1,4 +1,5 @@
 import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { deferPromotion } from '../../shared/database/slow-servers.ts';
 import { serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
@@ -9,7 +10,8 @@ import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
 import { type Context, ownNode } from './parameters.ts';
 import { initialStandbyNames, PRIMARY_SCORE } from './reconcile-primary.ts';
 import { stopWalReceiver } from './reconcile-standby.ts';
-import { isStandby, positionOf, query, readServerStatus } from './server-status.ts';
+import { awaitReplay } from './replay-backlog.ts';
+import { isStandby, positionOf, query, readServerStatus, type ServerStatus } from './server-status.ts';
 import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
 import { formatPosition, newestTimeline, newestTimelineStart } from './wal-position.ts';
 
@@ -21,6 +23,10 @@ const LATE_REPORT_WAIT_MS = 20_000;
 const FETCH_MS = 20_000;
 /** Time allowed for the processes of a failed server to exit. */
 const EXIT_MS = 5000;
+/** A failover waits this long for the replay. After that, the monitors wait and show its progress. */
+const REPLAY_WAIT_MS = 5000;
+/** The part of the remaining time for which a promotion waits for a server that is starting. */
+const START_SHARE = 0.75;
 
 /**
  * Promotes this standby if the reports show that it has every acknowledged commit, first fetching WAL from any standby
@@ -29,34 +35,41 @@ const EXIT_MS = 5000;
 export async function promoteStandby(context: Context): Promise<void> {
   // If the server is still being brought up, wait for it before promoting.
   const isUp = () => bringUpProcess(context).find() === undefined;
-  await context.waitUntil(() => isUp() || isWaitingForPromotion(context));
+  await context.waitUntil(() => isUp() || isWaitingForPromotion(context), context.remainingMs * START_SHARE);
   if (!isUp() && isWaitingForPromotion(context)) {
     await stopBringUp(context);
     if (await resumePrimary(context, await readClusterView(context))) return;
     await startBringUp(context, 'restart');
-    await context.waitUntil(isUp);
+    await context.waitUntil(isUp, context.remainingMs * START_SHARE);
   }
   const board = new ReplicationBoard(context);
+  if (!isUp()) await deferPromotion(board, 'the server is still in recovery');
   const node = await ownNode(context);
   const diskError = pgdataFullReason(context);
   if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
     throw new AgentError(`cannot promote this standby: ${diskError}`);
   }
-  const facts = await stopWalReceiver(context, { board, record: await board.readRecord() });
+  const before = { board, record: await board.readRecord() };
+  const facts = await stopWalReceiver(context, before);
   if (facts.paused) {
     await board.setPromotionScore(undefined);
     throw new AgentError(
       'cannot promote this standby: it must first restart with the higher settings of the primary',
     );
   }
+  await finishReplay(context, before, facts);
   const election = await elect(context, board, node);
   const { record, choice } = election;
   if (choice.kind === 'refused') {
+    if (choice.why === 'recovering') await deferPromotion(board, replication.refusalReason(choice));
     await board.setPromotionScore(undefined);
     throw new AgentError(refusalText(election) ?? '');
   }
-  if (choice.node !== node) await fetchFrom(context, await readClusterView(context), election);
+  if (choice.node !== node) {
+    await fetchFrom(context, await readClusterView(context), election);
+    await finishReplay(context, { board, record }, await readServerStatus(context));
+  }
   const { pgdata } = context.parameters;
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
@@ -104,6 +117,20 @@ export async function promoteStandby(context: Context): Promise<void> {
     timelineStart &&
       board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: timelineStart }),
   ]);
+}
+
+/** Defers the promotion if the replay takes long. Once `pg_promote` has been called, it can only succeed or fail. */
+async function finishReplay(
+  context: Context,
+  view: Pick<ClusterView, 'board' | 'record'>,
+  facts: ServerStatus,
+): Promise<void> {
+  // A switchover waits longer, because deferring it gives the role back to the former primary.
+  const waitMs = view.record?.shutdown === undefined ? REPLAY_WAIT_MS : context.remainingMs / 2;
+  const progress = await awaitReplay(context, facts, waitMs);
+  if (!progress) return;
+  await stopWalReceiver(context, view, progress);
+  await deferPromotion(view.board, 'the standby is still replaying its WAL');
 }
 
 /** Returns the position to record until the new timeline has begun. The chosen data must not be behind it. */

@@ -1,4 +1,5 @@
 import { replication } from '@holdfast/agent-sdk';
+import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { changeSettings } from './auto-conf.ts';
 import {
@@ -11,10 +12,13 @@ import {
   standbyName,
 } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
+import { hangingCommits } from './hanging-commits.ts';
 import { recordLagLimit } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
+import { outsideStandbys } from './outside-standbys.ts';
 import type { Context } from './parameters.ts';
 import { SCORE_DELAY_MS } from './reconcile-standby.ts';
+import { monitoredFacts, withObstacles } from './rehearsal-facts.ts';
 import { clearRestoreMark } from './restored-replica.ts';
 import {
   asyncCommitHorizon,
@@ -26,7 +30,7 @@ import {
 import { syncConfigLock } from './settings-locks.ts';
 import { voidingSettings } from './voiding-settings.ts';
 
-/** Promotion scores of a primary. With a full disk it ranks below safe standbys, but only those with enough space. */
+/** Promotion scores of a primary. With a full or hanging disk it ranks below the safe standbys that have space. */
 export const PRIMARY_SCORE = { sound: 1000, full: 10 } as const;
 const PRIMARY_ALONE: replication.Acknowledgement = { count: 0, among: [] };
 /** Stands for a synchronous standby that is no node. It can acknowledge a commit that no replica has. */
@@ -37,6 +41,7 @@ const RELOAD_MS = 500;
 const SETTLE_MS = 2000;
 /** Time to wait for standbys to connect to a new primary. After that, later monitors take over. */
 const STANDBY_WAIT_MS = 10_000;
+const NOT_RELOADED = 'the server did not reload its configuration: check postgresql.conf for errors';
 const CHECKPOINT_WAIT_MS = 200;
 const WAL_PAGE_BYTES = 8192n;
 /** Enough steps for any change of the synchronous standbys, plus a preceding repair of the record. */
@@ -55,10 +60,20 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
     record?.primary === node
       ? 'the server was started outside the cluster, on an old copy or another database; check the mounts'
       : `the server was promoted outside the cluster (primary on record: ${record?.primary ?? 'none'})`;
-  await publishReport(view, { ...report, ...(isOurs ? {} : { trouble: intrusion }) });
+  // Do not delay a change of the synchronous standbys, which may be what the commits are waiting for.
+  const { database, wanted } = requirementsOf(context, view, facts);
+  const isChanging =
+    !replication.isSameAcknowledgement(database, wanted) && view.own?.trouble !== NOT_RELOADED;
+  const hanging = isChanging ? undefined : await hangingCommits(context, facts);
+  const rehearsed = withObstacles(
+    await monitoredFacts(context, facts),
+    obstaclesTo('commits', hanging?.reason),
+  );
+  await publishReport(view, { ...report, ...rehearsed, ...(isOurs ? {} : { trouble: intrusion }) });
   if (!isOurs) await board.setPromotionScore(undefined);
   // Lower the score before clients fail: the server shuts down when it cannot write WAL.
-  else if (pgdataFullReason(context) !== undefined) await board.setPromotionScore(PRIMARY_SCORE.full);
+  else if (hanging?.needsSwitchover || pgdataFullReason(context) !== undefined)
+    await board.setPromotionScore(PRIMARY_SCORE.full);
   else await board.setPromotionScore(PRIMARY_SCORE.sound, SCORE_DELAY_MS);
   if (!isOurs) return;
   await reconcileSyncStandbys(context, view, facts);
@@ -157,8 +172,7 @@ async function applySyncSteps(context: Context, view: ClusterView, facts: Server
       database = parseStandbyNames(context, now.names);
       if (!replication.isSameAcknowledgement(database, step.to)) {
         // The server ignores a reload if its configuration has an error anywhere.
-        const warning = 'the server did not reload its configuration: check postgresql.conf for errors';
-        await view.board.report({ ...reportOf(context, now), trouble: warning });
+        await view.board.report({ ...view.own, ...reportOf(context, now), trouble: NOT_RELOADED });
         return;
       }
     } else if (step.kind === 'record') {
@@ -176,7 +190,7 @@ interface SyncRequirements {
   /** The requirement currently in effect on the server. */
   readonly database: replication.Acknowledgement;
   readonly wanted: replication.Acknowledgement;
-  /** Whether a setting lets commits be acknowledged although they do not meet the requirement. */
+  /** Whether a setting or an outside standby lets commits be acknowledged although they do not meet the requirement. */
   readonly isVoided: boolean;
 }
 
@@ -202,7 +216,7 @@ function requirementsOf(context: Context, { reports }: ClusterView, facts: Serve
   return {
     database,
     wanted: replication.wantedAcknowledgement({ mode, count, following, present }),
-    isVoided: voidingSettings(context, facts).length > 0,
+    isVoided: [...voidingSettings(context, facts), ...outsideStandbys(context, facts)].length > 0,
   };
 }
 

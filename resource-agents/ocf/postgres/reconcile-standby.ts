@@ -19,7 +19,9 @@ import { acceptedLoss } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import type { Context } from './parameters.ts';
 import { recoveryOf } from './recovery-progress.ts';
+import { monitoredFacts } from './rehearsal-facts.ts';
 import { hasRemovedWal, replicationError } from './remote-primary.ts';
+import { awaitReplay } from './replay-backlog.ts';
 import { clearRestoreIfCaughtUp } from './restored-replica.ts';
 import { positionOf, query, readServerStatus, type ServerStatus } from './server-status.ts';
 import { changeSettingsLocked, streamLock } from './settings-locks.ts';
@@ -34,8 +36,10 @@ export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } a
 export const SCORE_DELAY_MS = 5000;
 /** A standby that receives no WAL from a running primary for this long is considered stuck. */
 const STALL_TIMEOUT_MS = 60_000;
+/** Time that one monitor waits for the replay of a standby without a primary. */
+const REPLAY_WAIT_MS = 2000;
 
-type ReportWarning = Pick<replication.CopyReport, 'trouble'>;
+type ReportWarning = Pick<replication.CopyReport, 'trouble' | 'applying' | 'lag'>;
 
 /** The repair that a standby requires: pg_rewind, a rebuild (`renew`), or a restart. */
 export type Repair = 'rewind' | 'renew' | 'restart' | undefined;
@@ -89,7 +93,8 @@ export async function reconcileStandby(
   const silence = isConfigured
     ? `the standby is not receiving WAL from ${primary}`
     : `the server has not yet loaded the settings for streaming from ${primary}`;
-  const trouble = follows ? undefined : (refusal ?? silence);
+  const streamTrouble = follows ? undefined : (refusal ?? silence);
+  const trouble = hasDiverged ? `the standby has diverged from ${primary}` : streamTrouble;
   // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
   await reportStandby(context, { view, facts, primary, trouble, isScored: promoted === undefined });
   if (hasDiverged) return 'rewind';
@@ -170,7 +175,16 @@ async function waitForPromotion(context: Context, view: ClusterView): Promise<vo
   // Explain a refusal only from the second monitor on, so that it neither delays nor accompanies an ordinary failover.
   const isWaiting = own?.cutAt === (record?.revision ?? 0);
   const trouble = isWaiting ? refusalText(await chooseAmong(context, board)) : undefined;
-  await stopWalReceiver(context, view, trouble === undefined ? {} : { trouble });
+  const warning = trouble === undefined ? {} : { trouble };
+  const last = own?.applying && { applying: own.applying, lag: own.lag ?? 0n };
+  const facts = await stopWalReceiver(context, view, last ?? warning);
+  const progress = await awaitReplay(context, facts, REPLAY_WAIT_MS);
+  if (progress || last) {
+    // Another standby may have been promoted during the wait, and this one may be following it.
+    if ((await board.readRecord())?.revision !== record?.revision) return;
+    await stopWalReceiver(context, view, progress ?? warning);
+  }
+  if (progress) return board.setPromotionScore(undefined);
   const election = await chooseAmong(context, board);
   const { choice } = election;
   if (choice.kind === 'chosen') {
@@ -201,6 +215,7 @@ async function reportStandby(
   const lag = BigInt(facts.lag);
   await publishReport(view, {
     ...reportOf(context, facts),
+    ...(await monitoredFacts(context, facts)),
     ...(follows ? { upstream: primary, lag, lagMs: lag === 0n ? 0 : facts.ageMs } : {}),
     sync: waits ? 'waits' : 'follows',
     ...(follows ? {} : { trouble }),

@@ -59,17 +59,8 @@ export async function hasRemovedWal(
  */
 export async function prepareForRewind(context: Context, connection: string): Promise<void> {
   const { timeline } = await identifyPrimary(context, connection);
-  const functions = REWIND_FUNCTIONS.map((each) => `'${each}'`).join(', ');
-  const denied = await queryPrimary(
-    context,
-    connection,
-    `select string_agg(f, ', ') from unnest(array[${functions}]) f where not has_function_privilege(f, 'execute')`,
-  );
-  if (denied !== '')
-    throw new AgentError(
-      `missing privileges for pg_rewind; in the database postgres, run: GRANT EXECUTE ON FUNCTION ${denied} ` +
-        `TO ${context.parameters.replication_user}`,
-    );
+  const problem = await missingRewindPrivileges(context, (text) => queryPrimary(context, connection, text));
+  if (problem !== undefined) throw new AgentError(problem);
   // If the role may not run CHECKPOINT, the primary's monitor does; see `checkpointForRewind`.
   await runOnPrimary(context, connection, 'checkpoint', 60_000);
   const hasCheckpoint = async () =>
@@ -79,6 +70,18 @@ export async function prepareForRewind(context: Context, connection: string): Pr
     throw new AgentError(
       'the primary has not completed a checkpoint since its promotion, which pg_rewind requires',
     );
+}
+
+/** Asks any server of the database which privileges `replication_user` lacks for a rewind. @throws AgentError */
+export async function missingRewindPrivileges(
+  { parameters: { replication_user: user } }: Context,
+  ask: (statement: string) => Promise<string>,
+): Promise<string | undefined> {
+  const functions = REWIND_FUNCTIONS.map((each) => `'${each}'`).join(', ');
+  const denied = await ask(`select string_agg(f, ', ') from unnest(array[${functions}]) f
+    where not has_function_privilege(E'${user.replace(/['\\]/g, '$&$&')}', f, 'execute')`);
+  if (denied === '') return undefined;
+  return `the replication role is missing privileges for pg_rewind; in the database postgres, run: GRANT EXECUTE ON FUNCTION ${denied} TO ${user}`;
 }
 
 /** Returns the directories of the primary's tablespaces. @throws AgentError */

@@ -2,12 +2,18 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { toleranceMs } from '../../shared/database/slow-servers.ts';
 import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';
 import { SLOT_STATUS_QUERY, type SlotStatus } from './slot-status.ts';
 import { COMMIT_SETTINGS, type Durability } from './voiding-settings.ts';
 import { walPosition } from './wal-position.ts';
+
+/** Identifies the agent's own sessions. */
+export const APPLICATION_NAME = 'holdfast-agent';
+/** Matches the errors of a server that has no free connection. */
+export const NO_CONNECTION = /too many clients|connection slots/;
 
 /** A standby as listed in the primary's `pg_stat_replication`. */
 export interface ConnectedStandby {
@@ -16,6 +22,8 @@ export interface ConnectedStandby {
   readonly state: string;
   /** The standby's flush LSN, in bytes. */
   readonly flushed: string;
+  /** Whether it receives WAL and matches `synchronous_standby_names`. */
+  readonly confirms: boolean;
   /** The replication slot that the standby uses. */
   readonly slot: string | null;
 }
@@ -41,6 +49,12 @@ export interface ServerStatus extends Durability {
   readonly lag: string;
   /** Age of the last replayed transaction, in milliseconds. */
   readonly ageMs: number;
+  /** End of the replayed WAL, in bytes. */
+  readonly replayed: string;
+  /** What the replay is waiting for, as `TYPE:EVENT`. */
+  readonly replayWait: string | null;
+  /** The transactions that wait for something that every commit needs, in a statement older than a second. */
+  readonly commitWaits: readonly { readonly xid: string; readonly event: string }[] | null;
   readonly conninfo: string;
   readonly names: string;
   readonly standbys: readonly ConnectedStandby[] | null;
@@ -66,6 +80,11 @@ select json_build_object(
   'receiver', coalesce((select pid from pg_stat_wal_receiver), 0),
   'lag', coalesce((select greatest(latest_end_lsn - pg_last_wal_replay_lsn(), 0) from pg_stat_wal_receiver), 0) || '',
   'ageMs', coalesce(round(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0),
+  'replayed', coalesce(pg_last_wal_replay_lsn(), '0/0') - '0/0'::pg_lsn || '',
+  'replayWait', (select min(wait_event_type || ':' || wait_event) from pg_stat_activity where backend_type = 'startup'),
+  'commitWaits', (select json_agg(json_build_object('xid', backend_xid::text, 'event', wait_event)) from pg_stat_activity
+    where backend_xid is not null and coalesce(query_start < now() - interval '1 second', true)
+      and wait_event ~* '^(SyncRep|WAL|Xact|SLRU|CommitTs|ProcArray|ControlFile|TwoPhase)'),
   'conninfo', current_setting('primary_conninfo'),
   'names', current_setting('synchronous_standby_names'),
   'fsync', current_setting('fsync'),
@@ -74,6 +93,7 @@ select json_build_object(
   'slots', (${SLOT_STATUS_QUERY}),
   'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),
   'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
+    'confirms', sync_priority > 0 and state in ('streaming', 'catchup') and flush_lsn is not null,
     'slot', (select min(slot_name::text) from pg_replication_slots where active_pid = pid),
     'flushed', coalesce(flush_lsn, '0/0') - '0/0'::pg_lsn || '')) from pg_stat_replication)
 ) from pg_is_in_recovery() r`;
@@ -84,13 +104,29 @@ export async function readServerStatus(context: Context): Promise<ServerStatus> 
 }
 
 /** Runs a statement on the local server. @throws AgentError */
-export async function query(context: Context, statement: string, timeoutMs = 10_000): Promise<string> {
+export async function query(
+  context: Context,
+  statement: string,
+  timeoutMs = toleranceMs(context) + 5000,
+): Promise<string> {
   const { port, socket } = localEndpoint(context);
-  const where = ['-h', socket, '-p', port, '-U', context.parameters.user, '-d', 'postgres'];
+  const where = ['-h', socket, '-p', port, '-U', context.parameters.user];
   // Override server-wide timeouts, which would make the agent's queries fail.
-  const env = { PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0', PGCONNECT_TIMEOUT: '5' };
-  const result = await runAsServerUser(context, 'psql', [...where, '-XAtqc', statement], timeoutMs, { env });
+  const env = {
+    PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0',
+    // libpq counts whole seconds, and may give up one of them early.
+    PGCONNECT_TIMEOUT: String(Math.ceil(toleranceMs(context) / 1000) + 2),
+    PGAPPNAME: APPLICATION_NAME,
+  };
+  const run = (database: string) =>
+    runAsServerUser(context, 'psql', [...where, '-d', database, '-XAtqc', statement], timeoutMs, { env });
+  const result = await run('postgres');
   if (result.code === 0) return result.stdout.trim();
+  if (NO_CONNECTION.test(result.stderr)) {
+    // A replication connection to a database also runs SQL, and counts against max_wal_senders instead.
+    const spare = await run('dbname=postgres replication=database');
+    if (spare.code === 0) return spare.stdout.trim();
+  }
   throw new AgentError(`query on the local server failed: ${lastLine(result)}`);
 }
 

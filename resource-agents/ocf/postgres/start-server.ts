@@ -9,8 +9,11 @@ import type { Context } from './parameters.ts';
 import { configErrorIn } from './server-log.ts';
 import { isStandby, readServerStatus } from './server-status.ts';
 
-/** Starts the server without waiting for it. @throws AgentError if its configuration is invalid */
-export async function startServer(context: Context): Promise<void> {
+/**
+ * Starts the server without waiting for it. @throws AgentError if its configuration is invalid
+ * @param overrides `NAME=VALUE` for this run, without characters that a shell interprets
+ */
+export async function startServer(context: Context, overrides: readonly string[] = []): Promise<void> {
   const { pgdata, options } = context.parameters;
   removeStaleLocks(pgdata, pgdata, 0);
   const config = configurationFile(context);
@@ -20,7 +23,8 @@ export async function startServer(context: Context): Promise<void> {
     throw new AgentError(`invalid server configuration: ${configErrorIn(checked.stderr)}`);
   const raised = isStandby(context) ? await raisedSettings(context, settings) : [];
   const given = [...settings, ...raised].map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ');
-  const args = ['start', '-D', pgdata, '-l', logOf(context), '-W', '-o', `${given} ${options}`.trim()];
+  const all = [given, options, ...overrides.map((each) => `-c ${each}`)].join(' ');
+  const args = ['start', '-D', pgdata, '-l', logOf(context), '-W', '-o', all.trim()];
   // Clear the inherited marker, or the server would be killed together with the bring-up process.
   const own = { ...(await allGroups(context)), env: { HOLDFAST_PID_FILE: '' } };
   const result = await runAsServerUser(context, 'pg_ctl', args, 60_000, own);

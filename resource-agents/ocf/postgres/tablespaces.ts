@@ -10,7 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { setAside } from '../../shared/database/set-aside.ts';
+import { setAside, setAsideProblem } from '../../shared/database/set-aside.ts';
+import { isMountPoint } from './data-files.ts';
 import type { Context } from './parameters.ts';
 
 /* Tablespaces are outside the data directory, and a new replica needs their directories to be empty. */
@@ -18,11 +19,30 @@ import type { Context } from './parameters.ts';
 /** File that lists, while a replica is being created, the tablespace directories that were empty before. */
 const CLAIMED = 'holdfast-tablespaces';
 
+/** Lists the directories of the tablespaces outside a data directory. */
+export function tablespaceLocations(pgdata: string): string[] {
+  return linksOf(pgdata).map((link) => readlinkSync(link));
+}
+
+/** Returns why a tablespace's directory could not be emptied for a new replica. */
+export function tablespaceProblem(location: string): string | undefined {
+  const { length } = namesIn(location);
+  if (length === 0) return undefined;
+  return length > 1 || isMountPoint(location)
+    ? `the tablespace directory ${location} is a mount point or has other files: give it a subdirectory of its own`
+    : setAsideProblem(location);
+}
+
+function linksOf(pgdata: string): string[] {
+  const links = join(pgdata, 'pg_tblspc');
+  return namesIn(links)
+    .map((name) => join(links, name))
+    .filter((link) => lstatSync(link).isSymbolicLink());
+}
+
 /** Moves aside the tablespaces of a data directory that was moved aside, and updates its symlinks. */
 export function setTablespacesAside(context: Context, aside: string): void {
-  const links = join(aside, 'pg_tblspc');
-  for (const link of namesIn(links).map((name) => join(links, name))) {
-    if (!lstatSync(link).isSymbolicLink()) continue;
+  for (const link of linksOf(aside)) {
     const location = readlinkSync(link);
     // A location with a second version directory is shared with another database, so leave it.
     if (versionDirectories(location, aside).length !== 1 || namesIn(location).length !== 1) continue;

@@ -2,13 +2,12 @@ import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { identityOf, lastLine, runAsServerUser, type ServerContext } from './server-programs.ts';
+import { FOREIGN_ENTRIES } from './set-aside.ts';
 
 /** Staging subdirectory of the data directory in which initdb runs. It is renamed to `FINISHED` on success. */
 const STAGING = 'holdfast-initdb';
 /** Name of the staging directory once it is complete and its contents only need to be moved up. */
 const FINISHED = 'holdfast-initdb-done';
-/** Ignored when checking for emptiness, because the root of a mounted file system has it. */
-const LOST_AND_FOUND = 'lost+found';
 /** First OID of user-created databases (PostgreSQL's FirstNormalObjectId). */
 const FIRST_USER_OID = 16_384;
 /** Number of databases that a completed initdb creates. */
@@ -19,7 +18,7 @@ export type DirectoryState = 'empty' | 'unfinished' | 'database' | 'other';
 
 /** Classifies a data directory without modifying it. @throws AgentError if it cannot be read */
 export function directoryState(pgdata: string): DirectoryState {
-  const names = listOrNone(pgdata).filter((name) => name !== LOST_AND_FOUND);
+  const names = listOrNone(pgdata).filter((name) => !FOREIGN_ENTRIES.includes(name));
   if (names.length === 0) return 'empty';
   if (isBeingCreated(pgdata)) return 'unfinished';
   if (!names.includes('base')) return names.includes('PG_VERSION') ? 'database' : 'other';
@@ -59,7 +58,7 @@ async function createStaging(context: ServerContext): Promise<string> {
   const { pgdata } = context.parameters;
   const staging = join(pgdata, STAGING);
   for (const name of listOrNone(pgdata)) {
-    if (name !== LOST_AND_FOUND) rmSync(join(pgdata, name), { recursive: true, force: true });
+    if (!FOREIGN_ENTRIES.includes(name)) rmSync(join(pgdata, name), { recursive: true, force: true });
   }
   // The server must also be able to enter any parent directory that is created here.
   const created = mkdirSync(staging, { recursive: true, mode: 0o700 }) ?? staging;

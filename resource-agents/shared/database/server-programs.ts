@@ -70,12 +70,16 @@ export function lastLine(result: Pick<CommandResult, 'stdout' | 'stderr'>): stri
   return lines.findLast((line) => !/^\s/.test(line)) ?? '';
 }
 
-/** Finds the directory of the binaries. `root` is the file system root. @throws NotInstalledError */
-export function programDirectory(context: ServerContext, root = '/'): string {
-  const { bindir, pgdata } = context.parameters;
+/** Finds the directory of the binaries. `root` is the file system root, and `version` that of the data. @throws NotInstalledError */
+export function programDirectory(
+  context: ServerContext,
+  root = '/',
+  version = versionOf(context.parameters.pgdata),
+): string {
+  const { bindir } = context.parameters;
   const candidates =
     bindir === undefined
-      ? [...versionDirectories(pgdata, root), ...(context.environment.PATH ?? '').split(':')]
+      ? [...versionDirectories(version, root), ...(context.environment.PATH ?? '').split(':')]
       : [bindir];
   const found = candidates.find((directory) => directory !== '' && isExecutable(join(directory, 'pg_ctl')));
   if (found !== undefined) return found;
@@ -83,8 +87,7 @@ export function programDirectory(context: ServerContext, root = '/'): string {
 }
 
 /** Returns the binary directories for the data directory's version or, if that is unknown, all, newest first. */
-function versionDirectories(pgdata: string, root: string): string[] {
-  const wanted = versionOf(pgdata);
+function versionDirectories(wanted: string | undefined, root: string): string[] {
   const installed = BINARY_LOCATIONS.flatMap(({ parent, name, part }) =>
     namesIn(join(root, parent)).flatMap((each) => {
       const version = name.exec(each)?.[1];
@@ -114,7 +117,7 @@ function namesIn(directory: string): string[] {
   }
 }
 
-function isExecutable(path: string): boolean {
+export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
     return true;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { replicaReportFromText, replicationRecordFromText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
-import { PostgresNode, prepareNodes } from '../postgres-node.ts';
+import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';
 
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 const POLL_OPTIONS = { timeout: 45_000, interval: 200 };
@@ -83,6 +83,28 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       await run(n3, 'start');
       await reported(n3).toMatchObject({ role: 'replica' });
       await expect.poll(() => n3.query('table t'), POLL_OPTIONS).toBe('new');
+      expectSaved();
+    });
+
+    test('never serves them if the archive has only the history of the new timeline', async () => {
+      sh(`rm ${agents.directory}/archive/0000000${n2.timeline()}0*`);
+      await run(n3, 'start');
+      const served = () =>
+        sh(`psql -h 127.0.0.1 -p ${n3.port} -U postgres -Atc 'table t' 2> /dev/null || true`);
+      let rows = '';
+      await expect.poll(() => (rows = served()), POLL_OPTIONS).not.toBe('');
+      expect(rows).toBe('new\n');
+      await reported(n3).toMatchObject({ upstream: 'n2' });
+      expectSaved();
+    });
+
+    test('saves its commits without pg_waldump', async () => {
+      const bindir = join(agents.directory, 'bin');
+      sh(`mkdir ${bindir} && ln -s ${PROGRAMS}/* ${bindir} && rm ${bindir}/pg_waldump`);
+      n3.parameters = { ...n3.parameters, bindir };
+      await run(n3, 'start');
+      await reported(n3).toMatchObject({ upstream: 'n2' });
+      expect(n3.query('table t')).toBe('new');
       expectSaved();
     });
 
