@@ -232,7 +232,7 @@ function parseStandbyNames(context: Context, names: string): replication.Acknowl
 
 function streamingNodes(context: Context, { standbys }: ServerStatus): string[] {
   const streaming = (standbys ?? []).filter(({ state }) => state === 'streaming');
-  return streaming.flatMap(({ name }) => nodeOfStandby(context, name) ?? []);
+  return [...new Set(streaming.flatMap(({ name }) => nodeOfStandby(context, name) ?? []))];
 }
 
 /** Returns true once enough standbys have flushed all WAL written before commits started waiting for them. */

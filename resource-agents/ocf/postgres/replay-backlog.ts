@@ -5,10 +5,11 @@ import { APPLICATION_NAME, query, readServerStatus, type ServerStatus } from './
 /** Waits of the startup process that are no work on its backlog. A promotion skips `recovery_min_apply_delay`. */
 const IDLE = /:(Recovery(WalStream|RetrieveRetryInterval|ApplyDelay|Pause)|RestoreCommand)$/;
 const CONFLICT = /^(Lock|BufferPin):|:RecoveryConflict/;
-/** PostgreSQL names the holders of a lock, but not the sessions whose snapshot or buffer pin is in the way. */
+/** `pg_blocking_pids` does not know the startup process, and nothing shows whose snapshot or pin is in the way. */
 const END_BLOCKERS = `select count(pg_terminate_backend(a.pid)) from pg_stat_activity a, pg_stat_activity s
   where s.backend_type = 'startup' and a.backend_type = 'client backend' and a.application_name <> '${APPLICATION_NAME}'
-  and case when s.wait_event_type = 'Lock' then a.pid = any (pg_blocking_pids(s.pid))
+  and case when s.wait_event_type = 'Lock' then a.pid in (select held.pid from pg_locks held
+      join pg_locks wanted using (database, relation) where wanted.pid = s.pid and not wanted.granted and held.granted)
     else a.backend_xmin is not null and s.wait_event_type || ':' || s.wait_event ~ '${CONFLICT.source}' end`;
 
 /**

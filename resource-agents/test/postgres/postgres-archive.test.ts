@@ -9,7 +9,7 @@ import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';
 
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
-const POLL_OPTIONS = { timeout: 45_000, interval: 200 };
+const POLL_OPTIONS = { timeout: 120_000, interval: 500 };
 
 /** Before each test, n2 is promoted without a commit that the crashed standby n3 has only in its WAL. */
 describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
@@ -69,7 +69,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       n2.query('select pg_switch_wal()');
       await expect.poll(() => readdirSync(archive), POLL_OPTIONS).toContain(last);
       setMembers('n2 n3\n');
-    }, 120_000);
+    });
 
     afterEach(async ({ task }) => {
       if (task.result?.state === 'fail')

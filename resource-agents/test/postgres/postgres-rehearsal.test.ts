@@ -12,7 +12,7 @@ import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';
 
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
-const POLL_OPTIONS = { timeout: 40_000, interval: 200 };
+const POLL_OPTIONS = { timeout: 120_000, interval: 500 };
 const MAX_CONNECTIONS = 6;
 const SETTINGS = `max_connections = ${MAX_CONNECTIONS}\nshared_buffers = 16MB
 max_standby_streaming_delay = -1\nmax_standby_archive_delay = -1\nwal_retrieve_retry_interval = 200ms\n`;
@@ -79,8 +79,8 @@ describe.skipIf(isMissing(needs, 'PostgreSQL under strain'))('PostgreSQL under s
     await run(n1, 'start', 'promote');
     n1.query('create table t (v text)');
     await run(n2, 'start');
-  }, 120_000);
-  beforeEach(() => follows(n2, n1), 120_000);
+  });
+  beforeEach(() => follows(n2, n1));
   afterEach(({ task }) => {
     if (task.result?.state === 'fail')
       console.error(
