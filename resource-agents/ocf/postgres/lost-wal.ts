@@ -57,7 +57,7 @@ function promotedHistory(
 }
 
 /**
- * Finds the WAL that a stopped standby has, or may have, after a fork. At its start it skips that WAL if the archive has
+ * Finds the WAL that a stopped standby has, or may have, after a fork. A start skips that WAL if the archive has
  * the first segment of the new timeline, and otherwise replays it. Neither causes an error.
  */
 export async function walPastFork(context: Context, view: ClusterView): Promise<DivergedWal[]> {

@@ -94,7 +94,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       let rows = '';
       await expect.poll(() => (rows = served()), POLL_OPTIONS).not.toBe('');
       expect(rows).toBe('new\n');
-      await reported(n3).toMatchObject({ upstream: 'n2' });
+      await reported(n3).toMatchObject({ role: 'replica', upstream: 'n2' });
       expectSaved();
     });
 
@@ -103,7 +103,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       sh(`mkdir ${bindir} && ln -s ${PROGRAMS}/* ${bindir} && rm ${bindir}/pg_waldump`);
       n3.parameters = { ...n3.parameters, bindir };
       await run(n3, 'start');
-      await reported(n3).toMatchObject({ upstream: 'n2' });
+      await reported(n3).toMatchObject({ role: 'replica', upstream: 'n2' });
       expect(n3.query('table t')).toBe('new');
       expectSaved();
     });
@@ -127,7 +127,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       await reported(n3).toMatchObject({ trouble: expect.stringContaining('*.unacknowledged-*') });
       rmSync(old, { recursive: true });
       await run(n3, 'stop', 'start');
-      await reported(n3).toMatchObject({ upstream: 'n2' });
+      await reported(n3).toMatchObject({ role: 'replica', upstream: 'n2' });
       expectSaved();
     });
   },

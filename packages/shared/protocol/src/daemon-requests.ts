@@ -169,7 +169,7 @@ export interface MachineFacts {
   readonly enabled?: readonly string[];
   /** What could start the requested agents' units outside the cluster; absent if unknown, and before version 0.12.0. */
   readonly unitRisks?: readonly UnitRisk[];
-  /** The persistence settings that Redis resources lack on the host; absent if there is none, and before version 0.12.0. */
+  /** The persistence settings that Redis resources lack here; absent if none, and before version 0.12.0. */
   readonly redisRisks?: readonly {
     readonly resource: string;
     readonly kind: 'appendonly' | 'appendfsync' | 'unreadable';
