@@ -70,7 +70,10 @@ export function lastLine(result: Pick<CommandResult, 'stdout' | 'stderr'>): stri
   return lines.findLast((line) => !/^\s/.test(line)) ?? '';
 }
 
-/** Finds the directory of the binaries. `root` is the file system root, and `version` that of the data. @throws NotInstalledError */
+/**
+ * Finds the directory of the binaries. `root` is the file system root, and `version` that of the data.
+ * @throws NotInstalledError
+ */
 export function programDirectory(
   context: ServerContext,
   root = '/',
