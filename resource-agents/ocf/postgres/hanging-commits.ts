@@ -2,7 +2,7 @@ import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAbsent } from '@holdfast/agent-sdk';
-import { toleranceMs } from '../../shared/database/slow-servers.ts';
+import { storagePatienceMs } from '../../shared/database/slow-servers.ts';
 import type { Context } from './parameters.ts';
 import { readServerStatus, type ServerStatus } from './server-status.ts';
 
@@ -27,7 +27,7 @@ export async function hangingCommits(
     if (unlessAbsent(() => readFileSync(marker, 'utf8')) !== now.at) writeFileSync(marker, now.at);
     return {
       reason: `the server writes no WAL (wait event ${local}): check its storage`,
-      needsSwitchover: Date.now() - statSync(marker).mtimeMs > toleranceMs(context),
+      needsSwitchover: Date.now() - statSync(marker).mtimeMs > storagePatienceMs(context),
     };
   }
   rmSync(marker, { force: true });

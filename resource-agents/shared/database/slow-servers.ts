@@ -3,10 +3,17 @@ import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
 
 /** The tolerance of a new cluster. It also applies in a cluster that has less, and under Pacemaker. */
 const LEAST_TOLERANCE_MS = 5000;
+/** A server cannot be stopped while its storage changes paths, so a switchover would get its node fenced. */
+const MULTIPATH_FAILOVER_MS = 30_000;
 
 /** Returns for how many milliseconds a server may stand still before it counts as failed. */
 export function toleranceMs(context: AgentContext): number {
   return Math.max(LEAST_TOLERANCE_MS, Number(context.meta('tolerance')) || 0);
+}
+
+/** Returns for how many milliseconds a primary's storage may hold up its commits before a replica takes over. */
+export function storagePatienceMs(context: AgentContext): number {
+  return toleranceMs(context) + MULTIPATH_FAILOVER_MS;
 }
 
 /**

@@ -2,11 +2,9 @@ import { readFileSync, statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { resolve } from 'node:path';
 import { unlessAbsent } from '@holdfast/agent-sdk';
-import { toleranceMs } from '../database/slow-servers.ts';
+import { storagePatienceMs } from '../database/slow-servers.ts';
 import { type Context, readRunFile, type SqlClient, writeRunFile } from './flavor.ts';
 
-/** How long beyond the tolerance a primary's storage may hold up its commits. It outlasts a multipath failover. */
-const STORAGE_PATIENCE_SECONDS = 30;
 const FILE = '.progress';
 const STATES = `
 select coalesce(group_concat(distinct state separator ';'), '') as states, @@global.log_bin_index as log_index
@@ -50,7 +48,7 @@ export async function findHangingCommits(
   const cause = CAUSES.find(({ state }) => waiting.some((each) => state.test(each)));
   const sinceSeconds = Number(since || uptime());
   writeRunFile(context, FILE, `${progress}\n${cause?.isLocal ? sinceSeconds : ''}`);
-  const isLasting = uptime() - sinceSeconds > toleranceMs(context) / 1000 + STORAGE_PATIENCE_SECONDS;
+  const isLasting = uptime() - sinceSeconds > storagePatienceMs(context) / 1000;
   return cause && { reason: cause.reason, needsSwitchover: cause.isLocal && isLasting };
 }
 

@@ -148,6 +148,8 @@ describe.skipIf(isMissing(needs, 'PostgreSQL under strain'))('PostgreSQL under s
     await n1.monitor();
     expect(obstacles()).toContain('commits do not complete, because the server writes no WAL');
     expect(n1.attribute('master-pg')).toBe('1000');
+    // A multipath failover may take this long.
+    await sleep(30_000);
     await after(n1, () => n1.attribute('master-pg')).toBe('10');
     await after(n2, () => n2.attribute('master-pg')).toBe('100');
   });

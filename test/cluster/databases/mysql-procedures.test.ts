@@ -1,5 +1,6 @@
 // @module-tag soak
 
+import { dirname } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { hasMysql, MYSQL_DIRECTORY } from '../../../resource-agents/test/installed-mysql.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
@@ -17,11 +18,12 @@ describe.skipIf(reason)('the procedures of docs/mysql.md', () => {
   const databases = new DatabaseCluster({
     ...holdfastMysql,
     configuration: `${holdfastMysql.configuration
-      .replace(MYSQL_DIRECTORY, '/srv/bin')
+      .replace(MYSQL_DIRECTORY, '/srv/installed/bin')
       .replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
     prepare: async (cluster) => {
       await holdfastMysql.prepare(cluster);
-      for (const each of cluster.machines) await each.exec('ln', '-s', OLDER ?? MYSQL_DIRECTORY, '/srv/bin');
+      for (const each of cluster.machines)
+        await each.exec('ln', '-s', dirname(OLDER ?? MYSQL_DIRECTORY), '/srv/installed');
     },
     hasPromotableReplica: async (cluster, promoted) => {
       await holdfastMysql.hasPromotableReplica(cluster, promoted);
@@ -49,7 +51,7 @@ describe.skipIf(reason)('the procedures of docs/mysql.md', () => {
   test.skipIf(!OLDER)('upgrade to the next release series without losing a commit', async () => {
     const upgrade = async (node: string) => {
       await holdfast(`node standby ${node} --wait 2min`);
-      await cluster.machine(node).exec('ln', '-sfn', MYSQL_DIRECTORY, '/srv/bin');
+      await cluster.machine(node).exec('ln', '-sfn', dirname(MYSQL_DIRECTORY), '/srv/installed');
       await holdfast(`node online ${node}`);
       await shows(new RegExp(`commits wait for ${node}[^]*${node} +replica .*synchronous`));
     };

@@ -41,7 +41,7 @@ class ExecutorHarness {
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
       checksMigration: () => false,
-      skippedEntriesMeta: () => ({}),
+      currentMeta: () => undefined,
       mayRestore: () => false,
       isConfigured: () => true,
       prefersAvailability: () => false,
