@@ -161,6 +161,24 @@ describe.skipIf(reason !== undefined)(
       await matrix.getByRole('searchbox').fill('');
     });
 
+    it('shows the details of a node, and leads from them to a resource', SLOW, async () => {
+      const node = (await statusOfN2()).resources.find(({ id }) => id === 'web')?.nodes[0];
+      await page
+        .getByRole('columnheader')
+        .getByRole('button', { name: new RegExp(`^${node} `) })
+        .click();
+      const section = (name: string) => page.getByRole('dialog').getByRole('region', { name });
+      await section('Host')
+        .getByText(/host \d.*daemon \d/)
+        .waitFor();
+      expect(await section('Host').textContent()).toMatch(/Addresses127\..*Version\d+\.\d+/);
+      expect(await section('Links').textContent()).toContain('link 0');
+      expect(await section('Fencing').textContent()).toMatch(/Devices(?!none)/);
+      await section('Resources').getByRole('button', { name: 'web', exact: true }).click();
+      await section('Placement').waitFor();
+      await page.keyboard.press('Escape');
+    });
+
     it('previews and applies an edit of the configuration, and refuses a stale one', SLOW, async () => {
       const spare =
         'primitive spare ocf:holdfast:service params command="sleep 600" environment="API_TOKEN=hunter22"';

@@ -178,3 +178,11 @@ describe('attrd_updater', () => {
     },
   );
 });
+
+test('a running cluster has a dc-version, and no root attribute that the schema forbids', async () => {
+  bootRecordedCluster(world);
+  expect(await output('crm_attribute --type crm_config --query --name dc-version -q')).toBe(
+    '2.1.5-holdfast\n',
+  );
+  expect(await output('cibadmin -Q --no-children')).not.toContain('have-watchdog');
+});

@@ -102,8 +102,6 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
     line: /^(resource|stonith|constraint location) /,
     difference: /invalid value ".*" for [\w-]+($|: expected a number or an ascending range)/m,
   },
-  // Holdfast refuses an operation that the agent does not support.
-  { line: /^resource op add /, difference: /does not support the operation/ },
   // Holdfast refuses a defaults set that has a node rule but no values, because it would have no effect.
   { line: /^resource op defaults set create /, difference: /requires at least one value/ },
   // Holdfast accepts a whole rule as one quoted argument, as it does for defaults.

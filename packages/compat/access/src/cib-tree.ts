@@ -1,8 +1,8 @@
 import { formatCib, formatXml, parseCib, readXml, type XmlOutput, xml } from '@holdfast/formats';
-import type { Configuration } from '@holdfast/model';
+import { CIB_SCHEMA, type Configuration } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 
-const HEADER = { 'validate-with': 'pacemaker-3.9' };
+const HEADER = { 'validate-with': CIB_SCHEMA };
 /** Placeholders for required attributes, so that an element whose own attributes are hidden can still be parsed. */
 const REQUIRED_PLACEHOLDERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rsc_ticket: { ticket: 'hidden' },

@@ -1,4 +1,4 @@
-import { type ClusterInformation, matchNodeName, type RevisionedConfiguration } from '@holdfast/model';
+import { type ClusterInformation, type RevisionedConfiguration, resolveNodeName } from '@holdfast/model';
 import type { AgentResult, AgentRun, FenceResult } from '@holdfast/ports';
 import type {
   ApiError,
@@ -78,11 +78,11 @@ export interface Cluster {
   request(request: CommandRequest): Promise<ApiResponse>;
 }
 
-/** Returns a node's canonical name, matched case-insensitively because agents may change the case. */
+/** Returns a node's canonical name, which agents may give in another case or with a domain. */
 export function nodeName(cluster: Cluster, text: string): string | undefined {
   const configured = cluster.configuration().configuration.nodes;
   const names = [...cluster.nodes(), ...configured].map(({ name }) => name);
-  return matchNodeName(names, text);
+  return resolveNodeName(names, text);
 }
 
 /**

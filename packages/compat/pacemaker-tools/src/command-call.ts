@@ -1,7 +1,6 @@
 import { EXIT as COMMON_EXIT } from '@holdfast/model';
 
-/** The Pacemaker version that the tools and alerts emulate. Agents choose their syntax by it. */
-export const PACEMAKER_VERSION = '2.1.5';
+export { PACEMAKER_VERSION } from '@holdfast/model';
 
 /** One invocation of a tool. */
 export interface CommandCall {

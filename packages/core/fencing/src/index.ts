@@ -4,7 +4,7 @@ export * from './agent-runs.ts';
 export * from './back-off.ts';
 export * from './configured-devices.ts';
 export * from './device-actions.ts';
-export { deviceAgainst, deviceOn, serializeDevices, variantsOf } from './device-rules.ts';
+export { deviceAgainst, deviceOn, hostAttributes, serializeDevices, variantsOf } from './device-rules.ts';
 export * from './fence-agent-traits.ts';
 export * from './fence-confirmation.ts';
 export * from './fence-device.ts';

@@ -33,7 +33,7 @@ export {
 export { redundancyWarnings } from './configuration/redundancy-warnings.ts';
 export { type Destination, refuseImpossibleMove } from './configuration/refuse-impossible-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';
-export { SHOWN_SCHEMA, selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
+export { selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
 export {
   afterShutdown,
   withEverythingStopped,

@@ -55,8 +55,8 @@ export { resourcesOf } from './edit/constraint-resources.ts';
 export { findInBlocks, findPair, type PairIds, setInBlocks } from './edit/edit-attributes.ts';
 export { modifyGroup } from './edit/modify-group.ts';
 export { noSuchObject } from './edit/no-such-object.ts';
+export { hasFullHostNames, withNodeNames } from './edit/node-names.ts';
 export { preserveRuntimeRecords } from './edit/preserve-runtime-records.ts';
-
 export type { ResourceSection } from './edit/resource-blocks.ts';
 export * from './edit/resource-commands.ts';
 export { selectObjects } from './edit/select-objects.ts';

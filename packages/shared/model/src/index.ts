@@ -133,6 +133,7 @@ export { parseTime, writtenOffset } from './rules/parse-time.ts';
 export { ReferenceIndex } from './rules/reference-index.ts';
 export type { EvaluationContext, RuleContext, RuleTime } from './rules/rule-context.ts';
 export * from './status/change-ticket.ts';
+export * from './status/cib-header.ts';
 export * from './status/cluster-information.ts';
 export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';

@@ -163,6 +163,8 @@ export interface MachineFacts {
   readonly version: string;
   /** The host's wall clock in epoch milliseconds. */
   readonly wallMs: number;
+  /** How long the host and its daemon have been running; absent before version 0.12.0. */
+  readonly uptime?: { readonly hostMs: number; readonly daemonMs: number };
   /** The requested agents that are not installed on the host. */
   readonly missing: readonly string[];
   /** The requested agents whose systemd units are enabled on the host; absent if unknown, and before version 0.11.0. */

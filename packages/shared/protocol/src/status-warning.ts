@@ -54,6 +54,7 @@ export const WARNING_LEVELS = {
   DRBD_STATE_UNKNOWN: 'warning',
   TICKET_LAPSED: 'warning',
   BOOTH_SILENT: 'warning',
+  CERTIFICATE_EXPIRING: 'warning',
   ALERT_UNDELIVERED: 'warning',
   EARLY_WARNING: 'warning',
   LOG_UNWRITABLE: 'warning',

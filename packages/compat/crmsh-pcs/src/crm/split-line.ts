@@ -7,3 +7,13 @@ export function splitLine(text: string): string[] {
     ),
   );
 }
+
+/** An argument without white space that has quotes, all of them in pairs. */
+const QUOTED = /^(?=\S*$)(?=.*["'])(?:[^"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+$/;
+/** JSON, XML and XPath, whose quotes are part of the value. */
+const STRUCTURED = /^[^"']*[[{<]/;
+
+/** Removes the quotes that no shell has removed. Like crmsh, it takes an argument with white space literally. */
+export function unquoteArgument(argument: string): string {
+  return QUOTED.test(argument) && !STRUCTURED.test(argument) ? splitLine(argument).join('') : argument;
+}

@@ -151,6 +151,15 @@ const KNOWN = [
   'wait',
 ];
 
+/** Separates `-f FILE`, which may stand anywhere before `--`, from the other arguments. */
+export function takeCibFile(argv: readonly string[]): {
+  readonly file?: string;
+  readonly rest: readonly string[];
+} {
+  const at = argv.findIndex((each) => each === '-f' || each === '--');
+  return argv[at] === '-f' ? { file: argv[at + 1] ?? '', rest: argv.toSpliced(at, 2) } : { rest: argv };
+}
+
 /** Splits a command line into positionals and options. @throws HoldfastError USAGE for an unknown option */
 export function parsePcsArguments(argv: readonly string[]): PcsArguments {
   const words: string[] = [];

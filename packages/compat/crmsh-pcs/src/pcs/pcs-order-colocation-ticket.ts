@@ -16,6 +16,8 @@ export function addOrder(words: readonly string[], force: boolean): PcsEdit {
   if (words[0] === 'set') return orderOfSets(words, force);
   const at = words.indexOf('then');
   const behind = words.slice(at + 1).filter((each) => !each.includes('='));
+  // Puppet's module appends the default score, as pcs 0.9 allowed.
+  if (behind.length === 3 && behind[2] === 'INFINITY') behind.pop();
   const [first, then] = [
     parseQualifiedResource(words.slice(0, Math.max(0, at)), ACTIONS),
     parseQualifiedResource(behind, ACTIONS),

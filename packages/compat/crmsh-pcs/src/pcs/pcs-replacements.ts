@@ -11,6 +11,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
     '"holdfast configure show type:KIND" shows part of the configuration; a saved file always contains all of it',
   'cluster cib-push':
     '"holdfast configure load replace FILE" with the whole configuration; the difference is computed automatically',
+  'cluster corosync': '"pcs cluster config" shows the name of the cluster and the addresses of its nodes',
   'cluster destroy': '"holdfast cluster remove NODE" removes a node from the cluster',
   'cluster disable': '"systemctl disable holdfastd"',
   'cluster edit': '"holdfast configure edit"',
@@ -27,7 +28,10 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   qdevice: 'join a third host as a witness (see docs/two-machines.md)',
   quorum:
     'votes are derived from the node list; a third host can join as a witness (see docs/two-machines.md)',
+  'resource master': '"pcs resource promotable ID"',
   'resource relations': '"holdfast configure show related:ID"',
+  'status corosync': '"holdfast node list" shows the nodes, and "holdfast cluster check" tests their links',
+  'status pcsd': '"holdfast node list", because holdfastd is the only daemon',
   'stonith confirm': '"holdfast node confirm NODE --powered-off --reason TEXT"',
   'stonith sbd':
     'with a shared disk, "systemctl enable --now holdfast-sbd" on every node; without one, configure a watchdog ' +
@@ -36,5 +40,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 
 /** Returns the alternative to suggest for an unsupported pcs command, if there is one. */
 export function pcsReplacement([level = '', command = '']: readonly string[]): string | undefined {
+  if (level === 'help' || command === 'help')
+    return '"holdfast help"; docs/pacemaker-and-keepalived.md compares the commands';
   return REPLACEMENTS[`${level} ${command}`] ?? REPLACEMENTS[level];
 }

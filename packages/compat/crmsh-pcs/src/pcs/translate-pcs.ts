@@ -38,12 +38,10 @@ import {
 import { translateResourceStatus } from './pcs-resource-status.ts';
 import { changeMeta, changePrimitive } from './pcs-resource-tree.ts';
 import { pcsTag } from './pcs-tag.ts';
+import { versionText } from './pcs-version.ts';
 import { jsonViewOf } from './views/json-view.ts';
 import { membersJsonView } from './views/members-view.ts';
 import { viewOf, viewOptionsOf } from './views/select-view.ts';
-
-/** The version of pcs whose text output is reproduced. Clients choose their parser by it. */
-const PCS_VERSION = '0.11.5';
 
 type Level = (given: PcsArguments) => PcsTranslation | undefined;
 
@@ -82,10 +80,7 @@ const ACCEPTED_BY: Readonly<Record<string, RegExp>> = {
 export function translatePcs(argv: readonly string[]): PcsTranslation {
   const { words, options } = parsePcsArguments(argv);
   const [level = 'status', ...rest] = words;
-  if (options.has('version')) {
-    if (options.size > 1) throw usageError('--version cannot be used with other options');
-    return { text: PCS_VERSION };
-  }
+  if (options.has('version')) return { text: versionText(options) };
   for (const name of options.keys()) {
     if (ACCEPTED_BY[name]?.test(words.join(' ')) !== false) continue;
     const typed = name === 'promoted' && argv.some((each) => /^--master(=|$)/.test(each)) ? 'master' : name;

@@ -1,4 +1,4 @@
-import { Pattern, pendingAttribute } from '@holdfast/model';
+import { DC_VERSION, Pattern, pendingAttribute } from '@holdfast/model';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
@@ -164,8 +164,14 @@ function foundAt(
   }
   const pair = pairAt(cluster, scope, name);
   if (pair) return [pair];
-  const isOwnName = scope.section === 'crm_config' && name === 'cluster-name' && cluster.name !== undefined;
-  return isOwnName ? [{ name, value: cluster.name }] : [];
+  const value = scope.section === 'crm_config' ? impliedOption(cluster, name) : undefined;
+  return name === undefined || value === undefined ? [] : [{ name, value }];
+}
+
+/** Returns the value of an option that Pacemaker would have written into the CIB of a running cluster. */
+function impliedOption(cluster: Cluster, name: string | undefined): string | undefined {
+  if (name === 'cluster-name') return cluster.name;
+  return name === 'dc-version' && !cluster.fileHeader?.() ? DC_VERSION : undefined;
 }
 
 function selection(given: GivenOptions): (name: string) => boolean {

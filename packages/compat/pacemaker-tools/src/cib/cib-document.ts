@@ -1,16 +1,17 @@
+import type { AccessNode } from '@holdfast/access';
 import { formatCib, readXml, type XmlElement } from '@holdfast/formats';
-import type { ClusterInformation } from '@holdfast/model';
+import { CIB_SCHEMA, type ClusterInformation } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { type Cluster, sendRequest } from '../cluster.ts';
 import { type CommandCall, isFromAgent } from '../command-call.ts';
 import { currentState } from '../last-known-state.ts';
 import { LEADER_TIMEOUT_MS, type LeaderWait } from '../leader-wait.ts';
-import { SHOWN_SCHEMA, shownConfiguration, shownInformation } from './shown-cib.ts';
+import { shownConfiguration, shownInformation } from './shown-cib.ts';
 
 /** Returns this node's configuration as a CIB with an empty status section. */
 export function configurationDocument(cluster: Cluster): XmlElement {
   const configuration = shownConfiguration(cluster);
-  const header = { 'validate-with': SHOWN_SCHEMA };
+  const header = { 'validate-with': CIB_SCHEMA };
   return readXml(formatCib({ header, configuration, status: { nodes: [], tickets: [] } }));
 }
 
@@ -57,4 +58,11 @@ export function findElement(
     if (found) return found;
   }
   return undefined;
+}
+
+/** Returns the element of the document that an XPath has selected. */
+export function elementOf(root: XmlElement, node: AccessNode): XmlElement {
+  const parent = node.parentElement;
+  if (!parent) return root;
+  return elementOf(root, parent).children[parent.childNodes.indexOf(node)] as XmlElement;
 }

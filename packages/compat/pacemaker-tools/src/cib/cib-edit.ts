@@ -1,5 +1,5 @@
-import { AccessDocument, selectNodes } from '@holdfast/access';
-import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
+import { AccessDocument, type AccessNode, selectNodes } from '@holdfast/access';
+import { formatXml, parseCib, readXml, withNodeNames, type XmlElement } from '@holdfast/formats';
 import {
   type Configuration,
   changedPlaces,
@@ -17,7 +17,7 @@ import { commit } from '../commit.ts';
 import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { applyPatch, outdatedPatch } from './apply-patch.ts';
-import { configurationDocument, documentOf, findElement } from './cib-document.ts';
+import { configurationDocument, documentOf, elementOf, findElement } from './cib-document.ts';
 import { storedConfiguration } from './shown-cib.ts';
 
 interface Edit {
@@ -37,7 +37,10 @@ export async function editCib(cluster: Cluster, edit: Edit): Promise<ToolResult>
   // Never retry a patch or a whole CIB: it is based on one version, and would undo the concurrent change.
   const isVersioned = command === 'patch' || element?.name === 'cib';
   if (isVersioned) await wait.readBarrier();
-  const state = isVersioned ? await wait.leaderState() : undefined;
+  // An XPath is judged by what it selects, which may be status. An agent's compare-and-swap is spared that request.
+  const needsStatus =
+    command === 'patch' || (given.has('xpath') && !(edit.isFromAgent && command === 'modify'));
+  const state = isVersioned || needsStatus ? await wait.leaderState() : undefined;
   const refuseRetry = (error: unknown): boolean => {
     // DRBD's fence handler starts over after this exit code, and then finds the constraint that has overtaken its own.
     if (command === 'patch' && error instanceof HoldfastError && error.code === 'CONFIG_CONFLICT')
@@ -46,11 +49,15 @@ export async function editCib(cluster: Cluster, edit: Edit): Promise<ToolResult>
   };
   let notes: readonly string[] = [];
   const apply = (before: Configuration): Configuration => {
-    const root = state && command === 'patch' ? documentOf(cluster, state) : configurationDocument(cluster);
-    if (state && element && command === 'replace') refuseOutdated(documentOf(cluster, state), element);
-    const edited = storedConfiguration(cluster, applyEdit(cluster, edit, root));
+    const root = state && needsStatus ? documentOf(cluster, state) : configurationDocument(cluster);
+    if (state && element?.name === 'cib' && command === 'replace')
+      refuseOutdated(documentOf(cluster, state), element);
+    const written = storedConfiguration(cluster, applyEdit(cluster, edit, root));
+    // DRBD's fence handler recognizes its constraint by the text that it wrote.
+    const members = edit.isFromAgent ? [] : cluster.nodes().map(({ name }) => name);
+    const { configuration: edited, notes: renamed } = withNodeNames(before, written, members);
     const after = withRecordsKept(before, edited, edit, element);
-    notes = keptRecordNotes(edited, after);
+    notes = [...renamed, ...keptRecordNotes(edited, after)];
     if (!edit.isFromAgent || cluster.fileHeader?.()) return after;
     return withMarks(
       after,
@@ -81,17 +88,20 @@ function applyEdit(cluster: Cluster, { command, given, text }: Edit, root: XmlEl
   const xpath = given.get('xpath');
   // Parse the input again for each attempt, because the edit makes the element part of the document.
   const element = text === undefined ? undefined : parseXmlInput(text);
+  const selected = xpath === undefined ? undefined : select(root, xpath, command);
+  if (selected) statusOf(root)?.children.splice(0);
   if (command === 'erase') erase(root);
   else if (command === 'delete-all' || (command === 'delete' && xpath !== undefined)) {
-    if (xpath === undefined) throw new CommandFailure(EXIT.usage, '--delete-all requires --xpath');
-    removeSelected(root, xpath, command === 'delete-all');
+    if (!selected) throw new CommandFailure(EXIT.usage, '--delete-all requires --xpath');
+    for (const each of selected) remove(root, each);
   } else if (element === undefined)
     throw new CommandFailure(EXIT.usage, 'Specify the XML input with --xml-text, --xml-file or --xml-pipe');
   else if (command === 'patch') patch(root, element, cluster);
+  else if (selected) editSelected(command, selected, element);
   else EDITS[command](root, element, given);
   // A complete CIB includes the status from when it was read. That status is ignored instead of rejected.
   if (element?.name !== 'cib' && command !== 'patch')
-    refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
+    refuseState(root, command.startsWith('delete') ? element?.name : given.get('scope'));
   const parsed = parseEdited(root, () => configurationDocument(cluster));
   return withMasterRules(root, parsed);
 }
@@ -122,12 +132,11 @@ function isRecordOnly({ name, children }: XmlElement): boolean {
 }
 
 /** Names of the CIB elements that belong to the status instead of the configuration. */
-const STATUS_ELEMENTS = /\b(status|node_state|lrm\w*|transient_attributes|tickets|ticket_state)\b/;
+const STATUS_ELEMENTS = /^(status|node_state|lrm\w*|transient_attributes|tickets|ticket_state)$/;
 
 /** Rejects a write to the status section, which would otherwise appear to succeed. @throws CommandFailure */
 function refuseState(root: XmlElement, subject: string | undefined): void {
-  const status = root.children.find(({ name }) => name === 'status');
-  if (!STATUS_ELEMENTS.test(subject ?? '') && (status?.children.length ?? 0) === 0) return;
+  if (!STATUS_ELEMENTS.test(subject ?? '') && (statusOf(root)?.children.length ?? 0) === 0) return;
   throw stateRefused();
 }
 
@@ -152,7 +161,7 @@ export function parseXmlInput(text: string): XmlElement {
 function parseEdited(root: XmlElement, unchanged: () => XmlElement): Configuration {
   const problems: string[] = [];
   const parse = (document: XmlElement, found: string[]) =>
-    parseCib(formatXml(document), { onStructure: ({ problem }) => found.push(problem) });
+    parseCib(formatXml(document), { keepsRules: true, onStructure: ({ problem }) => found.push(problem) });
   try {
     const { configuration } = parse(root, problems);
     const known: string[] = [];
@@ -196,9 +205,6 @@ const EDITS: Readonly<
   },
   modify: (root, element, options) => {
     const present = findCounterpart(root, element);
-    const xpath = options.get('xpath');
-    // Agents combine `--modify` with `--xpath` as a compare-and-swap, so fail unless the XPath matches.
-    if (xpath !== undefined && !(present && isSelected(root, xpath, present))) throw missing('cib_modify');
     if (present) merge(present, element);
     else if (options.has('allow-create')) sectionFor(root, options.get('scope')).children.push(element);
     else throw missing('cib_modify');
@@ -256,17 +262,31 @@ function remove(root: XmlElement, element: XmlElement): void {
   parent?.children.splice(parent.children.indexOf(element), 1);
 }
 
-function removeSelected(root: XmlElement, xpath: string, isAll: boolean): void {
-  const selected = selectNodes(new AccessDocument(root), xpath);
-  for (const { nodeName, id } of isAll ? selected : selected.slice(0, 1)) {
-    const found = findElement(root, (each) => each.name === nodeName && each.attributes.id === id);
-    if (found) remove(root, found);
-  }
+function statusOf(root: XmlElement): XmlElement | undefined {
+  return root.children.find(({ name }) => name === 'status');
 }
 
-function isSelected(root: XmlElement, xpath: string, { name, attributes }: XmlElement): boolean {
-  const selected = selectNodes(new AccessDocument(root), xpath);
-  return selected.some(({ nodeName, id }) => nodeName === name && id === attributes.id);
+/** Returns the elements to which an XPath applies the command. @throws CommandFailure if one of them is status */
+function select(root: XmlElement, xpath: string, command: Edit['command']): XmlElement[] {
+  const all = selectNodes(new AccessDocument(root), xpath);
+  const nodes = command === 'delete-all' || command === 'modify' ? all : all.slice(0, 1);
+  const isStatus = ({ nodeName, parentElement }: AccessNode): boolean =>
+    parentElement?.parentElement ? isStatus(parentElement) : nodeName === 'status';
+  const deletesRoot = command.startsWith('delete') && nodes.some((each) => !each.parentElement);
+  if (deletesRoot || nodes.some(isStatus)) throw stateRefused();
+  return nodes.map((node) => elementOf(root, node));
+}
+
+/** Applies the input to a selected element. Agents use the failure without a match as a compare-and-swap. */
+function editSelected(command: keyof typeof EDITS, selected: readonly XmlElement[], input: XmlElement): void {
+  const isSame = ({ name, attributes }: XmlElement) =>
+    name === input.name && attributes.id === (input.attributes.id ?? attributes.id);
+  const target = command === 'modify' ? selected.find(isSame) : selected[0];
+  if (!target) throw missing(`cib_${command}`);
+  if (command === 'modify') merge(target, input);
+  else if (command === 'replace') Object.assign(target, input);
+  else if (input.attributes.id !== undefined && target.children.some(isSame)) throw exists(input);
+  else target.children.push(input);
 }
 
 function exists(element: XmlElement): CommandFailure {

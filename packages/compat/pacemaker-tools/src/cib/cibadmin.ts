@@ -1,5 +1,6 @@
 import { AccessDocument, type AccessNode, selectNodes } from '@holdfast/access';
 import { formatXml, type XmlElement, type XmlOutput } from '@holdfast/formats';
+import { CIB_SCHEMA } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import {
   type CommandCall,
@@ -12,7 +13,7 @@ import {
 } from '../command-call.ts';
 import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
-import { cibDocument, findElement, getsOwnCopy, localCibDocument } from './cib-document.ts';
+import { cibDocument, elementOf, findElement, getsOwnCopy, localCibDocument } from './cib-document.ts';
 import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 import { withShownNodeIds } from './shown-cib.ts';
@@ -150,7 +151,7 @@ export function emptyCib(schema: string | undefined): string {
   const parts = ['crm_config', 'nodes', 'resources', 'constraints'].map((name) => section(name));
   const root = section('cib', [section('configuration', parts), section('status')]);
   const versions = { crm_feature_set: FEATURE_SET, epoch: '1', num_updates: '0', admin_epoch: '0' };
-  return formatXml({ ...root, attributes: { 'validate-with': schema || 'pacemaker-3.9', ...versions } });
+  return formatXml({ ...root, attributes: { 'validate-with': schema || CIB_SCHEMA, ...versions } });
 }
 
 function scopeIn(root: XmlElement, given: GivenOptions): XmlElement {
@@ -170,12 +171,6 @@ function selected(root: XmlElement, xpath: string, given: GivenOptions): string 
   const [only] = elements;
   if (elements.length === 1 && only) return shown(only, given);
   return formatXml({ name: 'xpath-query', attributes: {}, children: elements });
-}
-
-function elementOf(root: XmlElement, node: AccessNode): XmlElement {
-  const parent = node.parentElement;
-  if (!parent) return root;
-  return elementOf(root, parent).children[parent.childNodes.indexOf(node)] as XmlElement;
 }
 
 function pathOf(node: AccessNode): string {

@@ -1,5 +1,5 @@
 import { formatCib, formatXml, parseCib, readXml } from '@holdfast/formats';
-import { recordMarks, withoutRecords } from '@holdfast/model';
+import { CIB_SCHEMA, recordMarks, withoutRecords } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import {
   type CommandCall,
@@ -77,7 +77,7 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<To
     default: {
       if (command === 'reset') readShadow(shadows, name);
       write(shadows, name, await textFor(command, given, cluster), given.has('force') || command === 'reset');
-      const schema = given.get('validate-with') ?? 'pacemaker-3.9';
+      const schema = given.get('validate-with') ?? CIB_SCHEMA;
       const made = command === 'create-empty' ? `Created new ${schema} configuration\n` : '';
       return succeed(
         made + activationHint('A new shadow instance was created.  To begin using it paste', name),

@@ -2,6 +2,7 @@ import { formatCib, formatXml, isXml, readConfiguration, readXml } from '@holdfa
 import {
   type Configuration,
   ConfigurationFacts,
+  cibHeader,
   HoldfastError,
   LIMITS,
   primitivesOf,
@@ -127,6 +128,6 @@ function fencingErrors(configuration: Configuration): string[] {
 /** Returns the input as CIB XML, converting it from crm syntax if necessary. */
 function documentOf(text: string): string {
   if (isXml(text)) return formatXml(readXml(text));
-  const header = { 'validate-with': 'pacemaker-3.9' };
+  const header = cibHeader();
   return formatCib({ header, configuration: readConfiguration(text), status: { nodes: [], tickets: [] } });
 }

@@ -2,6 +2,7 @@ import {
   type ClusterInformation,
   type Configuration,
   type ConfiguredNode,
+  cibHeader,
   withMarksOf,
   withoutMarks,
 } from '@holdfast/model';
@@ -12,9 +13,6 @@ import { type Cluster, nodeNumber } from '../cluster.ts';
  * number that `crm_node` prints. The marks of runtime records are left out, because scripts search the CIB for the
  * names that they contain.
  */
-
-/** The value of `validate-with`. Without one, readers take the CIB for one of the oldest schema. */
-export const SHOWN_SCHEMA = 'pacemaker-3.9';
 
 /** Returns the local configuration as the CIB shows it. */
 export function shownConfiguration(cluster: Cluster): Configuration {
@@ -40,14 +38,13 @@ export function shownInformation(cluster: Cluster, information: ClusterInformati
   const entries = configuration.nodes.filter(({ name }) => known.has(name));
   const leader = information.header['dc-uuid'];
   const leaderName = information.status.nodes.find(({ id }) => id === leader)?.name ?? leader;
+  // COMPATIBILITY: a leader of version 0.11.0 sends an attribute that no schema allows.
+  const { 'have-watchdog': _, ...reported } = information.header;
   const header = {
-    'validate-with': SHOWN_SCHEMA,
-    ...information.header,
+    ...reported,
     ...(leaderName === undefined ? {} : { 'dc-uuid': nodeNumber(cluster, leaderName) }),
     // The version must be that of the configuration shown, or a patch could be based on older content than it claims.
-    epoch: String(cluster.configuration().counter),
-    num_updates: '0',
-    admin_epoch: '0',
+    ...cibHeader(cluster.configuration().counter),
   };
   return {
     ...information,

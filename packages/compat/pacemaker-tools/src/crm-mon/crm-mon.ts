@@ -1,6 +1,6 @@
 import { formatXml } from '@holdfast/formats';
 import { parseDurationMs } from '@holdfast/model';
-import { type Cluster, requireNodeState } from '../cluster.ts';
+import { type Cluster, nodeName, requireNodeState } from '../cluster.ts';
 import {
   type CommandCall,
   CommandFailure,
@@ -85,7 +85,7 @@ async function shown(
   if (!['xml', 'html', 'text', 'console'].includes(form))
     throw new CommandFailure(EXIT.usage, `Unsupported output format ${form}: expected text, html or xml`);
   const choice = {
-    nodes: named(given.get('node'), cluster),
+    nodes: named(given.get('node'), cluster)?.map((each) => nodeName(cluster, each) ?? each),
     resources: named(given.get('resource'), cluster),
   };
   const status = await cluster.status();

@@ -1,7 +1,7 @@
 import { canFence, deviceOn, type FenceDevice, fenceDevices } from '@holdfast/fencing';
 import { parseDurationMs } from '@holdfast/model';
 import type { FenceResult } from '@holdfast/ports';
-import { type Cluster, refuseAgentRun } from '../cluster.ts';
+import { type Cluster, nodeName, refuseAgentRun } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
@@ -46,7 +46,9 @@ export async function queryFenceDevices(
   if (question === 'validate') return validate(call, cluster, { given, parameters, timeoutMs, isXml });
   const subject = given.get(question) ?? '';
   if (question === 'list') {
-    const able = await Promise.all(devices.map((each) => canFenceTarget(cluster, each, subject, timeoutMs)));
+    const able = await Promise.all(
+      devices.map((each) => canFenceTarget(cluster, each, nodeName(cluster, subject) ?? subject, timeoutMs)),
+    );
     return list(
       devices.flatMap(({ id }, at) => (able[at] ? [id] : [])),
       'device',

@@ -67,6 +67,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   PATH_DOWN: 'warning',
   WITNESS_OBJECT_UNUSABLE: 'warning',
   WITNESS_OBJECT_VANISHED: 'warning',
+  CERTIFICATE_EXPIRING: 'warning',
   ALERT_UNDELIVERED: 'warning',
   NO_QUORUM: 'never',
   NO_LEADER: 'never',

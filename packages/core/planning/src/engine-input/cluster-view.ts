@@ -3,6 +3,7 @@ import {
   type AttributeBlock,
   type ClusterInformation,
   type ConfigurationFacts,
+  cibHeader,
   isDrbdState,
   isPoolState,
   isPrivateAttribute,
@@ -49,9 +50,8 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
     header: {
       'have-quorum': '1',
       'dc-uuid': leader,
-      epoch: String(state.configuration.counter),
+      ...cibHeader(state.configuration.counter),
       'execution-date': String(Math.floor(wallMs / 1000)),
-      'have-watchdog': String(options.haveWatchdog),
     },
     utcOffsetSeconds: options.utcOffsetSeconds,
     configuration: state.configuration.configuration,

@@ -45,8 +45,7 @@ export class ConfigurationFiles {
     await this.#read();
     const base = await read();
     const present = base.configuration;
-    const hasLevels = this.#statements.some(({ statement }) => statement.kind === 'fencing-topology');
-    const members = hasLevels ? (await client.status()).nodes.map(({ name }) => name) : [];
+    const members = (await client.status()).nodes.map(({ name }) => name);
     const {
       configuration: wanted,
       notes,

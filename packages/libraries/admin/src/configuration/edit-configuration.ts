@@ -28,6 +28,7 @@ import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
+import { resolveHostNames } from './resolve-host-names.ts';
 import { sendChange } from './send-change.ts';
 import { tiebreakerWarnings } from './tiebreaker-warnings.ts';
 import { clusterTimeMs } from './timed-edit.ts';
@@ -141,13 +142,15 @@ async function commitChecked(
       },
       shouldRetry: base && (() => false),
     },
-    (before) => {
+    async (before) => {
       const draft = draftOf(before);
-      const edited = withRecordsRenamed(before, draft.result(before));
+      const named = await resolveHostNames(client, before, draft.result(before));
+      const edited = withRecordsRenamed(before, named.configuration);
       const current = withoutExpiredTimers(before, edited, nowMs);
       const after = withProtectionOf(before, current);
       notes = [
         ...draft.notes,
+        ...named.notes,
         ...(current === edited ? [] : [TIMER_DROPPED]),
         ...(after === current ? [] : [PROTECTION_KEPT]),
       ];

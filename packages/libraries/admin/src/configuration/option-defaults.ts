@@ -1,8 +1,11 @@
 import { findInBlocks } from '@holdfast/formats';
-import { type AttributeBlock, currentOptionName, OPTION_DEFAULTS } from '@holdfast/model';
+import { type AttributeBlock, currentOptionName, DC_VERSION, OPTION_DEFAULTS } from '@holdfast/model';
 
 /** Defaults reported to scripts that query a Pacemaker option: the value closest to Holdfast's behaviour. */
-const PACEMAKER_EQUIVALENTS: Readonly<Record<string, string>> = { 'no-quorum-policy': 'stop' };
+const PACEMAKER_EQUIVALENTS: Readonly<Record<string, string>> = {
+  'no-quorum-policy': 'stop',
+  'dc-version': DC_VERSION,
+};
 
 /** Returns an option's value, set under its legacy or current name, or else its default if it has one. */
 export function optionOrDefault(options: readonly AttributeBlock[], name: string): string | undefined {

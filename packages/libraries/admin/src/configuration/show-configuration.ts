@@ -9,7 +9,7 @@ import {
   showObjects,
   statementId,
 } from '@holdfast/formats';
-import { type Configuration, type Entity, entitiesOf, HIDDEN_VALUE } from '@holdfast/model';
+import { type Configuration, cibHeader, type Entity, entitiesOf, HIDDEN_VALUE } from '@holdfast/model';
 
 export interface ShowOptions {
   /** Object selectors in the syntax of `selectObjects`. An empty list selects all objects. */
@@ -55,22 +55,21 @@ export function selectedIds(configuration: Configuration, words: readonly string
   );
 }
 
-/** The schema version declared in CIB XML output. */
-export const SHOWN_SCHEMA = 'pacemaker-4.0';
-
 /**
  * Formats the configuration as CIB XML. With selectors, includes only those objects and their containers.
  * @param before the baseline for the `changed` selector
+ * @param epoch the version of the configuration
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function showXml(
   whole: Configuration,
   words: readonly string[] = [],
   before: Configuration = whole,
+  epoch?: number,
 ): string {
   const { hide, chosen } = takeHidden(words);
   const configuration = chosen.length === 0 ? whole : selectedPart(whole, chosen, before);
-  const header = { 'validate-with': SHOWN_SCHEMA, admin_epoch: '0', epoch: '1', num_updates: '0' };
+  const header = cibHeader(epoch);
   const text = formatCib({ header, configuration, status: { nodes: [], tickets: [] } });
   if (hide.length === 0) return text;
   const isHidden = nameMatcher(hide);

@@ -10,6 +10,9 @@ import {
 } from '@holdfast/formats';
 import {
   type ClusterInformation,
+  cibHeader,
+  entitiesOf,
+  entityKey,
   HoldfastError,
   type RevisionedConfiguration,
   revisionedConfiguration,
@@ -53,7 +56,10 @@ export class CibFile {
     const information = isXml(text) ? this.#parseXml(text) : this.#parseStatements(text);
     // The checksum serves as the revision, but 0 is reserved for objects that do not exist.
     const version = Math.max(1, crc32(text));
-    return { information, state: revisionedConfiguration(information.configuration, version) };
+    const { configuration, header } = information;
+    const revisions = entitiesOf(configuration).map((each) => [entityKey(each), version] as const);
+    const epoch = /^\d{1,15}$/.test(header['epoch'] ?? '') ? Number(header['epoch']) : 1;
+    return { information, state: revisionedConfiguration(configuration, epoch, revisions) };
   }
 
   /** Replaces the file atomically, keeping its format. @throws HoldfastError FILE_UNWRITABLE */
@@ -100,6 +106,10 @@ export class CibFile {
 
   #parseStatements(text: string): ClusterInformation {
     const configuration = readConfiguration(text, { source: this.path });
-    return { header: { 'have-quorum': '1' }, configuration, status: { nodes: [], tickets: [] } };
+    return {
+      header: { ...cibHeader(), 'have-quorum': '1' },
+      configuration,
+      status: { nodes: [], tickets: [] },
+    };
   }
 }

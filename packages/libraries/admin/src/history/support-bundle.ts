@@ -59,7 +59,7 @@ export async function collectSupportBundle(
     secrets = secretsToSearchFor(whole, isSecret, await earlierSecrets(client, counter));
     const configuration = withoutSecrets(whole, isSecret);
     files.set('configuration.crm', showConfiguration(configuration, { words: [] }));
-    files.set('configuration.xml', showXml(configuration));
+    files.set('configuration.xml', showXml(configuration, [], configuration, counter));
   });
   await add('history', async () => {
     const report = await client.history(window);

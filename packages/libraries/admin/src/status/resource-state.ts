@@ -7,7 +7,7 @@ import {
   problemsOf,
   sentenceOf,
 } from '@holdfast/health';
-import { HoldfastError, matchNodeName } from '@holdfast/model';
+import { HoldfastError, resolveNodeName } from '@holdfast/model';
 
 export { drillNodeOf, instancesOf };
 
@@ -113,7 +113,7 @@ export function requireKnownNode(status: StatusReport, node: string): void {
 /** Returns the cluster's spelling of a node name given in any case. @throws HoldfastError NO_SUCH_OBJECT */
 export function knownNodeName(status: StatusReport, written: string): string {
   const names = status.nodes.map(({ name }) => name);
-  const node = matchNodeName(names, written) ?? written;
+  const node = resolveNodeName(names, written) ?? written;
   requireKnownNode(status, node);
   return node;
 }

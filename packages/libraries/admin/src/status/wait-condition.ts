@@ -1,7 +1,7 @@
 import type { StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { assess, isUnheard, sentenceOf } from '@holdfast/health';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, resolveNodeName } from '@holdfast/model';
 import { stripSentenceEnd } from './one-line-status.ts';
 import {
   explainState,
@@ -104,7 +104,8 @@ function stopped(id: string): WaitCondition {
 function placed(id: string, node: string): WaitCondition {
   return {
     isMet: (status) =>
-      isRunning(status, id) && reportsOf(status, id).every(({ nodes }) => nodes.includes(node)),
+      isRunning(status, id) &&
+      reportsOf(status, id).every(({ nodes }) => nodes.includes(nodeIn(status, node))),
     problem: (status) => problemOf(status, id),
   };
 }
@@ -116,11 +117,12 @@ function problemOf(status: StatusReport | undefined, id: string): string {
 
 function member(name: string, state: 'online' | 'offline'): WaitCondition {
   const stateOf = (status: StatusReport | undefined) =>
-    status?.nodes.find((each) => each.name === name)?.state;
+    status?.nodes.find((each) => each.name === nodeIn(status, name))?.state;
   return {
     isMet: (status) => {
       // An unknown node may yet join and come online, but a wait for it to go offline is a typing error.
-      if (state === 'offline' && status.quorate && !isUnheard(status)) requireKnownNode(status, name);
+      if (state === 'offline' && status.quorate && !isUnheard(status))
+        requireKnownNode(status, nodeIn(status, name));
       const present = stateOf(status);
       return state === 'online' ? present === 'online' : present === 'offline' || present === 'fenced';
     },
@@ -129,4 +131,13 @@ function member(name: string, state: 'online' | 'offline'): WaitCondition {
       return present === undefined ? `unknown node ${name}` : `${name} is ${present}`;
     },
   };
+}
+
+function nodeIn({ nodes }: StatusReport, written: string): string {
+  return (
+    resolveNodeName(
+      nodes.map(({ name }) => name),
+      written,
+    ) ?? written
+  );
 }

@@ -41,7 +41,14 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkTotalPowerLoss,
     checkWatchdogs,
     checkAlerts,
+    checkCertificates,
   ].flatMap((check) => check(input));
+}
+
+function checkCertificates({ status }: CheckInput): Finding[] {
+  return (status.warningDetails ?? [])
+    .filter(({ code }) => code === 'CERTIFICATE_EXPIRING')
+    .map(({ text }) => ({ level: 'problem', subject: 'tls', text }));
 }
 
 function checkMembers({ status, machines }: CheckInput): Finding[] {

@@ -84,7 +84,10 @@ export async function stopNodes(
   const other = namedNodes(status, nodes).find(
     ({ name, state }) => name !== status.answeredBy && state !== 'offline' && state !== 'fenced',
   );
-  if (other) throw usageError(`${other.name} can be stopped only on its own host, or with --all`);
+  if (other)
+    throw usageError(
+      `${other.name} can be stopped only on its own host, or with --all; instead: run "pcs cluster stop" on ${other.name}`,
+    );
   if (!namesNode(nodes, status.answeredBy)) return log(`already stopped: ${nodes.join(' ')}`);
   return stop([`--wait=${control.waitMs || EXIT_MS}ms`]);
 }

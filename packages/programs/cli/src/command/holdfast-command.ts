@@ -8,7 +8,7 @@ import {
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
-import { Command, Flags, ux } from '@oclif/core';
+import { Command, Flags, type Interfaces, ux } from '@oclif/core';
 import { remoteNode } from '../remote/remote-node.ts';
 import { cibFileOf } from './cib-selection.ts';
 import { closest } from './closest-word.ts';
@@ -16,12 +16,15 @@ import { typedCommand } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import { durationFlag, withWaitValue } from './duration-flag.ts';
 import { reportError } from './explain-error.ts';
+import { resolveNodeArguments } from './node-arguments.ts';
 import { withStaleness } from './stale-json.ts';
 
 /** How long a command waits for an election, or for a tie to be broken, unless `--timeout` is given. */
 const ELECTION_TIMEOUT_MS = 60_000;
 /** Most elections are over before this time, and are not mentioned. */
 const ELECTION_NOTICE_MS = 3000;
+
+type Parsed = Record<string, unknown>;
 
 /** Flags shared by all commands that connect to a daemon. */
 export interface ConnectionFlags {
@@ -95,6 +98,15 @@ export abstract class HoldfastCommand extends Command {
     const { runnerOnNode } = await import('../remote/command-place.ts');
     const run = runnerOnNode(remote, this.id ?? '', this.argv);
     if (run) this.run = run;
+  }
+
+  protected override async parse<F extends Parsed, B extends Parsed, A extends Parsed>(
+    options?: Interfaces.Input<F, B, A>,
+    argv?: string[],
+  ): Promise<Interfaces.ParserOutput<F, B, A>> {
+    const parsed = await super.parse(options, argv);
+    await resolveNodeArguments(this.id ?? '', parsed, () => this.client(parsed.flags as ConnectionFlags));
+    return parsed;
   }
 
   protected client(flags: ConnectionFlags): ControlClient {

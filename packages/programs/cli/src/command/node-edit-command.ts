@@ -1,5 +1,5 @@
 import { noSuchObject } from '@holdfast/formats';
-import { HoldfastError, matchNodeName } from '@holdfast/model';
+import { HoldfastError, resolveNodeName } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
@@ -17,7 +17,7 @@ export abstract class NodeEditCommand extends EditCommand {
     const status = await this.client(flags).status();
     if (name === undefined) return status.answeredBy;
     const names = status.nodes.map((each) => each.name);
-    const found = matchNodeName(names, name);
+    const found = resolveNodeName(names, name);
     if (found === undefined) throw noSuchObject('node', name, names);
     return found;
   }

@@ -1,6 +1,6 @@
 import { fetchConfiguration, readInput, takeFlags } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { readCrmOptions, translateCrm, useLocalAgents } from '@holdfast/crmsh-pcs';
+import { readCrmOptions, translateCrm, unquoteArgument, useLocalAgents } from '@holdfast/crmsh-pcs';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
 import { chooseShadow, cibFileOf } from '../command/cib-selection.ts';
@@ -69,7 +69,7 @@ export class Crm extends Command {
       if (entersConfigureLevel(text) || scriptLines(text))
         return this.#runScript(text, 'root', options.has('force') ? ['--force', '--yes'] : []);
     }
-    const { id, argv } = translateCrm(this.argv);
+    const { id, argv } = translateCrm(this.argv.map(unquoteArgument));
     if (id === 'configure') return this.#configure(argv);
     // Like crmsh, an interactive or piped session continues after a line fails.
     const isSession = id === 'shell' && (argv.includes('-') || argv.every((each) => each.startsWith('--')));

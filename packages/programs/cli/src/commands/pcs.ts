@@ -14,6 +14,7 @@ import {
   fencingLevelsSection,
   fencingLossWarning,
   forceFlags,
+  mapNodeArguments,
   type PcsCall,
   type PcsEdit,
   type PcsQuery,
@@ -22,17 +23,19 @@ import {
   primitivesIn,
   refuseAffected,
   resolveAgent,
+  takeCibFile,
   translatePcs,
   usageError,
   useLocalAgents,
 } from '@holdfast/crmsh-pcs';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, shortHostName } from '@holdfast/model';
 import { nodeNumber } from '@holdfast/pacemaker-tools';
 import type { PreviewStep } from '@holdfast/what-if';
 import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
 import { typedCommand } from '../command/command-line.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
+import { nodeResolver } from '../command/node-arguments.ts';
 import { waitForEffect, waitForRemoval } from '../command/pcs-wait.ts';
 import { fetchState } from '../tool/client-cluster.ts';
 import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
@@ -55,11 +58,12 @@ export class Pcs extends EditCommand {
   protected override readonly hasForeignWait = true;
 
   override async run(): Promise<unknown> {
-    const [option, file = '', ...others] = this.argv;
-    const { flags: typed, words } = takeFlags(option === '-f' ? [...others, '--file', file] : this.argv);
+    const { file, rest } = takeCibFile(this.argv);
+    const { flags: typed, words: written } = takeFlags(file === undefined ? rest : [...rest, '--file', file]);
+    const words = await this.#withNodeNames(typed, written);
     const { options } = parsePcsArguments(words);
     const own = options.has('simulate') ? [...typed, '--dry-run'] : typed;
-    if (options.has('wait') && option === '-f') throw usageError('--wait and -f cannot be used together');
+    if (options.has('wait') && file !== undefined) throw usageError('--wait and -f cannot be used together');
     const translation = translatePcs(own.includes('--force') ? [...words, '--force'] : words);
     if ('text' in translation) return this.printLines(translation.text);
     if ('id' in translation) return this.#query(own, translation);
@@ -68,7 +72,7 @@ export class Pcs extends EditCommand {
     const wait = options.get('wait');
     const waitMs = wait ? readDuration('wait', wait, { min: 0 }) : undefined;
     if ('edit' in translation) {
-      if (option === '-f' && !flags['dry-run']) createCibFile(file);
+      if (file !== undefined && !flags['dry-run']) createCibFile(file);
       return this.#edit(flags, translation, wait === undefined ? undefined : (waitMs ?? DEFAULT_WAIT_MS));
     }
     const control = { client: this.client(flags), waitMs, log: (line: string) => this.printLines(line) };
@@ -85,12 +89,19 @@ export class Pcs extends EditCommand {
     return super.catch(error);
   }
 
+  /** Replaces full host names by the names of their nodes. */
+  async #withNodeNames(own: string[], words: string[]): Promise<string[]> {
+    if (mapNodeArguments(words, shortHostName).join() === words.join()) return words;
+    return mapNodeArguments(words, await nodeResolver(this.client((await this.parse(Pcs, own)).flags)));
+  }
+
   /** Prints a query in the format of pcs. Without such a format, or with `--json`, runs the Holdfast command. */
   async #query(own: readonly string[], query: PcsQuery): Promise<unknown> {
     const { view, counts, call, members } = query;
     if (own.includes('--json')) return this.#runCommand(own, query);
     const { flags } = await this.parse(Pcs, [...own]);
     if (call) return this.#call(flags, call);
+    if (query.id === 'verify' && query.argv.length === 0) await this.#warnWithoutFencing(flags);
     if (view) return this.#show(flags, view);
     if (counts) {
       const client = this.client(flags);
@@ -106,6 +117,12 @@ export class Pcs extends EditCommand {
     const client = this.client(flags);
     const [daemon, state] = await Promise.all([client.daemon(), this.reader(flags).configuration()]);
     return this.#printBlock(members(daemon, (name) => nodeNumber({ configuration: () => state }, name)));
+  }
+
+  /** pcs calls a cluster without fencing invalid. Holdfast runs one, but it does not fail over. */
+  async #warnWithoutFencing(flags: ChangeFlags): Promise<void> {
+    const { warningDetails = [] } = await this.client(flags).status();
+    for (const { code, text } of warningDetails) if (code === 'NO_FENCING') this.logToStderr(`warning: ${text}`);
   }
 
   #runCommand(own: readonly string[], { id, argv }: PcsQuery): Promise<unknown> {

@@ -2,7 +2,6 @@ import {
   configurationDifference,
   type EditedText,
   optionOrDefault,
-  SHOWN_SCHEMA,
   showConfiguration,
   showXml,
 } from '@holdfast/admin';
@@ -22,6 +21,7 @@ import {
   statementId,
 } from '@holdfast/formats';
 import {
+  CIB_SCHEMA,
   CLUSTER_OPTIONS,
   type Configuration,
   type Finding,
@@ -156,7 +156,7 @@ export class ConfigureLevel {
       case 'simulate':
         return this.#simulate();
       case 'schema':
-        return this.#host.print(SHOWN_SCHEMA);
+        return this.#host.print(CIB_SCHEMA);
       case 'commit': {
         const unknown = words.find((each) => !['force', 'replace'].includes(each));
         if (unknown !== undefined)
@@ -302,7 +302,7 @@ export class ConfigureLevel {
     const configuration = draft.configuration();
     const shown = await this.#host.shown(configuration);
     const before = await this.#host.shown(this.#base?.configuration ?? configuration);
-    if (words[0] === 'xml') return showXml(shown, words.slice(1), before);
+    if (words[0] === 'xml') return showXml(shown, words.slice(1), before, this.#base?.counter);
     const sorted = this.#preferences.is('sort-elements') ? 'by-id' : 'by-kind';
     const order = draft.objects().map(nameOf);
     return showConfiguration(shown, { words, sorted, before, order });
@@ -328,7 +328,7 @@ export class ConfigureLevel {
     const chosen = words.slice(0, -1);
     const text =
       chosen[0] === 'xml'
-        ? showXml(configuration, chosen.slice(1))
+        ? showXml(configuration, chosen.slice(1), configuration, this.#base?.counter)
         : showConfiguration(configuration, { words: chosen });
     if (file === '-') this.#print(text);
     else this.#host.write(file, text);

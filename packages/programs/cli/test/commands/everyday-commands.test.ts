@@ -91,7 +91,7 @@ test.each([
   ['crm configure ptest', 'web'],
   ['crm configure ptest nograph scores', 'allocation score'],
   [`crm configure save ${join(directory, 'saved.crm')}`, ''],
-  ['crm configure schema', 'pacemaker-4.0'],
+  ['crm configure schema', 'pacemaker-3.9'],
   ['crm configure refresh', ''],
   ['crm configure validate-all web', 'the configuration is valid'],
   ['crm configure get-property stonith-enabled', 'false'],

@@ -23,6 +23,7 @@ const SHARED_CODES: ReadonlySet<unknown> = new Set<WarningCode>([
   'DAEMON_EXITED',
   'UNIT_UNCONTROLLED',
   'ADDRESS_OUTDATED',
+  'CERTIFICATE_EXPIRING',
 ]);
 
 /** The log events of parts that handle their own failure, with the names of those parts. */
@@ -53,6 +54,7 @@ export class NodeFaults {
   #store: StoreCondition = { state: 'normal' };
   #units: readonly StatusWarning[] = [];
   #address: StatusWarning | undefined;
+  #certificate: StatusWarning | undefined;
   #exit: StatusWarning | undefined;
   #channel: FaultChannel | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -120,6 +122,13 @@ export class NodeFaults {
     this.#publishSoon(0);
   }
 
+  onCertificateWarning(warning: StatusWarning | undefined): void {
+    if (warning?.text === this.#certificate?.text) return;
+    this.#certificate = warning;
+    if (warning) this.#logger.log({ level: 'warn', event: 'dashboard', message: warning.text, fields: {} });
+    this.#publishSoon(0);
+  }
+
   /** Tells the other nodes why this daemon is about to exit. Returns false if it is not connected to any. */
   announceExit(reason: string): boolean {
     const text = `The daemon of ${this.#self} has exited: ${reason}`;
@@ -168,6 +177,7 @@ export class NodeFaults {
       ...(this.#exit ? [this.#exit] : []),
       ...this.#diskWarnings(),
       ...this.#boundaries.warnings(),
+      ...(this.#certificate ? [this.#certificate] : []),
       ...this.#units,
       ...(this.#address ? [this.#address] : []),
     ];

@@ -6,6 +6,7 @@ import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
 import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
+import { CertificateWatcher } from '../dashboard/certificate-watcher.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { hostUnitRisks } from '../machines/host-unit-risks.ts';
 import { UnitRiskWatcher } from '../machines/unit-risk-watcher.ts';
@@ -107,6 +108,7 @@ export class Observers {
       ['early warnings', node.early],
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
       ['the check of systemd units', units],
+      ['the check of the certificate', certificateWatcher(options)],
       ['gossip', options.faults],
     ];
   }
@@ -170,6 +172,13 @@ export class Observers {
   #each<T>(call: (observer: Observer) => T): (T | undefined)[] {
     return this.#all.map(([part, observer]) => this.#options.faults.guard(part, () => call(observer)));
   }
+}
+
+function certificateWatcher({ configuration, first, faults }: MemberOptions): Observer {
+  const path = configuration.dashboard?.certificate?.certificate;
+  // A certificate that the cluster has issued is renewed before it is served.
+  if (path === undefined) return {};
+  return new CertificateWatcher(first.name, path, (warning) => faults.onCertificateWarning(warning));
 }
 
 /** The node core checks only the fields of a peer's report that it needs itself. */

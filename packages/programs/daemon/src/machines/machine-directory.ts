@@ -111,6 +111,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.
     ...(isHostAndPort(dashboard) ? { dashboard } : {}),
     ...timingIn(timing),
+    ...uptimeIn(more.uptime),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
     ...(isStringArray(more.unrecordedAddresses) &&
@@ -121,6 +122,11 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...(secrets && { secrets }),
     ...(typeof more.data === 'string' && { data: more.data }),
   };
+}
+
+function uptimeIn(value: unknown): Pick<MachineFacts, 'uptime'> {
+  const { hostMs, daemonMs } = (value ?? {}) as Record<string, unknown>;
+  return typeof hostMs === 'number' && typeof daemonMs === 'number' ? { uptime: { hostMs, daemonMs } } : {};
 }
 
 function unitRiskIn(value: unknown): UnitRisk[] {

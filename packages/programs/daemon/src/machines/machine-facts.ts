@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { uptime } from 'node:os';
 import { hostOfAddress } from '@holdfast/model';
 import type { MachineFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
@@ -18,6 +19,7 @@ export function machineFacts({
     node: name,
     version: DAEMON_VERSION,
     wallMs: Date.now(),
+    uptime: { hostMs: Math.round(uptime() * 1000), daemonMs: Math.round(process.uptime() * 1000) },
     watchdog: watchdog === null ? null : { device: watchdog, present: existsSync(watchdog) },
     firewall: firewallHere(),
     timing: { heartbeatIntervalMs, detectionTimeoutMs },

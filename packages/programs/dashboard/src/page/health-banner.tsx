@@ -13,6 +13,7 @@ export function HealthBanner({ state, cluster }: HealthBannerProps) {
   const { view, heardMs, problem } = state;
   if (!view) return <Waiting problem={problem} />;
   const trust = freshnessOf(state, now);
+  const [lead, ...rest] = view.sentence.split(/(?<=\.) /);
   const level = trust === 'lost' || trust === 'old' ? 'old' : view.level;
   return (
     <section class={`stand ${level}`} aria-live="polite">
@@ -34,7 +35,9 @@ export function HealthBanner({ state, cluster }: HealthBannerProps) {
           {clockText(heardMs - (view.ageMs ?? 0))}.
         </p>
       )}
-      <h1>{view.sentence}</h1>
+      <h1>
+        {lead} <small>{rest.join(' ')}</small>
+      </h1>
       {view.underWay !== undefined && <p class="quiet">In progress: {view.underWay}</p>}
     </section>
   );

@@ -86,12 +86,14 @@ function Overview({
   if (!view) return null;
   return (
     <div class={freshness === 'lost' || freshness === 'old' ? 'columns stale' : 'columns'}>
-      <Matrix view={view} onChoose={onChoose} />
+      <div class="wide">
+        <Matrix view={view} onChoose={onChoose} />
+        <Timeline timeline={timeline} onChoose={onChoose} />
+        {stories && <RecentHistory stories={stories} />}
+      </div>
       <aside>
         <Problems cluster={cluster} view={view} onChoose={onChoose} />
         {view.tickets && <Tickets tickets={view.tickets} />}
-        <Timeline timeline={timeline} onChoose={onChoose} />
-        {stories && <RecentHistory stories={stories} />}
         <Fencing fencing={view.fencing} />
         {view.links.length > 0 && <Links node={view.answeredBy} links={view.links} />}
       </aside>

@@ -1,8 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { ClusterView } from '../view/cluster-view.ts';
+import type { ClusterView, MemberView } from '../view/cluster-view.ts';
 import { Actions, type ActionsProps } from './actions.tsx';
 import { partsOf, type Subject } from './available-actions.ts';
+import { Failure } from './failure.tsx';
 import { stateOf } from './matrix-rows.ts';
+import { NodeSections } from './node-details.tsx';
 import { ResourceSections } from './resource-details.tsx';
 
 export interface PanelProps extends ActionsProps {
@@ -14,6 +16,7 @@ export function Panel({ subject, view, cluster, onChoose }: PanelProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const close = useRef<HTMLButtonElement>(null);
   const { about, name } = subject;
+  const member = about === 'member' ? view.members.find((each) => each.name === name) : undefined;
   useEffect(() => dialog.current?.showModal(), []);
   // Following the graph replaces the element that has the focus.
   useEffect(() => close.current?.focus(), [name]);
@@ -31,12 +34,9 @@ export function Panel({ subject, view, cluster, onChoose }: PanelProps) {
         </button>
       </form>
       <div key={`${about} ${name}`}>
-        {about === 'member' ? (
-          <NodeState name={name} view={view} />
-        ) : (
-          <ResourceState name={name} view={view} />
-        )}
+        {about === 'member' ? <NodeState member={member} /> : <ResourceState name={name} view={view} />}
         <Actions subject={subject} view={view} cluster={cluster} />
+        {member && <NodeSections member={member} view={view} cluster={cluster} onChoose={onChoose} />}
         {about === 'resource' && partsOf(name, view).length > 0 && (
           <ResourceSections name={name} view={view} cluster={cluster} onChoose={onChoose} />
         )}
@@ -50,8 +50,7 @@ interface StateProps {
   readonly view: ClusterView;
 }
 
-function NodeState({ name, view }: StateProps) {
-  const member = view.members.find((each) => each.name === name);
+function NodeState({ member }: { readonly member: MemberView | undefined }) {
   if (!member) return <p>This node is no longer in the cluster.</p>;
   const { state, marks, loss, runs, unknown } = member;
   return (
@@ -72,6 +71,10 @@ function ResourceState({ name, view }: StateProps) {
     (node) => !lastSeen.includes(node),
   );
   const isPrimitive = first.id === name;
+  // The later members of a group are down because of the first one that is.
+  const failed =
+    parts.find((each) => each.failure && each.level === level) ?? parts.find((each) => each.failure);
+  const isExplained = failed !== undefined && level !== 'well' && level !== 'note';
   return (
     <div class={level}>
       <p>
@@ -87,7 +90,8 @@ function ResourceState({ name, view }: StateProps) {
             ].join(', in ')
           : `Contains ${parts.map(({ id }) => id).join(', ')}`}
       </p>
-      {isPrimitive && first.reason !== undefined && <p class="state">{first.reason}</p>}
+      {isPrimitive && !isExplained && first.reason !== undefined && <p>{first.reason}</p>}
+      {failed && <Failure resource={failed} isNamed={!isPrimitive} />}
     </div>
   );
 }

@@ -1,4 +1,3 @@
-import { useEffect, useState } from 'preact/hooks';
 import type { ClusterView } from '../view/cluster-view.ts';
 import type { ResourceDetails } from '../view/resource-details.ts';
 import { partsOf, type Subject } from './available-actions.ts';
@@ -6,9 +5,7 @@ import { ConstraintGraph } from './constraint-graph.tsx';
 import type { ActionResult, LiveCluster } from './live-cluster.ts';
 import { useShortened } from './shortened.tsx';
 import { clockText, plainText } from './time.tsx';
-
-/** A resource changes several times during a transition. Its details are read again only after this pause. */
-const SETTLE_MS = 1_500;
+import { useResponse } from './use-response.ts';
 
 export interface ResourceSectionsProps {
   readonly name: string;
@@ -73,24 +70,6 @@ export function ResourceSections({ name, view, cluster, onChoose }: ResourceSect
       )}
     </>
   );
-}
-
-/** Hook that returns a response, or a message while there is none. It requests again when `version` changes. */
-function useResponse<T extends object>(request: () => Promise<T>, version: string): T | string {
-  const [response, setResponse] = useState<T | string>();
-  useEffect(() => {
-    let isCurrent = true;
-    const read = async () => {
-      const next = await request().catch((error: Error) => error.message);
-      if (isCurrent) setResponse(next);
-    };
-    const timer = setTimeout(read, response === undefined ? 0 : SETTLE_MS);
-    return () => {
-      isCurrent = false;
-      clearTimeout(timer);
-    };
-  }, [version]);
-  return response ?? 'Loading …';
 }
 
 function Parameters({ name, parameters }: Pick<ResourceDetails, 'parameters'> & { readonly name: string }) {

@@ -4,7 +4,7 @@ import { clockText, plainText } from './time.tsx';
 
 /** Lists the latest history entries. Each takes at most two lines until it is opened. */
 export function RecentHistory({ stories }: { readonly stories: readonly StoryView[] }) {
-  const [shown, more] = useShortened(stories, 5);
+  const [shown, more] = useShortened(stories, 8);
   return (
     <section class="card" aria-label="Recent history">
       <h2>Recent history</h2>
@@ -42,13 +42,19 @@ export function Fencing({ fencing: { level, text, last, failures } }: { readonly
     <section class="card" aria-label="Fencing">
       <h2>Fencing</h2>
       {failures.length === 0 && <p class={level === 'warning' ? 'caution' : 'quiet'}>{text}</p>}
-      <ul class="entries">
-        {last.map(({ text: what, atMs, isBad }) => (
-          <li key={`${atMs}${what}`} class={isBad ? 'fault' : ''}>
-            <time>{clockText(atMs)}</time> {what}
-          </li>
-        ))}
-      </ul>
+      <FencingList last={last} />
     </section>
+  );
+}
+
+export function FencingList({ last }: Pick<FencingView, 'last'>) {
+  return (
+    <ul class="entries">
+      {last.map(({ text: what, atMs, isBad }) => (
+        <li key={`${atMs}${what}`} class={isBad ? 'fault' : ''}>
+          <time>{clockText(atMs)}</time> {what}
+        </li>
+      ))}
+    </ul>
   );
 }

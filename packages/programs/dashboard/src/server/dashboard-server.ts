@@ -122,6 +122,10 @@ export class DashboardServer {
         return respond((connection, body) =>
           this.#options.tasks.run('resourceDetails', connection, parseName(body)),
         );
+      case 'POST /api/node/details':
+        return respond((connection, body) =>
+          this.#options.tasks.run('nodeDetails', connection, parseName(body)),
+        );
       case 'POST /api/configuration/open':
         return respond((connection) => this.#edits.open(connection));
       case 'POST /api/configuration/preview':

@@ -63,6 +63,8 @@ export interface MemberView {
   readonly marks: readonly string[];
   readonly standby: boolean;
   readonly maintenance: boolean;
+  /** The `host:port` of each link; absent if the leader is too old to report them. */
+  readonly addresses?: readonly string[];
   /** The number of services with an instance on this node. */
   readonly runs: number;
   /** Set if the cluster or the responding node cannot tell what runs on this node. */
@@ -85,6 +87,8 @@ export interface ResourceView {
   /** The resource's state for display, such as `runs` or `failed`. */
   readonly state: string;
   readonly reason?: string;
+  /** What is wrong with the resource; absent if nothing is. */
+  readonly failure?: FailureView;
   /** The state of the instance on each node, by node name. It is sent to the browser under this name. */
   readonly copies: Readonly<Record<string, InstanceMark>>;
   /** The nodes on which the resource was last seen, and whose present state is unknown. */
@@ -93,6 +97,14 @@ export interface ResourceView {
   readonly failedOn?: readonly string[];
   readonly disabled: boolean;
   readonly maintenance: boolean;
+}
+
+export interface FailureView {
+  readonly cause: string;
+  /** When the cluster tries again, or why it does not. */
+  readonly retry?: string;
+  /** The command to run next; absent while the cluster is recovering the resource. */
+  readonly help?: string;
 }
 
 export interface FencingView {
@@ -136,7 +148,7 @@ export interface PeriodView extends Span {
   /** Oldest first. */
   readonly incidents: readonly (Span &
     Pick<IncidentView, 'id' | 'level' | 'text' | 'acknowledged'> & { readonly open: boolean })[];
-  /** Longest first. */
+  /** The resources that are down now come first, and deleted ones last. Otherwise the longest is first. */
   readonly downtime: readonly {
     readonly resource: string;
     readonly totalMs: number;

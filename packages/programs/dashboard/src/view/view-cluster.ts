@@ -19,7 +19,7 @@ import {
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
 import { viewFencing } from './view-fencing.ts';
-import { viewIncidents, viewProblems } from './view-problems.ts';
+import { viewFailures, viewIncidents, viewProblems } from './view-problems.ts';
 
 const MEMBER_STATES: Readonly<Record<NodeReport['state'], string>> = {
   online: 'online',
@@ -48,6 +48,7 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
   for (const problem of problems)
     for (const id of problem.subjects)
       about.set(resourceIdOf(id), [...(about.get(resourceIdOf(id)) ?? []), problem]);
+  const failures = viewFailures(status);
   const problemViews = viewProblems(problems, status);
   const incidents = viewIncidents(status);
   const { cluster, answeredBy, leader, quorate, ageMs, transition } = status;
@@ -62,7 +63,10 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
     problems: problemViews,
     incidents,
     members: nodes.map((node) => viewMember(node, status)),
-    resources: resources.map((each) => viewResource(each, status, about.get(each.report.id) ?? [], unheard)),
+    resources: resources.map((each) => ({
+      ...viewResource(each, status, about.get(each.report.id) ?? [], unheard),
+      ...failures.get(each.report.id),
+    })),
     fencing: viewFencing(status, { problems: problemViews, incidents }, nowMs),
     links: linkRows(status.linkQuality ?? []),
     ...viewTickets(status),
@@ -91,6 +95,7 @@ function viewMember({ report: node, level, isKnown }: NodeHealth, status: Status
     marks: marks.filter((each) => each !== ''),
     standby: standby || standbyOnFail,
     maintenance,
+    ...(node.addresses && { addresses: node.addresses }),
     runs: resources.filter((each) => !isFenceAgent(each.agent) && each.nodes.includes(name)).length,
     ...(isKnown ? {} : { unknown: true }),
     ...(loss ? { loss: lossOf(loss) } : {}),

@@ -13,13 +13,20 @@ export function viewFencing(
   nowMs: number,
 ): FencingView {
   const { pending, history } = status.fencing;
-  const last = [...history, ...pending].sort((a, b) => b.atMs - a.atMs).slice(0, LAST_FENCINGS);
   const failures = [
     ...[...incidents, ...problems].filter(({ reportedBy }) => reportedBy === 'fencing'),
     ...recentFailures(status, nowMs),
   ];
   const [text, level] = summaryOf(status, failures);
-  return { level, text, failures, last: last.map(viewFence) };
+  return { level, text, failures, last: lastFencings([...history, ...pending]) };
+}
+
+/** Returns the latest of these fencing operations, newest first. */
+export function lastFencings(reports: readonly FenceReport[]): FencingView['last'] {
+  return reports
+    .toSorted((a, b) => b.atMs - a.atMs)
+    .slice(0, LAST_FENCINGS)
+    .map(viewFence);
 }
 
 function summaryOf(

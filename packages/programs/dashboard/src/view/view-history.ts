@@ -37,5 +37,7 @@ export function viewPeriod(
     totalMs,
     outages: outages.slice(-MAX_MARKS).map(({ sinceMs, untilMs }) => ({ sinceMs, untilMs })),
   }));
+  const ranks = new Map(status?.resources.map(({ id, sinceMs }) => [id, sinceMs === undefined ? 1 : 2]));
+  downtime.sort((one, other) => (ranks.get(other.resource) ?? 0) - (ranks.get(one.resource) ?? 0));
   return { ...period, incidents: incidents.slice(-MAX_MARKS), downtime };
 }

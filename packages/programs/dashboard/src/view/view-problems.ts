@@ -1,8 +1,14 @@
-import type { FenceReport, NodeReport, Remedy, StatusReport } from '@holdfast/client';
-import { explanationOf, isCoveredBy, type Problem, sentenceOf } from '@holdfast/health';
+import {
+  type FenceReport,
+  type NodeReport,
+  type Remedy,
+  reportedId,
+  type StatusReport,
+} from '@holdfast/client';
+import { explanationOf, isCoveredBy, type Problem, resourceProblems, sentenceOf } from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import { actionForArguments } from '../actions/operator-action.ts';
-import type { IncidentView, ProblemView } from './cluster-view.ts';
+import type { IncidentView, ProblemView, ResourceView } from './cluster-view.ts';
 
 /** Converts the problems of a status, and marks those that the dashboard reports in another place. */
 export function viewProblems(problems: readonly Problem[], status: StatusReport): ProblemView[] {
@@ -22,6 +28,17 @@ export function viewProblems(problems: readonly Problem[], status: StatusReport)
       ...(reportedBy ? { reportedBy } : {}),
     };
   });
+}
+
+/** Returns the most urgent failure of each resource, by id. Merged problems would name another resource's remedy. */
+export function viewFailures(status: StatusReport): Map<string, Pick<ResourceView, 'failure'>> {
+  const found = new Map<string, Pick<ResourceView, 'failure'>>();
+  for (const { code, subjects, cause, retry, help } of status.quorate ? resourceProblems(status) : []) {
+    const id = reportedId(status.resources, subjects[0] ?? '');
+    if (cause === undefined || code === 'DEVICE_UNREACHABLE' || found.has(id)) continue;
+    found.set(id, { failure: { cause, ...(retry && { retry }), ...(help && { help }) } });
+  }
+  return found;
 }
 
 /** Returns the open incidents, most severe first. */

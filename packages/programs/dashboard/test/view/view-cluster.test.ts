@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { viewCluster } from '../../src/view/view-cluster.ts';
+import { viewPeriod } from '../../src/view/view-history.ts';
 import { sampleStatus } from '../sample-status.ts';
 
 describe('the cluster view of the dashboard', () => {
@@ -33,6 +34,31 @@ describe('the cluster view of the dashboard', () => {
       help: 'holdfast resource cleanup web',
       deed: { about: 'resource', kind: 'cleanup', name: 'web' },
     });
+  });
+
+  it('states the cause of a failure once, with the remedy of each resource', () => {
+    const [web] = sampleStatus().resources;
+    const failure = { operation: 'start', rcCode: 1, exitReason: 'bad directive', failCount: 1, atMs: 1 };
+    const status = sampleStatus({
+      resources: ['web', 'mail'].map((id) => ({ ...web!, id, nodes: [], role: 'Stopped' })),
+      failures: ['web', 'mail'].flatMap((resource) =>
+        ['n1', 'n2'].map((node) => ({ ...failure, resource, node })),
+      ),
+    });
+    expect(viewCluster(status).resources[1]).toMatchObject({
+      failedOn: ['n1', 'n2'],
+      failure: { cause: 'bad directive (start failed on n1, n2)', help: 'holdfast resource cleanup mail' },
+    });
+  });
+
+  it('lists a resource that is down above a deleted one with more downtime', () => {
+    const status = sampleStatus({ resources: [{ ...sampleStatus().resources[0]!, sinceMs: 9000 }] });
+    const ended = {
+      event: 'outages-ended',
+      fields: { outages: [{ resource: 'old', sinceMs: 0, untilMs: 8000 }] },
+    };
+    const { downtime } = viewPeriod([ended as never], status, { sinceMs: 0, untilMs: 10_000 });
+    expect(downtime.map(({ resource }) => resource)).toEqual(['web', 'old']);
   });
 
   it('does not show a clone with a missing instance as running', () => {

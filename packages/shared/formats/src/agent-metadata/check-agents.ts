@@ -263,7 +263,7 @@ const ALWAYS = new Set(['start', 'stop', 'monitor']);
 
 /**
  * Reports configured operations that the agent does not implement. A recurring one is an error, because the cluster
- * would still run it. A standard non-recurring one is a warning, because it only sets an unused timeout.
+ * would still run it. Any other is a warning, because the cluster never calls it.
  */
 function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, report: ReportProblem): void {
   if (agent.class === 'stonith') return;
@@ -275,10 +275,7 @@ function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, re
     const repeats = (parseDurationMs(attributes.interval ?? '0') ?? 0) > 0;
     const suggestion = isKnown ? undefined : suggestName(name, [...ACTIONS, ...names].map(withoutText));
     const problem = `${agentName(agent)} does not support the operation ${name}`;
-    report(
-      isKnown && !repeats ? 'warning' : 'error',
-      suggestion ? `${problem}, did you mean ${suggestion}?` : problem,
-    );
+    report(repeats ? 'error' : 'warning', suggestion ? `${problem}, did you mean ${suggestion}?` : problem);
   }
 }
 

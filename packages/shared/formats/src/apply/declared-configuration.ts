@@ -1,3 +1,4 @@
+import { withNodeNames } from '../edit/node-names.ts';
 import { type Configuration, EMPTY_CONFIGURATION, ENTITY_LISTS, keptRecordNotes } from '@holdfast/model';
 import { type ShownObject, showObjects } from '../crm-syntax/print-configuration.ts';
 import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
@@ -24,7 +25,7 @@ export interface DeclaredConfiguration {
 /**
  * Returns the configuration that results from making `present` match the statements. Operational state is kept, and an
  * object whose meaning stays the same keeps its text and its position, so the difference contains only real changes.
- * @param members the nodes to which fencing levels without a target apply if the statements name no node
+ * @param members the cluster's nodes; fencing levels without a target apply to them if the statements name no node
  * @throws HoldfastError as `ConfigurationDraft.replaceSelection`
  */
 export function declaredConfiguration(
@@ -37,16 +38,18 @@ export function declaredConfiguration(
       ? statement.entities.some(({ kind }) => kind === 'node')
       : statement.kind === 'node',
   );
-  const implied = namesNodes ? [] : members;
+  const hasLevels = statements.some(({ statement }) => statement.kind === 'fencing-topology');
+  const implied = namesNodes || !hasLevels ? [] : members;
   const nodes = implied.map((name) => ({ id: name, name, attributes: [], utilization: [] }));
   // Start from nothing, so that the same statements mean the same on every cluster.
   const draft = new ConfigurationDraft({ ...EMPTY_CONFIGURATION, nodes });
   draft.replaceSelection([], statements);
-  const written = { ...draft.configuration(), ...(namesNodes ? {} : { nodes: [] }) };
+  const stated = { ...draft.configuration(), ...(namesNodes ? {} : { nodes: [] }) };
+  const { configuration: written, notes: renamed } = withNodeNames(present, stated, members);
   const wanted = withOperationalState(present, withAlertDefaults(present, written));
   const configuration = withLeastChange(present, wanted);
   const recordNotes = keptRecordNotes(written, configuration);
-  const notes = [...draft.notes, ...liftedSwitches(present, configuration), ...recordNotes];
+  const notes = [...draft.notes, ...renamed, ...liftedSwitches(present, configuration), ...recordNotes];
   return { configuration, notes, recordNotes };
 }
 

@@ -14,13 +14,14 @@ import { formatBlocks } from './format-rules.ts';
 import { formatStatus } from './format-status.ts';
 import { formatXml, type XmlOutput, xml } from './format-xml.ts';
 
-/** Serializes a CIB losslessly, in the newest schema, or in pacemaker-3.10 if a constraint has a `lifetime`. */
+/** Serializes a CIB losslessly, and names pacemaker-3.10 in place of a schema that lacks a `lifetime` in use. */
 export function formatCib(information: ClusterInformation): string {
   const { header, configuration, status } = information;
   const lifetime = configuration.constraints.some(
     (item) => item.kind !== 'ticket' && item.lifetime !== undefined,
   );
-  const attributes = lifetime ? { ...header, 'validate-with': 'pacemaker-3.10' } : header;
+  const allowsLifetime = header['validate-with']?.startsWith('pacemaker-3.');
+  const attributes = lifetime && !allowsLifetime ? { ...header, 'validate-with': 'pacemaker-3.10' } : header;
   return formatXml(xml('cib', attributes, [formatConfiguration(configuration), formatStatus(status)]));
 }
 

@@ -28,11 +28,11 @@ const MAX_ATTEMPTS = 5;
  */
 export async function commitEdit(
   target: EditTarget,
-  edit: (before: Configuration) => Configuration,
+  edit: (before: Configuration) => Configuration | Promise<Configuration>,
 ): Promise<ConfigurationChange> {
   for (let attempt = 1; ; attempt++) {
     const { configuration: before, revisions } = await target.read(attempt);
-    const after = edit(before);
+    const after = await edit(before);
     const change = diffConfigurations(before, after, (key) => revisions.get(key) ?? 0);
     try {
       if (change.operations.length > 0) await target.commit(change, before, after);

@@ -30,7 +30,10 @@ export function readStatements(text: string, options: ReadTextOptions = {}): Par
   const source = options.source === undefined ? {} : { source: options.source };
   if (!isXml(text)) return parseStatements(text, { ...source, ignored: SHELL_LINE });
   const position = { ...source, line: 1, column: 1 };
-  return showObjects(parseCib(text, source).configuration).map(({ statement }) => ({ statement, position }));
+  return showObjects(parseCib(text, { ...source, keepsRules: true }).configuration).map(({ statement }) => ({
+    statement,
+    position,
+  }));
 }
 
 /** Parses the input as a complete configuration. @throws HoldfastError with the position */
@@ -42,7 +45,7 @@ export function readConfiguration(text: string, options: ReadTextOptions = {}): 
       onStructure: ({ problem, position }: CibWarning) =>
         onStructure(`${problem} (${formatPosition(position)})`),
     };
-    return parseCib(text, { ...named, ...structureOption }).configuration;
+    return parseCib(text, { ...named, ...structureOption, keepsRules: true }).configuration;
   }
   const draft = new ConfigurationDraft();
   draft.replaceSelection([], readStatements(text, options));

@@ -20,3 +20,13 @@ export function matchNodeName(names: Iterable<string>, written: string): string 
   }
   return found;
 }
+
+/** Returns a full host name without its domain. Any other text, such as an IP address, is returned as it is. */
+export function shortHostName(text: string): string {
+  return /^([\w-]+)\.(?:[\w-]+\.)*[A-Za-z][\w-]*\.?$/.exec(text)?.[1] ?? text;
+}
+
+/** Like `matchNodeName`, for what a user has typed: a full host name also refers to the node with its short name. */
+export function resolveNodeName(names: readonly string[], written: string): string | undefined {
+  return matchNodeName(names, written) ?? matchNodeName(names, shortHostName(written));
+}

@@ -23,13 +23,13 @@ export class ConfigureShow extends HoldfastCommand {
   override async run(): Promise<unknown> {
     const { argv, flags } = await this.parse(ConfigureShow);
     const client = this.client(flags);
-    const { configuration: whole } = await this.reader(flags).configuration();
+    const { configuration: whole, counter } = await this.reader(flags).configuration();
     const words = argv.map(String);
     const hide = process.stdout.isTTY === true && !flags.secrets;
     const configuration = hide ? withoutSecrets(whole, await secretParameters(client, whole)) : whole;
     const text =
       words[0] === 'xml'
-        ? showXml(configuration, words.slice(1))
+        ? showXml(configuration, words.slice(1), configuration, counter)
         : showConfiguration(configuration, { words });
     if (text !== '') this.log(text.trimEnd());
     return configurationToJson(configuration);
