@@ -1,5 +1,5 @@
-# $provider is crm or pcs. $round is 1, 2 for changed values, or 3 for the removal.
-$ensure = if $round == '3' { absent } else { present }
+# $provider is crm or pcs. $round is 1, or 2 to change some objects and remove others.
+$ensure = if $round == '2' { absent } else { present }
 $dummy = {
   provider        => $provider,
   primitive_class => 'ocf',
@@ -15,7 +15,7 @@ cs_primitive { ['address', 'cache']: * => $dummy }
 cs_primitive { 'spare': ensure => $ensure, * => $dummy }
 cs_group { 'front': provider => $provider, primitives => ['address'] }
 cs_clone { 'caches': provider => $provider, primitive => 'cache', clone_max => '1' }
-cs_location { 'web-here': ensure => $ensure, provider => $provider, primitive => 'web', node_name => 'pcmk-1', score => "5${round}" }
+cs_location { 'web-here': provider => $provider, primitive => 'web', node_name => 'pcmk-1', score => "5${round}" }
 cs_location { 'web-by-rack':
   provider  => $provider,
   primitive => 'web',

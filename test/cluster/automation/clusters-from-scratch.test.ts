@@ -57,7 +57,8 @@ describe.skipIf(reason)('the commands of "Clusters from Scratch"', () => {
       pcs cluster cib-push fencing_cfg --config`);
     expect(output).toMatch(/ipmi-fencing\s+\(stonith:fence_ipmilan\):\s+Stopped.*fencing-enabled: true/s);
     // One BMC controls one host, so the tutorial's device cannot confirm that either node is off.
-    expect(await refusal('pcs stonith fence pcmk-2')).toContain('pcmk_host_list');
+    expect(await refusal('pcs stonith fence pcmk-2')).toContain('configure or repair a fence device');
+    expect(await hosts.type('holdfast status')).toContain('pcmk_host_list');
   });
 
   test('fencing with a device that controls both hosts', async () => {
@@ -100,7 +101,8 @@ describe.skipIf(reason)('the commands of "Clusters from Scratch"', () => {
     const output = await hosts.type(`cibadmin --query > live.xml; export CIB_file=live.xml
       pcs cluster cib drbd_cfg
       pcs -f drbd_cfg resource create WebData ocf:linbit:drbd drbd_resource=wwwdata op monitor interval=60s
-      pcs -f drbd_cfg resource promotable WebData promoted-max=1 promoted-node-max=1 clone-max=2 clone-node-max=1 notify=true
+      pcs -f drbd_cfg resource promotable WebData promoted-max=1 promoted-node-max=1 \\
+        clone-max=2 clone-node-max=1 notify=true
       pcs resource status
       pcs cluster cib-push drbd_cfg --config
       pcs cluster cib fs_cfg

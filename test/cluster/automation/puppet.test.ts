@@ -5,7 +5,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ScriptedHosts } from './scripted-hosts.ts';
 
-const missing = ['/usr/bin/puppet', '/usr/share/puppet/modules/corosync'].find((each) => !existsSync(each));
+const missing = [
+  '/usr/bin/puppet',
+  '/usr/sbin/crm',
+  '/usr/sbin/pcs',
+  '/usr/share/puppet/modules/corosync',
+].find((each) => !existsSync(each));
 const reason = missing ? `${missing} is missing` : namespacesSkipReason();
 if (reason) console.warn(`Puppet: skipped, ${reason}`);
 
@@ -45,12 +50,10 @@ describe.skipIf(reason).each(['crm', 'pcs'])("Puppet's Corosync module with the 
     await hosts.type('holdfast status --wait web=running');
   });
 
-  test('changes values', async () => {
-    expect(await converge('cluster.pp', 2)).toMatch(/fake="round 2".*web 52: pcmk-1.*batch-limit=12/s);
-  });
-
-  test('removes objects', async () => {
-    expect(await converge('cluster.pp', 3)).not.toMatch(/spare|web-here|together|front-first|batch-limit/);
+  test('changes and removes objects', async () => {
+    const shown = await converge('cluster.pp', 2);
+    expect(shown).toMatch(/fake="round 2".*web 52: pcmk-1.*resource-stickiness=102/s);
+    expect(shown).not.toMatch(/spare|together|front-first|batch-limit/);
   });
 
   test('commits a shadow CIB', async () => {

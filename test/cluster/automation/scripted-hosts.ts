@@ -9,6 +9,12 @@ import { withTiming } from '../../harness/timing.ts';
 const BUNDLE = join(ROOT, 'packages/cli/dist/bundle');
 const TOOLS = ['cibadmin', 'crm_attribute', 'crm_diff', 'crm_mon', 'crm_resource', 'crm_shadow'];
 
+/** Some scripts call these programs by their paths. */
+const COVER_SHELLS = `for name in crm pcs; do
+  printf '#!/bin/sh\\nexec ${BUNDLE}/%s "$@"\\n' $name > /run/$name; chmod +x /run/$name
+  [ ! -e /usr/sbin/$name ] || mount --bind /run/$name /usr/sbin/$name
+done`;
+
 /** The hosts pcmk-1, pcmk-2 ..., each with a private /etc and with Holdfast's programs in place of Pacemaker's. */
 export class ScriptedHosts extends NamespaceCluster {
   /** @param prepare a script that each host runs when it boots */
@@ -16,7 +22,9 @@ export class ScriptedHosts extends NamespaceCluster {
     mkdirSync(join(this.directory, 'bin'));
     for (const tool of TOOLS) symlinkSync(join(BUNDLE, 'cluster-tool'), join(this.directory, 'bin', tool));
     this.equip = async (machine) => {
-      await machine.script(`set -e; cp -a /etc /run/etc; mount --bind /run/etc /etc\n${prepare}`);
+      await machine.script(
+        `set -e; cp -a /etc /run/etc; mount --bind /run/etc /etc\n${COVER_SHELLS}\n${prepare}`,
+      );
     };
     this.machines.push(
       ...createMachines(this.directory, count, { settings: withTiming({}) }, undefined, 'pcmk-'),

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { execFileSync, spawn } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -55,6 +55,7 @@ test('cibadmin refuses to modify the status section', async () => {
   copyFileSync(here('services.xml'), file);
   const edit = (...args: string[]) => runPacemakerCommand('cibadmin', args, { file });
   const state = '<node_state id="1" uname="n1"/>';
+  writeFileSync(file, readFileSync(file, 'utf8').replace('<status/>', `<status>${state}</status>`));
   for (const args of [
     ['-M', '-c', '-o', 'status', '-X', state],
     ['-D', '-X', state],

@@ -122,7 +122,8 @@ export class Pcs extends EditCommand {
   /** pcs calls a cluster without fencing invalid. Holdfast runs one, but it does not fail over. */
   async #warnWithoutFencing(flags: ChangeFlags): Promise<void> {
     const { warningDetails = [] } = await this.client(flags).status();
-    for (const { code, text } of warningDetails) if (code === 'NO_FENCING') this.logToStderr(`warning: ${text}`);
+    for (const { code, text } of warningDetails)
+      if (code === 'NO_FENCING') this.logToStderr(`warning: ${text}`);
   }
 
   #runCommand(own: readonly string[], { id, argv }: PcsQuery): Promise<unknown> {

@@ -17,7 +17,8 @@ export interface ResourceSectionsProps {
 /** Shows why a resource runs where it does, its constraints, parameters, operations and its recent output. */
 export function ResourceSections({ name, view, cluster, onChoose }: ResourceSectionsProps) {
   const version = JSON.stringify([
-    partsOf(name, view),
+    // The countdown to a retry would discard every response before it arrives.
+    partsOf(name, view).map(({ reason, failure, ...rest }) => [rest, failure?.cause ?? reason]),
     view.quorate,
     view.members.map(({ state, marks }) => [state, marks]),
   ]);

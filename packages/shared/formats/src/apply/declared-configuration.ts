@@ -1,4 +1,3 @@
-import { withNodeNames } from '../edit/node-names.ts';
 import { type Configuration, EMPTY_CONFIGURATION, ENTITY_LISTS, keptRecordNotes } from '@holdfast/model';
 import { type ShownObject, showObjects } from '../crm-syntax/print-configuration.ts';
 import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
@@ -6,6 +5,7 @@ import { withAlertDefaults } from '../edit/alert-defaults.ts';
 import { buildConfiguration } from '../edit/build-configuration.ts';
 import { completeIds, idsIn } from '../edit/complete-ids.ts';
 import { ConfigurationDraft } from '../edit/configuration-draft.ts';
+import { withNodeNames } from '../edit/node-names.ts';
 import { isAclUserOrGroup, keyOf } from '../edit/statement-objects.ts';
 import { ObjectMeanings } from './object-meaning.ts';
 import { liftedSwitches, withOperationalState } from './operational-state.ts';

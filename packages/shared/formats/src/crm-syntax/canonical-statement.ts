@@ -24,7 +24,7 @@ function strip(value: unknown, field: string): unknown {
   if (Array.isArray(value)) return value.map((each) => strip(each, ''));
   if (typeof value !== 'object' || value === null) return value;
   const entries: [string, unknown][] = [];
-  const source = value as Readonly<Record<string, unknown>>;
+  const source = withOrderKind(value as Readonly<Record<string, unknown>>);
   for (const name of Object.keys(source).sort()) {
     const each = source[name];
     if (each === undefined || name === 'comments' || name === 'sectionOrder') continue;
@@ -33,6 +33,12 @@ function strip(value: unknown, field: string): unknown {
     entries.push([name, strip(each, name)]);
   }
   return Object.fromEntries(entries);
+}
+
+/** An order with the score INFINITY is printed as a mandatory one. */
+function withOrderKind(fields: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  const isScored = fields.kind === 'order' && fields.score === 'INFINITY' && fields.orderKind === undefined;
+  return isScored ? { ...fields, score: undefined, orderKind: 'Mandatory' } : fields;
 }
 
 function isDefaultValue(owner: Readonly<Record<string, unknown>>, name: string, value: unknown): boolean {

@@ -99,7 +99,9 @@ const KINDS = ['Mandatory', 'Optional', 'Serialize'];
 function readKind(
   cursor: TokenCursor,
   token: { text: string; line: number; column: number; quoted: boolean },
-): { orderKind: string } {
+): { orderKind: string } | { score: string } {
+  // Puppet's module writes this score, and writes it again in every run unless it finds it in the CIB.
+  if (token.text === 'INFINITY') return { score: token.text };
   const kind = KINDS.find((each) => each.toLowerCase() === token.text.toLowerCase());
   if (kind) return { orderKind: kind };
   const score = readScore(token.text);

@@ -59,13 +59,25 @@ export function withNodeNames(
     }),
   );
   if (notes.size === 0) return { configuration: after, notes: [] };
-  const configuration = configurationOf(entities);
+  const configuration = withoutReplacedLevels(after, configurationOf(entities));
   const entries = [...Map.groupBy(configuration.nodes, ({ name }) => name).values()];
   const isStored = ({ id }: ConfiguredNode) => Number(before.nodes.some((each) => each.id === id));
   const nodes = entries.map((same) => same.toSorted((a, b) => isStored(b) - isStored(a)).reduce(mergeNodes));
   const withShortId = (node: ConfiguredNode) =>
     !isStored(node) && shortHostName(node.id) === node.name ? { ...node, id: node.name } : node;
   return { configuration: { ...configuration, nodes: nodes.map(withShortId) }, notes: [...notes] };
+}
+
+/** Lets a renamed fencing level replace the one that its node already has at that index. */
+function withoutReplacedLevels(written: Configuration, result: Configuration): Configuration {
+  const levels = result.fencingTopology;
+  const added = levels.filter(({ target }, at) => target !== written.fencingTopology[at]?.target);
+  const fencingTopology = levels.filter(
+    (each) =>
+      added.includes(each) ||
+      !added.some(({ target, index }) => target === each.target && index === each.index),
+  );
+  return { ...result, fencingTopology };
 }
 
 /** Returns the full host names of an entity in lower case. */
