@@ -1,11 +1,15 @@
 # $provider is crm or pcs. $round is 1, or 2 to change some objects and remove others.
 $ensure = if $round == '2' { absent } else { present }
+# On Debian, the module lets pcs add the agent's suggested operations, and removes undeclared ones in the next run.
+$suggested = ['start', 'stop', 'reload', 'migrate_to', 'migrate_from'].map |$action| {
+  Hash([$action, { 'interval' => '0s', 'timeout' => '20s' }])
+}
 $dummy = {
   provider        => $provider,
   primitive_class => 'ocf',
   provided_by     => 'heartbeat',
   primitive_type  => 'Dummy',
-  operations      => { 'monitor' => { 'interval' => '30s' } },
+  operations      => $suggested + [{ 'monitor' => { 'interval' => '30s' } }],
 }
 
 cs_property { 'batch-limit': ensure => $ensure, provider => $provider, value => "1${round}" }
