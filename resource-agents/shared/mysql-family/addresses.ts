@@ -6,7 +6,7 @@ import type { Context } from './flavor.ts';
 /** Exit codes of `attrd_updater` for an attribute that no node has. */
 const NOT_FOUND_CODES = [78, 105];
 
-/** Returns this node's address on the replication network. @throws AgentError if none matches the parameter `address` */
+/** Returns this node's address on the replication network. @throws AgentError if none matches `address` */
 export function ownAddress({ parameters: { address: prefix } }: Context): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   const own = all.find(({ internal, address }) => !internal && address.startsWith(prefix));

@@ -44,7 +44,7 @@ export async function findOutsideReplicas(
   return found;
 }
 
-/** Tells the cluster's replicas from the others by their server IDs, because an outside one may use the same account. */
+/** Recognizes the cluster's replicas by their server IDs, because an outside one may use the same account. */
 async function listReplicas(
   context: Context,
   sql: SqlClient,

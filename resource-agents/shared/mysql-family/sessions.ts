@@ -57,7 +57,7 @@ export async function closeClients(context: Context, sql: SqlClient): Promise<vo
   if (!closed) throw new MustKillError('cannot close all client connections');
 }
 
-/** Makes the server read-only and closes its clients. That waits for the rollback of a statement. @throws MustKillError */
+/** Makes the server read-only and closes its clients, which may first roll back a statement. @throws MustKillError */
 export async function stopWrites(context: Context, sql: SqlClient, timeoutMs: number): Promise<void> {
   const endMs = performance.now() + Math.max(CLOSE_MS, timeoutMs);
   await stopScheduler(sql);

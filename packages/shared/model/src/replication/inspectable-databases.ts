@@ -4,7 +4,7 @@ import { primitivesOf } from '../configuration/primitives-of.ts';
 /** The shipped agents that have the action `inspect`. Other agents may take an unknown action for something else. */
 const AGENTS = ['postgres', 'mariadb', 'mysql'];
 
-/** The exit code with which these agents decline a promotion that must wait. The instance is still a healthy replica. */
+/** The exit code with which these agents decline a promotion that must wait. The replica is still healthy. */
 export const PROMOTION_DEFERRED_EXIT_CODE = 75;
 
 export function isOwnDatabaseAgent(agent: {
