@@ -22,9 +22,10 @@ import { choosePrimary, refusalText } from '../../shared/mysql-family/choose-pri
 import { isProofValid } from '../../shared/mysql-family/completeness.ts';
 import { findProgram } from '../../shared/mysql-family/data-directory.ts';
 import { withFlavor } from '../../shared/mysql-family/flavor.ts';
-import { closeClients, hasLostPosition } from '../../shared/mysql-family/replication-state.ts';
+import { hasLostPosition } from '../../shared/mysql-family/replication-state.ts';
 import { serverOn } from '../../shared/mysql-family/server.ts';
 import type { ReplicationState } from '../../shared/mysql-family/server-state.ts';
+import { closeClients } from '../../shared/mysql-family/sessions.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
 import { isMissing, isRoot, sh } from '../built-agents.ts';
 

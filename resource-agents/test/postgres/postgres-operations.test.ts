@@ -14,6 +14,7 @@ import {
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { scaled } from '../../../test/harness/timing.ts';
 import { slotName } from '../../ocf/postgres/slot-names.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, prepareNodes } from '../postgres-node.ts';
@@ -21,8 +22,8 @@ import { PostgresNode, prepareNodes } from '../postgres-node.ts';
 const agents = new BuiltAgents();
 const { directory } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
-const POLL_OPTIONS = { timeout: 40_000, interval: 200 };
-const TEST_MS = 120_000;
+const POLL_OPTIONS = { timeout: scaled(40_000), interval: 200 };
+const TEST_MS = scaled(120_000);
 /** The grants that docs/postgresql.md prescribes for the replication role. */
 const GRANTS = `grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
   pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to replicator`;
