@@ -8,7 +8,7 @@ import { dataEntries, setAsideProblem } from './set-aside.ts';
 /** The part of a report from which `replication.rehearse` works. */
 export type RehearsalFacts = Pick<replication.CopyReport, 'obstacles' | 'series' | 'dataBytes' | 'freeBytes'>;
 
-/** The pause between two examinations is this multiple of the last one's duration, within these limits. */
+/** The pause between two examinations is this multiple of their duration, within these limits. */
 const PAUSE = { factor: 20, shortestSeconds: 4, longestSeconds: 300 };
 
 /** Returns the obstacles for those of the reasons that apply. */
@@ -47,22 +47,26 @@ function sizeOf(directory: string, names: readonly string[]): number {
  * Returns the facts that a file in the run directory holds, and examines the instance again when that is due. The cost
  * grows with the number of tables, and must remain a small part of the time.
  * @param key a change of this value, such as the role, makes the examination due
+ * @param isUrgent the caller must not be delayed, and gets the last facts even if they are old
  */
 export async function recentFacts(
-  { path, key }: { readonly path: string; readonly key: string },
+  { path, key, isUrgent }: { readonly path: string; readonly key: string; readonly isUrgent?: boolean },
   examine: () => Promise<RehearsalFacts>,
 ): Promise<RehearsalFacts> {
   // A file that a killed monitor has left unfinished lacks the last field.
   const text = unlessAbsent(() => readFileSync(path, 'utf8')) ?? '';
   const last = /"dueSeconds":[\d.]+}$/.test(text) ? JSON.parse(text) : undefined;
+  if (isUrgent) return last?.key === key ? last.facts : {};
   const startSeconds = uptime();
   const leftSeconds = last?.key === key ? last.dueSeconds - startSeconds : 0;
   if (leftSeconds > 0 && leftSeconds <= PAUSE.longestSeconds) return last.facts;
   const facts = await examine();
-  const pauseSeconds = Math.max(PAUSE.shortestSeconds, PAUSE.factor * (uptime() - startSeconds));
+  const seconds = uptime() - startSeconds;
+  // One slow examination may only have met a stall, whose obstacles must not stay for minutes.
+  const pauseSeconds = Math.max(PAUSE.shortestSeconds, PAUSE.factor * Math.min(seconds, last?.seconds ?? 0));
   const dueSeconds = startSeconds + Math.min(PAUSE.longestSeconds, pauseSeconds);
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, JSON.stringify({ key, facts, dueSeconds }));
+  writeFileSync(path, JSON.stringify({ key, facts, seconds, dueSeconds }));
   return facts;
 }
 

@@ -109,7 +109,7 @@ export class Instance {
     }
     let state: ReplicationState;
     try {
-      state = await this.#readDespiteStall();
+      state = await (isStopping ? readReplicationState(this.sql) : this.#readDespiteStall());
     } catch (error) {
       if (await awaitsRestart()) return 'running';
       const isAlive = error instanceof RefusedError;

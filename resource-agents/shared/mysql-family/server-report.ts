@@ -26,9 +26,13 @@ export async function describeServer(
   const { role, obstacles: known = [] } = more;
   const isCut = more.cutAt !== undefined;
   const node = upstream && !isCut ? await parts.addresses.nodeAt(upstream.address) : undefined;
-  // The examination must delay neither a failover nor the news that commits hang.
-  const isUrgent = isCut || known.some(({ prevents }) => prevents === 'commits');
-  const facts = isUrgent ? {} : await examine(context, parts, state);
+  // The examination must delay neither a failover nor the release of commits. In strict mode, commits may be waiting
+  // for a rebuild, which an outdated obstacle would prevent.
+  const isHanging =
+    context.parameters.synchronous !== 'strict' &&
+    ((state.waiting > 0 && state.acknowledging === 0) ||
+      known.some(({ prevents }) => prevents === 'commits'));
+  const facts = await examine(context, parts, { isWritable: state.isWritable, isUrgent: isCut || isHanging });
   const full = diskFullReason(...volumesOf(context));
   // The error with which the connection to a lost primary ended would hide the progress.
   const warning = full ?? (upstream?.error && !isDraining(state) ? upstream.problem : undefined);
@@ -74,10 +78,10 @@ function replicaFlags(
 function examine(
   context: Context,
   { sql }: PrimaryParts,
-  { isWritable }: ReplicationState,
+  { isWritable, isUrgent }: { readonly isWritable: boolean; readonly isUrgent: boolean },
 ): Promise<RehearsalFacts> {
   const key = JSON.stringify([isWritable, serverProcess(context).find()]);
-  return recentFacts({ path: runFile(context, '.rehearsal'), key }, async () => {
+  return recentFacts({ path: runFile(context, '.rehearsal'), key, isUrgent }, async () => {
     const options = await readVerbatimOptions(context).catch(() => undefined);
     if (options !== undefined) rememberVolumes(context, (name) => optionValue(context, options, name));
     const refusal = await updateUser(context, sql, isWritable).then(
