@@ -436,6 +436,8 @@ export class Instance {
     const context = this.#context;
     const { board } = this;
     const record = await readRecordFor(context, board, position, { mayAdopt: !isEmpty(context) });
+    // That read waits out an election, in which the primary's node may have been missing only briefly.
+    if (await this.#primaryAddress()) return;
     const cutAt = record?.revision ?? 0;
     const state = isEmpty(context) ? undefined : await applyRelayLog(context, this.sql, MONITOR_APPLY_MS);
     if (state && (state.unapplied > 0n || filterReason(context, state))) {

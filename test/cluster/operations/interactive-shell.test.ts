@@ -120,7 +120,8 @@ test('previews, crm_mon, tracing and maintenance follow a running cluster', { ta
   holdfast('status --wait web@n1');
 
   const move = /Move +web +\( n1 -> n2 \).*Effects of the changes.*web.*n2/s;
-  await shell.type('location away web 500: n2\rsimulate\r', move);
+  await shell.type('location away web 500: n2.example.com\rsimulate\r', move);
+  await shell.type('delete away\rlocation away web 500: n2\rsimulate\r', move);
   await shell.type('cib new draft\rsimulate\r', move);
   await shell.type('commit\rsimulate\rquit\r', move);
   expect(holdfast('crm -c draft configure simulate')).toMatch(move);

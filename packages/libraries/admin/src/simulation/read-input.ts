@@ -12,6 +12,7 @@ import {
 import { previewChange } from '../configuration/change-preview.ts';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { readInput } from '../configuration/read-input.ts';
+import { resolveHostNames } from '../configuration/resolve-host-names.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
 import { assumedAlone } from './assumed-input.ts';
 import type { SimulationRequest } from './simulation-request.ts';
@@ -115,7 +116,7 @@ async function readMerged(
   base?: Configuration,
 ): Promise<SimulationInput> {
   const configuration = base ?? (await fetchConfiguration(client)).configuration;
-  const after = update(configuration);
+  const { configuration: after } = await resolveHostNames(client, configuration, update(configuration));
   const preview = await previewChange(client, changeToJson(diffConfigurations(configuration, after)));
   if (preview) return { information: preview.after, now: preview.now };
   const now = await readLastTransition(client);
