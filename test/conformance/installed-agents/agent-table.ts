@@ -87,7 +87,8 @@ function testedAgents(): Set<string> {
   const examples = [...loaders.matchAll(LOADED_EXAMPLE)].map(([, name]) =>
     readFileSync(join(ROOT, `examples/${name}/cluster.crm`), 'utf8'),
   );
-  const texts = [...read('test/cluster'), ...examples];
+  // An agent that is only written to a CIB file does not run.
+  const texts = [...read('test/cluster'), ...examples].map((text) => text.replace(/pcs -f .*/g, ''));
   return new Set(
     texts.flatMap((text) =>
       [...text.matchAll(/\bocf:((?:heartbeat|pacemaker):[\w-]+)/g)].map(([, name = '']) => name),
