@@ -36,7 +36,7 @@ const JOBS: readonly SharedJob[] = [
       'resource-agents/shared/database/new-database.ts',
       'resource-agents/shared/database/set-aside.ts',
       'resource-agents/ocf/mariadb/staged-backup.ts',
-      'resource-agents/ocf/mysql/data-directory.ts',
+      'resource-agents/shared/mysql-family/rebuild.ts',
     ],
   },
 ];

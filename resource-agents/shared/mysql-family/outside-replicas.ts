@@ -1,5 +1,6 @@
 import { uptime } from 'node:os';
 import type { replication } from '@holdfast/agent-sdk';
+import { withoutPort } from '@holdfast/model';
 import { type Context, readRunFile, type SqlClient, writeRunFile } from './flavor.ts';
 import { replicaServerId } from './server.ts';
 import type { ReplicationState } from './server-state.ts';
@@ -62,7 +63,7 @@ async function listReplicas(
   const accounts = senders
     .split(',')
     .filter((each) => each !== '' && !each.startsWith(`${context.parameters.replication_user}@`))
-    .map((each) => each.replace(/:\d+$/, ''));
+    .map(withoutPort);
   const foreignIds = ids.filter((id) => !nodes.has(id)).map((id) => `server_id ${id}`);
   return {
     members: ids.flatMap((id) => nodes.get(id) ?? []),
