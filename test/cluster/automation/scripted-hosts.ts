@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { createMachines } from '../../harness/namespaces/create-machines.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { ROOT } from '../../harness/paths.ts';
+import { FENCE_AGENTS, ROOT } from '../../harness/paths.ts';
 import { run } from '../../harness/run-command.ts';
 import { withTiming } from '../../harness/timing.ts';
 
@@ -26,9 +26,10 @@ export class ScriptedHosts extends NamespaceCluster {
         `set -e; cp -a /etc /run/etc; mount --bind /run/etc /etc\n${COVER_SHELLS}\n${prepare}`,
       );
     };
-    this.machines.push(
-      ...createMachines(this.directory, count, { settings: withTiming({}) }, undefined, 'pcmk-'),
-    );
+    const settings = withTiming({ fenceAgentDirs: [FENCE_AGENTS, join(this.directory, 'fence-agents')] });
+    mkdirSync(join(this.directory, 'fence-agents'));
+    symlinkSync('/usr/sbin/fence_ipmilan', join(this.directory, 'fence-agents/fence_ipmilan'));
+    this.machines.push(...createMachines(this.directory, count, { settings }, undefined, 'pcmk-'));
     await this.open(0);
   }
 
