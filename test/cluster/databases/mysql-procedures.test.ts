@@ -61,7 +61,7 @@ describe.skipIf(reason)('the procedures of docs/mysql.md', () => {
       await shows(/could not be rebuilt, because it has version/);
       await upgrade(primary);
     };
-    expect((await databases.underWriteLoad(upgradeAll, 20_000, 300)).lost).toEqual([]);
+    expect((await databases.underWriteLoad(upgradeAll, 20_000, 1000)).lost).toEqual([]);
     for (const node of ['m1', 'm2']) expect(await sql(node, 'select version()')).not.toBe(before);
   });
 
