@@ -187,6 +187,9 @@ describe('a fence agent', () => {
     agent('fence_port', ['port']);
     await run({ agent: 'fence_port', action: 'monitor' });
     await expect.poll(() => existsSync(join(directory, 'asked'))).toBe(true);
+    // The agent writes that file before it exits. Another run takes longer than the delivery of its result.
+    agent('fence_other', [], 'sleep 1; exit 1');
+    await run({ agent: 'fence_other', action: 'monitor' });
     await run({ agent: 'fence_port', action: 'off', target: 'n1' });
     expect(input()).toEqual(['action=off', 'port=n1']);
     expect(readFileSync(join(directory, 'asked'), 'utf8')).toBe('metadata\n');

@@ -60,6 +60,8 @@ class JoinOnlyCore implements NodeCore {
   #answer(request: ApiRequest, wallMs: number): ApiResponse {
     const { clusterName, clusterUuid, name, peerId, addresses } = this.#options;
     const members = [{ name, peerId, addresses }];
+    // A daemon without a leader soon asks for the status, which this core cannot build.
+    if (request.kind === 'status') return errorResponse(new HoldfastError('NO_LEADER'));
     if (request.kind === 'token') {
       this.#invitation = { peerId: request.ticketPeerId, expiresAtMs: wallMs + request.validMs };
       return {

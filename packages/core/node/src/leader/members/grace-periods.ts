@@ -18,6 +18,8 @@ export interface AbsentPeer {
   readonly dialledSinceMs: number | undefined;
   /** Whether it has been absent since before the election or an outage of the network, but responds again. */
   readonly isBack: boolean;
+  /** Since when it has been back without its links becoming stable. @default now */
+  readonly backSinceMs?: number | undefined;
   /** Whether a message of it has arrived within the detection timeout. */
   readonly isHeard: boolean;
   /** Whether it responds to log replication. */
@@ -41,6 +43,9 @@ interface GracePeriod extends Pick<Wait, 'name' | 'reason'> {
   /** Returns when the period ends: Infinity if that is not known, and false if it does not apply. */
   untilMs(peer: AbsentPeer): number | false;
 }
+
+/** How often a node that is back gets the time that flap damping needs. */
+const RETURN_ATTEMPTS = 3;
 
 /** A node that responds to log replication is back, although flap damping takes up to 12 T to confirm that. */
 function extended({ sinceMs, isFollowing, timing }: AbsentPeer, graceMs: number): number {
@@ -81,7 +86,9 @@ const GRACE_PERIODS = [
   {
     name: 'returning',
     reason: 'it responds again, and its links need time to count as stable',
-    untilMs: ({ isBack }) => isBack && NEVER,
+    // A link that never becomes stable would otherwise keep every transition waiting for the node's report.
+    untilMs: ({ isBack, nowMs, backSinceMs = nowMs, timing }) =>
+      isBack && backSinceMs + RETURN_ATTEMPTS * timing.followingGraceMs,
   },
   {
     name: 'nothing-to-recover',

@@ -41,6 +41,7 @@ export class NodeLossPolicy {
   readonly #silences = new Map<string, Silence>();
   /** Per node, whether its links have been unhealthy ever since this leader became able to decide. */
   readonly #inherited = new Map<string, boolean>();
+  readonly #backSinceMs = new Map<string, number>();
   readonly #sinceMs: number;
   /** Since when this node has been listening for all of its peers. */
   readonly #listensSinceMs: number;
@@ -65,6 +66,7 @@ export class NodeLossPolicy {
     if (!this.#inherited.has(name)) this.#inherited.set(name, true);
     if (state === 'alive' || state === 'suspected') {
       this.#inherited.set(name, false);
+      this.#backSinceMs.delete(name);
       this.#silences.delete(name);
       return false;
     }
@@ -96,6 +98,7 @@ export class NodeLossPolicy {
       unseenSinceMs: isUnseen ? this.#listensSinceMs : undefined,
       dialledSinceMs: isInherited && !isUnseen ? mesh.addedAtMs(name) : undefined,
       isBack: !isUnseen && (isInherited || silence.returnsUntilMs > nowMs) && this.#isBack(name, silence),
+      backSinceMs: this.#backSinceMs.get(name),
       isHeard: !isUnseen && this.#isReceivingFrom(name),
       isFollowing: replica.consensus.isActiveFollower(name),
       hasNothingToRecover: this.#hasNothingToRecover(record),
@@ -114,7 +117,11 @@ export class NodeLossPolicy {
   /** Keeps what the next verdict on a node needs to know of this one. */
   #remember(name: string, silence: Silence, grace: Grace | undefined): void {
     const { replica, nowMs } = this.#context;
-    if (grace?.name === 'isolated-leader') this.#inherited.set(name, true);
+    if (grace?.name === 'isolated-leader') {
+      this.#inherited.set(name, true);
+      this.#backSinceMs.delete(name);
+    }
+    if (grace?.name === 'returning' && !this.#backSinceMs.has(name)) this.#backSinceMs.set(name, nowMs);
     if (grace?.precedesAbsence) return;
     if (silence.returnsUntilMs > nowMs) this.#inherited.set(name, true);
     // Once the node has responded, any further silence counts as a new one.
