@@ -21,7 +21,7 @@ export function isProbe({ operation, intervalMs }: Job): boolean {
   return operation === 'monitor' && intervalMs === 0;
 }
 
-/** Returns true if a database has declined its promotion for now, and has withdrawn its promotion score. */
+/** Returns true if a database has deferred its promotion, and has withdrawn its promotion score. */
 export function isDeferredPromotion(slot: ResourceSlot, { operation }: Job, result: AgentResult): boolean {
   const isDeclined = result.opStatus === OP_STATUS.done && result.rcCode === PROMOTION_DEFERRED_EXIT_CODE;
   return operation === 'promote' && isDeclined && isOwnDatabaseAgent(slot.history.resource);

@@ -13,7 +13,7 @@ import { configurationOf } from './build-configuration.ts';
 import { setInBlocks } from './edit-attributes.ts';
 
 /*
- * A full host name is replaced by the name of its node when it is written, and the user is told. Placement and fencing
+ * A full host name is replaced by the name of its node when it is written, with a note. Placement and fencing
  * therefore compare only node names, and what is already stored never changes its meaning.
  */
 
