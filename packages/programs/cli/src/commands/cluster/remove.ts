@@ -40,6 +40,11 @@ export class ClusterRemove extends HoldfastCommand {
           `${args.node} was removed from the cluster`,
           'on that host, run apt purge holdfast, or empty /var/lib/holdfast and join it again',
         );
+        // Only a node whose daemon was not running is removed at the first request.
+        if (!isAnnounced)
+          this.printLines(
+            'do that before its daemon starts: until it learns of the removal, it may run resources with guarantee=availability',
+          );
         return answer;
       }
       if (!isAnnounced) this.printLines(`moving resources off ${args.node}; its daemon will then exit`);
