@@ -150,6 +150,10 @@ test('previews, crm_mon, tracing and maintenance follow a running cluster', { ta
   await expect.poll(() => holdfast('status'), { timeout: 30_000 }).toContain('web has exited');
   holdfast('status --wait well --within 1s', 124);
   expect(holdfast('resource list')).toContain('EXITED n2');
+  for (const words of ['tool crm_mon -1', 'crm resource status', 'pcs status'])
+    expect(holdfast(words)).toMatch(/web\s.*FAILED/);
+  expect(holdfast('tool crm_mon --output-as=xml')).toMatch(/<resource id="web"[^>]* failed="true"/);
+  expect(holdfast('tool crm_resource --locate -r web')).not.toContain('is running');
   holdfast('resource refresh web');
   await expect.poll(() => holdfast('status'), { timeout: 30_000 }).toContain('web is not running');
   holdfast('maintenance off');

@@ -1,9 +1,19 @@
-import { isPrivateAttribute, TRANSIENT_UTILIZATION } from '@holdfast/model';
-import type { ClusterState } from '@holdfast/policy-engine';
-import type { NodeReport } from '@holdfast/protocol';
+import { type ClusterInformation, isPrivateAttribute, TRANSIENT_UTILIZATION } from '@holdfast/model';
+import { type ClusterState, unpackCluster } from '@holdfast/policy-engine';
+import type { NodeReport, StatusReport } from '@holdfast/protocol';
 import type { StatusContext } from '@holdfast/what-if';
 import { type Cluster, nodeNumber } from './cluster.ts';
 import { timeText } from './time-text.ts';
+
+/** Returns the state to print. An instance that has exited unmonitored is shown as failed, which no operation records. */
+export function shownState(information: ClusterInformation, { resources }: StatusReport): ClusterState {
+  const state = unpackCluster(information);
+  const exits = new Map(resources.map(({ id, exitedOn }) => [id, exitedOn]));
+  for (const instance of state.allResources)
+    if (instance.runningOn.some(({ name }) => exits.get(instance.configured.id)?.includes(name)))
+      instance.failed = true;
+  return state;
+}
 
 /** Returns the options with which Pacemaker's programs print a status: numeric node ids and local time. */
 export function statusContext(cluster: Cluster, state: ClusterState): StatusContext {

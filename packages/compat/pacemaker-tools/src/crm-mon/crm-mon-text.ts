@@ -21,7 +21,7 @@ import {
 import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import type { Cluster } from '../cluster.ts';
 import { currentInformation } from '../last-known-state.ts';
-import { statusContext } from '../node-view.ts';
+import { shownState, statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
 import { banLines, failureLines, fenceLines, instanceCount, ticketLines } from './crm-mon-details.ts';
 import {
@@ -56,7 +56,7 @@ export interface TextView {
 /** Formats the cluster status as `crm_mon`'s text output. @throws CommandFailure */
 export async function statusText(cluster: Cluster, status: StatusReport, view: TextView): Promise<string> {
   const { sections, resources, nodes } = view;
-  const state = unpackCluster(await currentInformation(cluster, status));
+  const state = shownState(await currentInformation(cluster, status), status);
   const instances = instanceCount(state);
   // The state is private to this call, so it can be filtered in place.
   if (nodes !== undefined) {

@@ -1,13 +1,13 @@
 import { type XmlOutput, xml } from '@holdfast/formats';
 import { type ClusterInformation, ConfigurationFacts, isTrue } from '@holdfast/model';
-import { type ClusterState, type NodeInstance, unpackCluster } from '@holdfast/policy-engine';
+import type { ClusterState, NodeInstance } from '@holdfast/policy-engine';
 import type { FenceReport, PreviewAnswer, StatusReport } from '@holdfast/protocol';
 import { statusXml } from '@holdfast/what-if';
 import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import { type Cluster, nodeNumber } from '../cluster.ts';
 import { isCutOff, lastKnown } from '../last-known-state.ts';
 import { LEADER_TIMEOUT_MS, responseWithin } from '../leader-wait.ts';
-import { nodeFlags, shownAttributes, statusContext } from '../node-view.ts';
+import { nodeFlags, shownAttributes, shownState, statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
 import { bansIn, instanceCount } from './crm-mon-details.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
@@ -23,7 +23,7 @@ export async function monitorXml(
 ): Promise<XmlOutput[]> {
   const now = isCutOff(cluster, status) ? undefined : await leaderInformation(cluster);
   // Without a leader, every node counts as online, so that instances on unreachable nodes are still listed.
-  const state = unpackCluster(now ?? lastKnown(cluster, status, () => true));
+  const state = shownState(now ?? lastKnown(cluster, status, () => true), status);
   // Prefer the local attribute values, which may be newer than the leader's.
   for (const node of state.nodes)
     for (const [name, value] of shownAttributes(cluster, node.name)) node.attributes.set(name, value);

@@ -16,7 +16,13 @@ import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } 
 import { resultXml } from '../result-xml.ts';
 import { RUN_OPTIONS, type RunOption, runResource, validateAgent } from './resource-agent-actions.ts';
 import { digests } from './resource-digests.ts';
-import { activeInstances, clearConstraints, moveOrBan, moveTargetOf, withMembers } from './resource-moves.ts';
+import {
+  clearConstraints,
+  moveOrBan,
+  moveTargetOf,
+  runningInstances,
+  withMembers,
+} from './resource-moves.ts';
 import { type OperationFilter, operationLines, operationsXml } from './resource-operations.ts';
 import { changeValues, showValue } from './resource-parameters.ts';
 import { reasonLines, reasonsXml } from './resource-reasons.ts';
@@ -293,7 +299,7 @@ function allResources(cluster: Cluster): Resource[] {
 
 async function locate(given: GivenOptions, cluster: Cluster, resource: Resource): Promise<ToolResult> {
   const { id } = resource;
-  const instances = await activeInstances(cluster, resource);
+  const instances = await runningInstances(cluster, resource);
   const isQuiet = given.has('quiet');
   if (instances.length === 0)
     return { code: EXIT.ok, stdout: '', stderr: isQuiet ? '' : `resource ${id} is NOT running\n` };

@@ -38,13 +38,24 @@ export interface MoveTarget {
 }
 
 /** Returns the instances of a resource, or of its members, that are not known to be stopped. */
-export async function activeInstances(cluster: Cluster, { id }: Resource): Promise<CopyReport[]> {
+export async function activeInstances(
+  cluster: Cluster,
+  { id }: Resource,
+  { withExited = true } = {},
+): Promise<CopyReport[]> {
   requireNodeState(cluster);
   const { resources } = await cluster.status();
   return resources
     .filter((each) => each.id === id || each.parents.includes(id))
-    .flatMap(({ copies = [], lastSeen = [] }) => [...copies, ...lastSeen])
+    .flatMap(({ copies = [], lastSeen = [], exitedOn }) =>
+      [...copies, ...lastSeen].filter(({ node }) => withExited || !exitedOn?.includes(node)),
+    )
     .filter(({ role }) => role !== 'Stopped');
+}
+
+/** Like `activeInstances`, without those whose process is known to have exited. @throws CommandFailure */
+export function runningInstances(cluster: Cluster, resource: Resource): Promise<CopyReport[]> {
+  return activeInstances(cluster, resource, { withExited: false });
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { XmlOutput } from '@holdfast/formats';
 import { type Resource, resourceValues } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
-import { activeInstances } from './resource-moves.ts';
+import { runningInstances } from './resource-moves.ts';
 
 /** Whether a resource is running and, if the configuration explains it, why not. */
 interface Reason {
@@ -26,7 +26,7 @@ async function reasonsOf(cluster: Cluster, node: string | undefined): Promise<Re
 
 async function reasonOf(cluster: Cluster, resource: Resource): Promise<Reason> {
   const { id } = resource;
-  const isRunning = (await activeInstances(cluster, resource)).length > 0;
+  const isRunning = (await runningInstances(cluster, resource)).length > 0;
   const { configuration } = cluster.configuration();
   const isDisabled = !isRunning && resourceValues(configuration, 'meta')(id, 'target-role') === 'Stopped';
   return { id, isRunning, isDisabled };

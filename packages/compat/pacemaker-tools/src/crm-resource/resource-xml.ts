@@ -3,7 +3,7 @@ import type { Configuration, Constraint, Resource } from '@holdfast/model';
 import { resourceXml, statusXml } from '@holdfast/what-if';
 import type { Cluster } from '../cluster.ts';
 import { statusContext } from '../node-view.ts';
-import { activeInstances } from './resource-moves.ts';
+import { runningInstances } from './resource-moves.ts';
 import { configuredXml, instanceNames, stateOf } from './resource-views.ts';
 
 /** The `crm_resource` queries that `queryXml` can format as XML. */
@@ -46,7 +46,7 @@ export async function queryXml(cluster: Cluster, request: XmlQuery): Promise<rea
   if (query === 'constraints')
     return [xml('constraints', {}, constraintsXml(cluster.configuration().configuration, top.id))];
   if (query === 'locate') {
-    const instances = await activeInstances(cluster, resource);
+    const instances = await runningInstances(cluster, resource);
     const promoted = new Set(instances.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])));
     const nodes = [...new Set(instances.map(({ node }) => node))];
     const children = nodes.map((node) => ({

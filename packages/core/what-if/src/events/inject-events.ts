@@ -5,6 +5,7 @@ import {
   OCF,
   type Primitive,
   primitivesOf,
+  resolveNodeName,
   resourceIdOf,
 } from '@holdfast/model';
 import { countFailure } from './count-failure.ts';
@@ -40,9 +41,10 @@ export interface InjectionResult {
 /** Injects events in the same order as Pacemaker: quorum, watchdog, nodes, tickets, operation results. */
 export function injectEvents(
   input: ClusterInformation,
-  events: InjectedEvents,
+  written: InjectedEvents,
   nowSeconds: number,
 ): InjectionResult {
+  const events = withNodeNames(written, input.configuration);
   const configured = configureFor(input, events);
   const editor = new StatusEditor(configured);
   const modifications: Modification[] = [];
@@ -67,6 +69,19 @@ export function injectEvents(
     else injectOperation(editor, configured.configuration, spec, nowSeconds, modifications, errors);
   }
   return { information: editor.result(), modifications, errors };
+}
+
+/** Replaces full host names by the names of their nodes. */
+function withNodeNames(events: InjectedEvents, { nodes }: Configuration): InjectedEvents {
+  const names = nodes.map(({ name }) => name);
+  const resolved = (list: readonly string[] = []) => list.map((each) => resolveNodeName(names, each) ?? each);
+  const { nodesUp, nodesDown, nodesFail } = events;
+  return {
+    ...events,
+    nodesUp: resolved(nodesUp),
+    nodesDown: resolved(nodesDown),
+    nodesFail: resolved(nodesFail),
+  };
 }
 
 /** Returns how many of the three fields of `RSC_TASK_INTERVALMS@NODE=RC` are present. */

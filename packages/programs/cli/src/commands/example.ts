@@ -17,7 +17,7 @@ import {
   TerminalPrompter,
 } from '@holdfast/admin';
 import { readConfiguration, readStatements } from '@holdfast/formats';
-import { formatTable, GUARANTEE, HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
+import { formatTable, GUARANTEE, HIDDEN_VALUE, HoldfastError, resolveNodeName } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../command/confirmation.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
@@ -103,6 +103,11 @@ export class Example extends EditCommand {
         flags.nodes ?? (members && supportsNodeCount(example, members.length) ? members.join() : undefined);
       const question = `node names (${machinesText(example)}): `;
       machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseMissingNodes(example));
+      if (members)
+        machines = readMachines(
+          example,
+          machines.map((each) => resolveNodeName(members, each) ?? each).join(),
+        );
       // Skip this check for a CIB file, which may not list the cluster's nodes.
       if (members && !this.fileOf(flags)) requireMembers(machines, members);
       const log = (line: string): void => this.logToStderr(line);

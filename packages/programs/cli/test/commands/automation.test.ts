@@ -89,6 +89,16 @@ test('commands take full host names', async () => {
   expect(text()).toMatch(/name="rack".*uname="n2".*value="n1.example.com"/s);
 });
 
+test('a simulated failure and an example take full host names', async () => {
+  expect((await runById('simulate', [file, '--node-fail', 'n1.example.com'])).out).toBe(
+    (await runById('simulate', [file, '--node-fail', 'n1'])).out,
+  );
+  const values = ['--set', 'address=192.0.2.10', '--set', 'power=none', '--set', 'unit=nginx'];
+  await succeed('example', 'hot-standby', '--nodes', 'n1.example.com,n2.example.com', ...values, '--load');
+  expect(text()).toContain('192.0.2.10');
+  expect(text()).not.toContain('example.com');
+});
+
 test('files with full host names are stored with node names, and then match', async () => {
   writeFileSync(
     other,
