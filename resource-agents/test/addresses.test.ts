@@ -185,6 +185,17 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
     await run(one, 'monitor', values, 0, 10_000);
   });
 
+  test('skips an added entry that the host has already, and never deletes it', async () => {
+    const values = { addresses: '10.0.1.1; 10.0.1.9' };
+    await run(one, 'start', { addresses: '10.0.1.1' }, 0);
+    sh(`ip -n ${one} address add 10.0.1.9/32 dev eth0`);
+    await run(one, 'reload-agent', values, 0);
+    await run(one, 'monitor', values, 0, 10_000);
+    await run(one, 'stop', values, 0);
+    expect(virtualIps(one)).toEqual([expect.stringContaining('10.0.1.9')]);
+    sh(`ip -n ${one} address del 10.0.1.9/32 dev eth0`);
+  });
+
   test('starts without an entry only if the last holder has run without it', async () => {
     await run(two, 'start', { addresses: '10.0.1.9' }, 0);
     const skipped = { CRM_meta_skipped_entries: '{"10.0.1.9":"","10.7.0.1 dev eth7":""}' };

@@ -8,9 +8,10 @@ import {
 } from '@holdfast/model';
 import type { RoutingEntry } from '../network/routing.ts';
 import type { AddressSet } from './address-set.ts';
-import { linkOf, listInterfaces, withoutOwnAddresses } from './host-interfaces.ts';
+import { addressFinder, linkOf, listInterfaces, withoutOwnAddresses } from './host-interfaces.ts';
 import { type AddressOnInterface, findOtherHolder } from './neighbours.ts';
 import { findPlace } from './place.ts';
+import { addedTest } from './set-record.ts';
 
 export type Entry = VirtualIp | RoutingEntry;
 
@@ -47,10 +48,13 @@ export async function findUnusable(
   const host = withoutOwnAddresses(set, all);
   const unusable: Record<string, string> = {};
   let targets: (AddressOnInterface & { id: string })[] = [];
+  const [find, wasAdded] = [addressFinder(all), addedTest(set)];
   for (const ip of addresses) {
     const place = findPlace(ip, host);
     const on = place instanceof AgentError ? place : linkOf(place.nic, all);
     if (on instanceof AgentError) unusable[entryId(ip)] = on.message;
+    else if (find({ ...ip, nic: on.ifname }) && !wasAdded(ip.address, on.ifname))
+      unusable[entryId(ip)] = 'this host has it already';
     else targets.push({ id: entryId(ip), address: ip.address, on });
   }
   if (!set.context.parameters.collision_detection) return { unusable, unchecked: targets };

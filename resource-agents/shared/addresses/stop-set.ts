@@ -14,6 +14,7 @@ import {
 } from './host-interfaces.ts';
 import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
 import { deleteAttempted } from './set-routing.ts';
+import { withoutSkipped } from './skipped-entries.ts';
 
 /** The messages of `ip` for an address that is gone. A concurrent stop under an old name may have removed it. */
 const GONE = /Cannot assign requested address|ddress not found|Cannot find device/;
@@ -51,7 +52,11 @@ async function findRemovable(set: AddressSet, record: SetRecord | undefined): Pr
   const find = addressFinder(await listInterfaces(set));
   const recorded = record?.addresses.map(({ ip: { address }, nic }) => ({ address, nic })) ?? [];
   return withoutHostAddresses(set, [
-    ...new Set([...recorded, ...withRecordedNics(set, record)].flatMap((ip) => find(ip) ?? [])),
+    ...new Set(
+      [...recorded, ...withRecordedNics(withoutSkipped(set, record?.skipped), record)].flatMap(
+        (ip) => find(ip) ?? [],
+      ),
+    ),
   ]);
 }
 
