@@ -25,6 +25,7 @@ import {
   withoutLiveMigration,
 } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
+import { lastDrainedNode, withLastDrainedBans } from './engine-input/last-drained.ts';
 import { type UnannouncedLosses, withLostInstances } from './engine-input/lost-instances.ts';
 import {
   type ActiveRetired,
@@ -149,6 +150,7 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   (input, { beingProbed = [] }) => withConstraints(input, beingProbed.map(banWhileProbed)),
   (input, { stalled }) => withConstraints(input, stalled?.bans(input) ?? []),
   (input, { migrations }) => withConstraints(input, migrations?.bans(input) ?? []),
+  withLastDrainedBans,
 ];
 
 const REVISION_STEPS: readonly Step<ClusterInformation, Revision>[] = [
@@ -182,7 +184,8 @@ const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
 ];
 
 export function engineInput(sources: InputSources): ClusterInformation {
-  const view = clusterView(sources, (member, entry) =>
+  const drained = lastDrainedNode(sources) === undefined ? sources.drained : undefined;
+  const view = clusterView({ ...sources, drained }, (member, entry) =>
     run(HISTORY_STEPS, [...entry.histories.values()], { ...sources, member, entry }),
   );
   return run(INPUT_STEPS, view, sources);

@@ -293,8 +293,8 @@ describe('a node without contact', () => {
 });
 
 describe('the last node', () => {
-  test('serves although it is drained, and hands the address over when its peer returns', () => {
-    const cluster = new FloatingCluster(FLOATING);
+  function withFirstDrained(configuration: string): FloatingCluster {
+    const cluster = new FloatingCluster(configuration);
     // The drain needs a forecast, which is computed after the next change.
     cluster.forecaster = forecastLoss;
     cluster.load('location second vip 1: n2', 5000);
@@ -309,6 +309,21 @@ describe('the last node', () => {
       cluster.run(500);
     }
     expect(cluster.where('vip')).toEqual(['n2']);
+    return cluster;
+  }
+
+  test('serves during its drain with quorum too, but starts no exclusive resource', () => {
+    const cluster = withFirstDrained(`${FLOATING}\nprimitive job ocf:heartbeat:Dummy`);
+    cluster.stopDaemon('n2');
+    cluster.run(20_000);
+    expect([cluster.where('vip'), cluster.where('job')]).toEqual([['n1'], []]);
+    cluster.boot('n2');
+    cluster.run(30_000);
+    expect([cluster.where('vip'), cluster.where('job')]).toEqual([['n2'], ['n2']]);
+  });
+
+  test('serves although it is drained, and hands the address over when its peer returns', () => {
+    const cluster = withFirstDrained(FLOATING);
     cluster.kill('n2', true);
     expect(cluster.timeUntil('vip', ['n1'])).toBeLessThan(2000);
     cluster.boot('n2');
