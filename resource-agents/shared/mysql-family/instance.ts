@@ -418,6 +418,7 @@ export class Instance {
     // Clear the marker, so that a cancelled rebuild does not wipe a healthy replica at a later start.
     if (hasProof(context, now)) rmSync(rebuildMarker(context), { force: true });
     await this.#report(now, 'replica');
+    if (now.acknowledges) await this.#leaveIfOutOfSpace();
     if (!now.upstream?.isApplying || now.upstream.isDelayed || filterReason(context, now))
       await this.board.setPromotionScore(undefined);
     // Leave the score unchanged while disconnected: the primary may be down, and failover needs the score.
@@ -429,6 +430,19 @@ export class Instance {
       await this.sql.query(context.flavor.statements.waitForReplicas(false));
     context.flavor.seeding.noteProgress?.(context, now.gtid);
     if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
+  }
+
+  /**
+   * A replica without any space would keep every other from being promoted, because it may have acknowledged the last
+   * commit. Its restart is deferred until there is space, and the primary drops it from the record meanwhile.
+   */
+  async #leaveIfOutOfSpace(): Promise<void> {
+    const context = this.#context;
+    if (context.operation !== 'monitor' || hasSpaceToStart(context)) return;
+    const canTakeOver = ({ node, sync, incomplete, stalled }: replication.CopyReport) =>
+      node !== context.nodeName && sync === 'waits' && !incomplete && !stalled;
+    if ((await this.board.reports()).some(canTakeOver))
+      throw new NeedsRestartError(`stopping the replica: ${diskFullReason(...volumesOf(context))}`);
   }
 
   /** Runs while there is no primary. Stops receiving, and sets a promotion score if this replica is chosen. */

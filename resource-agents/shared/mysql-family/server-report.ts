@@ -9,7 +9,13 @@ import { serverFacts } from './rehearsal.ts';
 import { isDraining } from './replication-state.ts';
 import { updateUser } from './replication-user.ts';
 import type { PrimaryParts } from './semi-sync.ts';
-import { optionValue, readConfigOptions, readVerbatimOptions, serverProcess } from './server.ts';
+import {
+  hasSpaceToStart,
+  optionValue,
+  readConfigOptions,
+  readVerbatimOptions,
+  serverProcess,
+} from './server.ts';
 import type { ReplicationState } from './server-state.ts';
 import { rememberVolumes, volumesOf } from './volumes.ts';
 
@@ -65,11 +71,13 @@ function replicaFlags(
   const { upstream, unapplied, acknowledges } = state;
   const isStopped = upstream !== undefined && !upstream.isApplying && (!isCut || unapplied > 0n);
   const isAwaited = isDraining(state) && !isFull;
+  // Without any space, the server can neither stop receiving nor apply its relay log, and a failover needs both.
+  const isStuck = !isCut && !hasSpaceToStart(context);
   const session = proofOf(context, state);
   return {
     sync: acknowledges ? 'waits' : 'follows',
     ...(session === undefined ? {} : { session }),
-    ...(session === undefined || isStopped ? { incomplete: true } : {}),
+    ...(session === undefined || isStopped || isStuck ? { incomplete: true } : {}),
     ...(isStopped || isFull ? { stalled: true } : {}),
     ...(isAwaited ? { applying: true, lag: unapplied } : {}),
   };
