@@ -7,9 +7,9 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { formatEndpoint, type PoolServer } from '@holdfast/model';
+import { awaitClients } from '../../shared/draining/await-clients.ts';
 import { isInNetwork, type NetworkInterface } from '../../shared/network/network.ts';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
-import { openConnections } from './open-connections.ts';
 
 const PARAMETERS = {
   pool: parameter.string({
@@ -53,8 +53,6 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 /** Maximum wait for the load balancer to drop this server. Allows for a busy balancer, but not a failing one. */
 const DEREGISTER_TIMEOUT_MS = 8000;
-/** Time for a connection that was already balanced to arrive, since a busy kernel queues packets. */
-const IN_FLIGHT_MS = 200;
 
 /** Resource agent that registers this node's server in a load balancer pool while it runs. */
 export const poolMember = defineAgent({
@@ -101,19 +99,12 @@ export const poolMember = defineAgent({
       const servers = (await registry.states()).flatMap((each) => each.servers);
       return !servers.some(({ place, state }) => state === 'up' && place === formatEndpoint(own));
     };
-    await context.waitUntil(isDeregistered, Math.min(DEREGISTER_TIMEOUT_MS, context.remainingMs / 2));
-    const { port = context.parameters.port } = own;
-    const drainTimeoutMs = Math.min(context.parameters.drain_timeout, context.remainingMs);
-    const isIdle = await context.waitUntil(async () => {
-      if (openConnections(port) !== 0) return false;
-      await new Promise((resolve) => setTimeout(resolve, IN_FLIGHT_MS));
-      return openConnections(port) === 0;
-    }, drainTimeoutMs);
-    if (!isIdle)
-      context.log(
-        'warn',
-        `connections still open after ${drainTimeoutMs} ms: ${openConnections(port) ?? 'unknown'}`,
-      );
+    await awaitClients(context, {
+      noticeMs: Math.min(DEREGISTER_TIMEOUT_MS, context.remainingMs / 2),
+      hasNoticed: isDeregistered,
+      port: own.port ?? context.parameters.port,
+      timeoutMs: context.parameters.drain_timeout,
+    });
   },
 });
 

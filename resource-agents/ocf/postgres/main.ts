@@ -1,17 +1,15 @@
-import { writeSync } from 'node:fs';
-import { AgentContext, parameter, runAgent } from '@holdfast/agent-sdk';
+import { runAgent } from '@holdfast/agent-sdk';
+import { backgroundContext } from '../../shared/processes/background-context.ts';
 import { bringUp, recordFailure } from './bring-up.ts';
 import { PARAMETERS } from './parameters.ts';
 import { postgres } from './postgres.ts';
 
 const [, , action, need] = process.argv;
 if (action === 'bring-up') {
-  const context = new AgentContext<typeof PARAMETERS>({
-    parameters: parameter.readParameters(PARAMETERS, (name) => process.env[`OCF_RESKEY_${name}`]),
-    operation: action,
-    // Set a new timeout, because this process outlives the action that started it.
-    environment: { ...process.env, OCF_RESKEY_CRM_meta_timeout: '600000' },
-    log: (level, message) => writeSync(2, `${new Date().toISOString()} ${level}: ${message}\n`),
+  // Set a new timeout, because this process outlives the action that started it.
+  const context = backgroundContext(PARAMETERS, action, {
+    ...process.env,
+    OCF_RESKEY_CRM_meta_timeout: '600000',
   });
   try {
     await bringUp(context, need === 'rewind' || need === 'renew' || need === 'restart' ? need : undefined);

@@ -15,7 +15,7 @@ export interface AddressSet {
   readonly recordName: string;
 }
 
-/** Returns the definitions of the parameters for conflict detection and announcements. */
+/** Returns the definitions of the parameters for conflict detection, announcements and resets. */
 export function neighbourParameters({ reloadable }: { readonly reloadable: boolean }) {
   return {
     arp_count: parameter.integer({
@@ -43,6 +43,12 @@ export function neighbourParameters({ reloadable }: { readonly reloadable: boole
       longText:
         'Before the start, check whether another host responds on an address, which takes 0.15 seconds. The start ' +
         'fails if a host still responds after 3 seconds. If disabled, an IPv4 address is added without this check.',
+      default: true,
+      reloadable,
+    }),
+    reset_connections: parameter.boolean({
+      text: 'Reset TCP connections at a stop',
+      longText: 'Without a reset, a client that is waiting for a response hangs when the address moves.',
       default: true,
       reloadable,
     }),

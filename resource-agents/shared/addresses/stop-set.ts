@@ -12,6 +12,7 @@ import {
   replaceListing,
   withoutAddresses,
 } from './host-interfaces.ts';
+import { resetConnections } from './reset-connections.ts';
 import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
 import { deleteAttempted } from './set-routing.ts';
 import { withoutSkipped } from './skipped-entries.ts';
@@ -27,13 +28,20 @@ export async function stopSet(set: AddressSet): Promise<void> {
   // Kill the announcer first, or it could direct neighbours back to this node after the addresses have moved.
   if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
   const record = readRecord(set);
-  await deleteAttempted(set, record?.attempted ?? []);
-  await deleteRouting(set.context, record?.routing ?? []);
   const all = await listInterfaces(set);
   const found = await findRemovable(set, record);
+  const remaining = withoutAddresses(all, found);
+  const stays = addressFinder(remaining);
+  // A reset needs the routes. The connections of an address that the host also has elsewhere, as on `lo`, still work.
+  await resetConnections(
+    set,
+    found.flatMap(({ address }) => (stays({ address }) ? [] : address)),
+  );
+  await deleteAttempted(set, record?.attempted ?? []);
+  await deleteRouting(set.context, record?.routing ?? []);
   await deleteAddresses(set, found);
   // The kernel has confirmed the removal, and the next node is waiting. Other entries for an address stay listed.
-  replaceListing(set, withoutAddresses(all, found));
+  replaceListing(set, remaining);
   completedStops.add(set.context);
 }
 

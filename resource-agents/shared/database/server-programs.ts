@@ -89,6 +89,15 @@ export function programDirectory(
   throw new NotInstalledError(`cannot find pg_ctl in ${bindir ?? 'the standard directories: set bindir'}`);
 }
 
+/** Returns the newest version of a client program. Debian's wrapper in PATH takes longer than the program itself. */
+export function newestProgram(name: string): string {
+  return (
+    versionDirectories(undefined, '/')
+      .map((directory) => join(directory, name))
+      .find(isExecutable) ?? name
+  );
+}
+
 /** Returns the binary directories for the data directory's version or, if that is unknown, all, newest first. */
 function versionDirectories(wanted: string | undefined, root: string): string[] {
   const installed = BINARY_LOCATIONS.flatMap(({ parent, name, part }) =>

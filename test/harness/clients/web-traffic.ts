@@ -28,3 +28,11 @@ while True:
 export function startWebClient(network: Switch, url: string, answers: string[]): ChildProcess {
   return network.followClient('python3', ['-c', CLIENT, url], (line) => answers.push(line));
 }
+
+export const KEEP_ALIVE = `${import.meta.dirname}/keep_alive.py`;
+
+/** Replaces an example's unit, because namespace hosts have no systemd. This server drops its requests at SIGTERM. */
+export function withAbruptServer(configuration: string): string {
+  const server = `ocf:holdfast:service params command="exec /usr/bin/python3 ${KEEP_ALIVE} serve" ready_tcp=127.0.0.1:80`;
+  return configuration.replace('systemd:nginx', server);
+}

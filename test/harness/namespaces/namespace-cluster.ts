@@ -85,6 +85,14 @@ export class NamespaceCluster extends Rack<Machine> {
     });
   }
 
+  /** Reboots a host as systemd does: the daemon moves its resources away first. */
+  async rebootCleanly(machine: Machine): Promise<void> {
+    await machine.holdfast('cluster stop --wait 2min', 150_000);
+    await this.powerOff(machine);
+    await this.boot(machine);
+    await this.settled();
+  }
+
   /** Returns the tail of every node's log, for a failing test. */
   logs(lines = 30): string {
     return this.machines

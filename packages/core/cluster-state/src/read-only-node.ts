@@ -1,5 +1,5 @@
 import type { Consensus } from '@holdfast/consensus';
-import type { FenceDevice } from '@holdfast/fencing';
+import type { DeviceLevel, FenceDevice } from '@holdfast/fencing';
 import type { Membership } from '@holdfast/membership';
 import type { ClockReading, ConfigurationFacts, ResourceHistory, RuleTime } from '@holdfast/model';
 import type { LogLevel } from '@holdfast/ports';
@@ -18,6 +18,7 @@ export interface NodeClock {
  * propose nor send. Add no member that has an effect.
  */
 export interface ReadOnlyNode extends NodeClock {
+  readonly timing: NodeClock['timing'] & { readonly toleratedMs: number };
   readonly options: {
     readonly name: string;
     readonly clusterUuid: string;
@@ -60,6 +61,7 @@ export interface ReadOnlyNode extends NodeClock {
     readonly enabled: boolean;
     readonly action: 'off' | 'reboot';
     readonly devices: readonly FenceDevice[];
+    levelsOf(target: string, action: 'off' | 'reboot'): DeviceLevel[];
   };
   readonly fenceAgents: { traitsOf(agent: string): { readonly unfences: boolean } };
   readonly maintenanceScope: { coversNode(node: string): boolean };

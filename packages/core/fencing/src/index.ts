@@ -8,6 +8,7 @@ export { deviceAgainst, deviceOn, hostAttributes, serializeDevices, variantsOf }
 export * from './fence-agent-traits.ts';
 export * from './fence-confirmation.ts';
 export * from './fence-device.ts';
+export * from './fence-durations.ts';
 export * from './fence-host.ts';
 export { FenceLifecycle } from './fence-machine.ts';
 export * from './fence-request.ts';

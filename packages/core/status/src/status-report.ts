@@ -16,6 +16,7 @@ import {
 import { withBackoff } from './backoff-reports.ts';
 import { clockWarnings } from './clock-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
+import { degradedAgentWarnings } from './degraded-agent-warnings.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
@@ -23,6 +24,7 @@ import { brokenAgentWarnings, stopFencingWarnings } from './failure-warnings.ts'
 import { availabilityShare, withGuarantees } from './guarantees.ts';
 import { joinBundles } from './joined-bundles.ts';
 import type { LeaderView } from './leader-view.ts';
+import { longestFailover } from './longest-failover.ts';
 import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { plannedWorkWarnings } from './planned-work-warnings.ts';
@@ -78,6 +80,7 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
   const { voters, object } = consensus.members.members;
   const isHere = (name: string) => isVotePresent(context, name);
   const waits = context.waits.reports();
+  const failover = longestFailover(context);
   return {
     cluster: {
       name: options.clusterName,
@@ -100,6 +103,7 @@ function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>
       toleranceMs: state.timing.toleranceMs,
       detectionMs: state.timing.detection?.timeoutMs ?? context.timing.detectionMs,
       isOverridden: state.timing.detection !== undefined,
+      ...(failover && { longestFailover: failover }),
     },
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
     resources: [],
@@ -204,6 +208,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...(drbd?.warnings ?? []),
       ...(leadership ? trackedCheckWarnings(context, leadership.reports) : []),
       ...skippedEntryWarnings(context, shown),
+      ...(leadership ? degradedAgentWarnings(leadership.reports, shown) : []),
       ...brokenAgentWarnings(failures),
       ...stopFencingWarnings(context),
       ...ticketWarnings(tickets, shown),

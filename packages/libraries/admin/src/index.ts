@@ -125,7 +125,7 @@ export { formatConfiguredNodes } from './status/configured-nodes.ts';
 export { explainPlacement, explainWithoutLeader } from './status/explain-placement.ts';
 export { formatPool, type PoolView, readPools } from './status/format-pool.ts';
 export { formatResources } from './status/format-resources.ts';
-export { formatNodes } from './status/format-status.ts';
+export { describeLongestFailover, formatNodes } from './status/format-status.ts';
 export { liveScores } from './status/live-scores.ts';
 export { heldGuestOf, MigrationWatch } from './status/migration-watch.ts';
 export { CHECK_EXIT, checkExit } from './status/one-line-status.ts';

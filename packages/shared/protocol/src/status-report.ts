@@ -35,6 +35,8 @@ export interface StatusReport {
     readonly detectionMs: number;
     /** Whether the cluster's detection timeout overrides the one in the nodes' settings. */
     readonly isOverridden: boolean;
+    /** Absent if the resources of some node would wait for an operator, and before version 0.12.0. */
+    readonly longestFailover?: FailoverTime;
   };
   readonly nodes: readonly NodeReport[];
   readonly resources: readonly ResourceReport[];
@@ -357,4 +359,13 @@ export interface RestartBackoff {
   readonly failures: number;
   /** The end of the wait, in epoch milliseconds. */
   readonly untilMs: number;
+}
+
+/** The longest time from the hang of a node until its resources may start on another, and its parts. Milliseconds. */
+export interface FailoverTime {
+  readonly totalMs: number;
+  readonly detectionMs: number;
+  /** The turns of a tie between two nodes, or else the configured delays of fencing. */
+  readonly waitMs: number;
+  readonly fencingMs: number;
 }

@@ -47,6 +47,7 @@ export const WARNING_LEVELS = {
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
   ADDRESS_SET_INCOMPLETE: 'warning',
+  AGENT_DEGRADED: 'warning',
   DRBD_STANDALONE: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_RESYNCING: 'warning',

@@ -63,6 +63,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
   ADDRESS_SET_INCOMPLETE: 'warning',
+  AGENT_DEGRADED: 'warning',
   ONE_WAY_LINK: 'warning',
   PATH_DOWN: 'warning',
   WITNESS_OBJECT_UNUSABLE: 'warning',

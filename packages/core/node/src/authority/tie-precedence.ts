@@ -1,15 +1,6 @@
 import { ALL_OWNERS_LEVEL, isLimited } from '@holdfast/cluster-state';
-import {
-  type DeviceLevel,
-  type FenceDevice,
-  isMeantFor,
-  levelSteps,
-  readDelayByTarget,
-  settingsOf,
-  targetCheckMs,
-  variantsOf,
-} from '@holdfast/fencing';
-import { FENCE_SBD, isTrue, ownershipSubject, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
+import { type DeviceLevel, headStartMs, tieTurnMs } from '@holdfast/fencing';
+import { isTrue, ownershipSubject, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../node-context.ts';
 import { detectionTimeouts } from '../timing.ts';
@@ -17,9 +8,6 @@ import { detectionTimeouts } from '../timing.ts';
 type Context = Uses<
   'options' | 'timing' | 'replica' | 'membership' | 'fenceSetup' | 'maintenanceScope' | 'autonomy'
 >;
-
-/** A device may carry out an accepted order after its agent has timed out, and a failed run is repeated. */
-const TIMEOUT_MARGIN = 1.5;
 
 /** The peer in a tie, and what this node knew while both were in contact. */
 export interface TiePeer {
@@ -48,11 +36,15 @@ export function tieDelay(
 ): { readonly delayMs: number; readonly reason: string } {
   if (context.replica.state.ownershipRecords.mayHold(peer.peer) && !canTakeOver(context, ownAttributes))
     return { delayMs: NEVER, reason: 'this node could not take over, and fences only a peer that is down' };
-  const operatorsMs = Math.max(
-    context.replica.facts.value('priority-fencing-delay'),
-    headStartMs(context.fenceSetup.devices, peer.peer),
-  );
-  const turnMs = Math.max(operatorsMs, longestFencingMs(context, ownLevels));
+  const { replica, options, fenceSetup } = context;
+  const turnMs = tieTurnMs(fenceSetup, {
+    waiting: options.name,
+    peer: peer.peer,
+    levels: ownLevels,
+    lastFencing: replica.state.confirmations.get(options.name),
+    priorityDelayMs: replica.facts.value('priority-fencing-delay'),
+    skewMs: detectionSkewMs(context),
+  });
   const { turn, reason } = tieTurn(context, peer, ownAttributes);
   return { delayMs: turn * turnMs, reason };
 }
@@ -91,25 +83,6 @@ export function tieTurn(
 /** Returns the difference between the times at which two partitioned nodes notice the partition, at most. */
 export function detectionSkewMs({ replica, timing }: Context): number {
   return Math.max(...detectionTimeouts(replica.state, timing));
-}
-
-/**
- * Returns how long the peer may need to fence this node. An earlier measurement says little, because a device is faster
- * for a host that is off, and a level may fail. Only SBD always takes the same time, its `msgwait`.
- */
-function longestFencingMs(context: Context, levels: readonly DeviceLevel[]): number {
-  const { replica, options, fenceSetup } = context;
-  const [only, ...more] = levels.flat();
-  const confirmation = replica.state.confirmations.get(options.name);
-  const isFixed = more.length === 0 && only?.agent === FENCE_SBD && confirmation?.device === only.id;
-  const steps = levels.flatMap((level) => levelSteps(level, fenceSetup.action));
-  const timeoutsMs = steps.reduce((sumMs, step) => {
-    const runMs = (device: FenceDevice) =>
-      settingsOf({ ...step, device }).timeoutMs + targetCheckMs(device, options.name);
-    return sumMs + Math.max(...variantsOf(step.device).map(runMs));
-  }, 0);
-  const longestMs = isFixed ? (confirmation.tookMs ?? timeoutsMs) : timeoutsMs;
-  return Math.ceil(longestMs * TIMEOUT_MARGIN) + 2 * detectionSkewMs(context);
 }
 
 /** Returns false if this node would start nothing, because it is in standby, drained or in maintenance. */
@@ -174,16 +147,6 @@ function whyPeerIsPreferred(context: Context, peer: string, wasLeader: boolean):
   ];
   const [text, measure] = criteria.find(([, each]) => each(peer) !== each(options.name)) ?? [];
   return measure && measure(peer) > measure(options.name) ? text : undefined;
-}
-
-/**
- * Returns the longest `pcmk_delay_base` for fencing the target. Operators use that delay to mark the preferred node.
- * Reads only the configuration, which both nodes share, because their agent metadata may differ. `pcmk_delay_max` is
- * ignored: it is random and expresses no preference.
- */
-function headStartMs(devices: readonly FenceDevice[], target: string): number {
-  const able = devices.filter((device) => isMeantFor(device, target));
-  return Math.max(0, ...able.map(({ delayBase }) => readDelayByTarget(delayBase, target)));
 }
 
 /** Returns true if a `ping` resource on this node reports that none of its targets responds. */

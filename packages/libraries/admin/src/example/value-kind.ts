@@ -37,6 +37,14 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
         .every((each) => /^[^\s*]+(?:\*\d+)?$/.test(each)),
   },
   guarantee: { text: GUARANTEES.join(' or '), fits: (value) => GUARANTEES.some((each) => each === value) },
+  hosts: {
+    text: 'host names or addresses, each with an optional :PORT',
+    fits: (value) => /^[\w.:[\]][\w.:[\]\s,-]*$/.test(value),
+  },
+  pairs: {
+    text: 'pairs such as n1=4711 n2=4712',
+    fits: (value) => value.split(/[\s,]+/).every((each) => /^[\w.-]+=\S+$/.test(each)),
+  },
   command: { text: 'a command', fits: () => true },
   password: { text: 'a password', fits: () => true },
 };

@@ -207,9 +207,19 @@ function formatFencing(status: StatusReport, format: StatusFormat): string[] {
           );
   return [
     `  * State: ${state}`,
+    ...[describeLongestFailover(status) ?? []].flat().map((text) => `  * Longest failover: ${text}`),
     ...fencing.pending.map((each) => formatFence(each, format)),
     ...fencing.history.slice(0, SHOWN_FENCINGS).map((each) => formatFence(each, format)),
   ];
+}
+
+/** Describes how long the resources of a hung node wait at most, if that is known. */
+export function describeLongestFailover({ timing }: StatusReport): string | undefined {
+  if (!timing?.longestFailover) return undefined;
+  const { totalMs, detectionMs, waitMs, fencingMs } = timing.longestFailover;
+  const seconds = (ms: number) => `${Math.ceil(ms / 1000)} s`;
+  const wait = waitMs > 0 ? `, wait before fencing ${seconds(waitMs)}` : '';
+  return `${seconds(totalMs)} until resources start (detection ${seconds(detectionMs)}${wait}, fencing ${seconds(fencingMs)})`;
 }
 
 function formatFence(fence: FenceReport, { paint, nowMs }: StatusFormat): string {

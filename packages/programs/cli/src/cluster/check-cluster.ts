@@ -4,18 +4,17 @@ import {
   clockSkews,
   FAILOVER_ALTERNATIVES,
   FENCE_SBD,
-  formatDuration,
   ipv4Network,
   isFenceAgent,
   MAX_CLOCK_SKEW_MS,
   mayMissPoisonPill,
   namedExclusive,
-  SILENCE_TOLERANCE_MS,
 } from '@holdfast/model';
 import { checkAgentFiles } from './check-agent-files.ts';
 import { checkLossyLinks } from './check-lossy-links.ts';
 import { checkRedis } from './check-redis.ts';
 import { checkSecrets } from './check-secrets.ts';
+import { checkFailoverTime, checkTiming, checkTolerance } from './check-timing.ts';
 import type { CheckInput, Finding } from './finding.ts';
 
 const ADD_LINK =
@@ -35,6 +34,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkClocks,
     checkTiming,
     checkTolerance,
+    checkFailoverTime,
     checkAgents,
     checkUnits,
     checkRedis,
@@ -226,31 +226,6 @@ function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[]
   if (unsure.length === 0) return [good(subject, 'within a second of each other', unheard)];
   const text = `${listOf(unsure.map(({ node }) => node))} responded too slowly to compare clocks`;
   return [{ level: 'advice', subject, text, action: 'run this command again when the load is lower' }];
-}
-
-/** Reports unequal timing settings. A node with a longer timeout may still act after it is declared lost. */
-function checkTiming({ status, machines: { machines } }: CheckInput): Finding[] {
-  if (status.timing?.isOverridden) return [];
-  return (['detectionTimeoutMs', 'heartbeatIntervalMs'] as const).flatMap((name): Finding[] => {
-    const reported = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
-    if (new Set(reported.map(({ ms }) => ms)).size < 2) return [];
-    const text = `${name} differs between nodes: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
-    const action = 'choose one timing for all nodes: holdfast cluster timing --detection-timeout DURATION';
-    return [{ level: 'problem', subject: 'timing', text, action }];
-  });
-}
-
-function checkTolerance({ status: { timing, fencing } }: CheckInput): Finding[] {
-  if (!timing || fencing.unsafe || (fencing.unneeded && !fencing.configured)) return [];
-  const subject = 'timing';
-  const { initial } = SILENCE_TOLERANCE_MS;
-  const { toleranceMs, detectionMs } = timing;
-  const longest = formatDuration(Math.max(toleranceMs, detectionMs));
-  if (Math.max(toleranceMs, detectionMs) >= initial)
-    return [{ level: 'good', subject, text: `a node is lost only after ${longest} of silence` }];
-  const text = `a node is lost after ${longest} of silence, such as a snapshot of a virtual machine or a bond failover`;
-  const action = `holdfast cluster timing --tolerance ${formatDuration(initial)}`;
-  return [{ level: 'advice', subject, text, action }];
 }
 
 function checkAgents({ status, agents: checked, machines: { machines, unheard } }: CheckInput): Finding[] {

@@ -4,6 +4,7 @@ import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { encodeJson } from '../join/join-requests.ts';
 import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
 import { readSecretsReport } from '../secrets/check-secrets.ts';
+import { platformNamed } from './platform.ts';
 import { redisRiskIn } from './redis-persistence.ts';
 
 /** The agents that a host should have, and the optional checks that it is to run. */
@@ -112,6 +113,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.
     ...(isHostAndPort(dashboard) ? { dashboard } : {}),
     ...timingIn(timing),
+    ...platformNamed((more.platform as MachineFacts['platform'])?.name),
     ...uptimeIn(more.uptime),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),

@@ -5,6 +5,7 @@ import type { MachineFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { hostAddresses } from './arp.ts';
+import { findPlatform } from './platform.ts';
 
 /** Returns current information about this host. */
 export function machineFacts({
@@ -22,6 +23,7 @@ export function machineFacts({
     uptime: { hostMs: Math.round(uptime() * 1000), daemonMs: Math.round(process.uptime() * 1000) },
     watchdog: watchdog === null ? null : { device: watchdog, present: existsSync(watchdog) },
     firewall: firewallHere(),
+    ...findPlatform(),
     timing: { heartbeatIntervalMs, detectionTimeoutMs },
     addresses: hostAddresses().map(({ address, cidr }) => ({
       cidr,

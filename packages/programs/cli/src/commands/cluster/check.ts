@@ -2,6 +2,7 @@ import { fetchConfiguration, withoutNode } from '@holdfast/admin';
 import { ConfigurationFacts, formatTable, HoldfastError, namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster } from '../../cluster/check-cluster.ts';
+import { checkFenceTimeouts } from '../../cluster/check-timing.ts';
 import type { Finding } from '../../cluster/finding.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
@@ -67,6 +68,7 @@ export class ClusterCheck extends PreviewableCommand {
       agents: await client.checkAgents(agents, { timeoutMs: AGENTS_TIMEOUT_MS }),
     };
     const findings = checkCluster({ status, machines, ...checked, ...settings });
+    if (trial && configuration) findings.push(...checkFenceTimeouts(trial, configuration));
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
     return trial ? { findings, trial } : { findings };

@@ -2,6 +2,7 @@ import { isUnconfigured, readCondition, waitForStatus, writeInitialDefaults } fr
 import { type ControlClient, TOKEN_LIMITS } from '@holdfast/client';
 import { outlastElection } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import { checkPlatform } from '../../cluster/check-timing.ts';
 import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';
 import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
 import { addressesBeside, firstOwnAddress } from '../../cluster/own-address.ts';
@@ -104,7 +105,16 @@ export class ClusterInit extends HoldfastCommand {
     this.printLines(`created cluster ${flags.name} with ${report.name} as its first node`);
     if (flags.machines > 0 && !this.jsonEnabled())
       await this.#printJoinCommand(client, flags.machines, flags['valid-for']);
+    await this.#recommendTolerance(client);
     return { ...report, changed: true };
+  }
+
+  async #recommendTolerance(client: ControlClient): Promise<void> {
+    // The cluster exists by now, and `cluster check` repeats the advice.
+    const machines = await client.machines([]).catch(() => undefined);
+    if (!machines) return;
+    for (const { text, action } of checkPlatform({ status: await client.status(), machines }))
+      this.logToStderr(`note: ${text}. To avoid needless resets, run: ${action}`);
   }
 
   #chooseAddress(): string {

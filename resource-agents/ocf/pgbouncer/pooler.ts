@@ -1,0 +1,154 @@
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AgentError, findProcess, NotConfiguredError, NotInstalledError } from '@holdfast/agent-sdk';
+import { lastLine, newestProgram } from '../../shared/database/server-programs.ts';
+import { type Context, listOf } from './parameters.ts';
+
+type Row = Readonly<Record<string, string | undefined>>;
+
+const COMMAND_MS = 3000;
+/** Time in which a pooler notices that a server has closed its connection. */
+const CLOSE_MS = 300;
+const SEPARATOR = '\x1f';
+
+/** Returns the configured poolers. @throws NotConfiguredError */
+export function poolersOf(context: Context): Pooler[] {
+  return listOf(context.parameters.poolers).map((address) => new Pooler(context, address));
+}
+
+/** The admin console of one PgBouncer. Its methods throw `AgentError`, and must be called on the primary's node. */
+export class Pooler {
+  readonly address: string;
+  readonly #context: Context;
+  readonly #databases: readonly string[];
+  readonly #endpoint: { readonly PGHOST: string; readonly PGPORT: string };
+
+  constructor(context: Context, address: string) {
+    const [, host = '', port = '6432'] = isIP(address)
+      ? ['', address]
+      : (/^([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?$/i.exec(address) ?? []);
+    if (host === '' || Number(port) < 1 || Number(port) > 65_535)
+      throw new NotConfiguredError(`parameter poolers: "${address}" is not HOST or HOST:PORT`);
+    this.address = address;
+    this.#context = context;
+    this.#databases = listOf(context.parameters.databases);
+    this.#endpoint = { PGHOST: host.replace(/[[\]]/g, ''), PGPORT: port };
+  }
+
+  /** Holds new transactions back, and waits for the open ones. The pause stays in effect after a timeout. */
+  async pause(timeoutMs: number): Promise<void> {
+    const results = await Promise.allSettled(
+      this.#databases.map((name) => this.#run([`PAUSE ${quoted(name)}`], timeoutMs)),
+    );
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+
+  async pausedDatabases(): Promise<string[]> {
+    return pausedAmong(await this.#entries());
+  }
+
+  async resume(names: readonly string[]): Promise<void> {
+    await this.#run(names.map((name) => `RESUME ${quoted(name)}`));
+  }
+
+  /** Makes the pooler send its clients to this node. It ends a pause even if it cannot repoint the pooler. */
+  async follow(): Promise<void> {
+    const entries = await this.#entries();
+    const paused = pausedAmong(entries);
+    try {
+      await this.#repoint(entries);
+      await this.#dropLostServers(entries, paused);
+    } finally {
+      await this.resume(paused);
+    }
+    const missing = this.#databases.find((name) => !entries.some((each) => each.name === name));
+    if (missing !== undefined) throw new AgentError(`it has no database ${missing}`);
+  }
+
+  async #repoint(entries: readonly Row[]): Promise<void> {
+    const { nodeName = '', parameters } = this.#context;
+    if (parameters.config_directory === undefined || (await leadHere(entries, nodeName))) return;
+    const file = `${parameters.config_directory.replace(/\/$/, '')}/${nodeName}.ini`;
+    await this.#run([`SET conffile = '${file.replaceAll("'", "''")}'`, 'RELOAD']);
+    // PgBouncer 1.18 confirms the reload of a file that it cannot read.
+    if (!(await leadHere(await this.#entries(), nodeName)))
+      throw new AgentError(
+        `${file} is missing there, is invalid, or does not name an address of ${nodeName}`,
+      );
+  }
+
+  /**
+   * A lost host closes no connection, so its transactions would hang and fill the pool. Only KILL ends them, together
+   * with all other clients of their database. It also pauses that database, which is then added to `paused`.
+   */
+  async #dropLostServers(entries: readonly Row[], paused: string[]): Promise<void> {
+    // A monitor would disconnect the clients over and over if the pooler led to another server by mistake.
+    if (this.#context.operation !== 'start' || entries.every((each) => each.current_connections === '0'))
+      return;
+    const lostServers = async () =>
+      (await this.#show('SERVERS')).filter(
+        ({ database = '', remote_pid }) =>
+          this.#databases.includes(database) && !findProcess(Number(remote_pid)),
+      );
+    const before = await lostServers();
+    if (before.length === 0) return;
+    await this.#run(entries.map(({ name = '' }) => `RECONNECT ${quoted(name)}`));
+    await sleep(CLOSE_MS);
+    const isOld = (server: Row) => before.some(({ local_port }) => local_port === server.local_port);
+    const names = new Set((await lostServers()).filter(isOld).map(({ database = '' }) => database));
+    for (const name of names) {
+      if (!paused.includes(name)) paused.push(name);
+      await this.#run([`KILL ${quoted(name)}`]);
+    }
+  }
+
+  async #entries(): Promise<Row[]> {
+    return (await this.#show('DATABASES')).filter(({ name = '' }) => this.#databases.includes(name));
+  }
+
+  async #show(what: string): Promise<Row[]> {
+    const [head = [], ...rows] = (await this.#run([`SHOW ${what}`]))
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => line.split(SEPARATOR));
+    return rows.map((row) => Object.fromEntries(head.map((name, at) => [name, row[at]])));
+  }
+
+  async #run(commands: readonly string[], limitMs = COMMAND_MS): Promise<string> {
+    if (commands.length === 0) return '';
+    const { user, password } = this.#context.parameters;
+    const timeoutMs = Math.min(limitMs, this.#context.remainingMs / 2);
+    const args = ['-XAqw', '-F', SEPARATOR, '-P', 'footer=off', ...commands.flatMap((each) => ['-c', each])];
+    const env = {
+      ...this.#endpoint,
+      PGDATABASE: 'pgbouncer',
+      PGUSER: user,
+      PGPASSWORD: password,
+      PGCONNECT_TIMEOUT: '2',
+    };
+    const result = await this.#context.run(newestProgram('psql'), args, { env, timeoutMs });
+    if (result.code === 0) return result.stdout;
+    if (result.code === 127) throw new NotInstalledError('psql is not installed');
+    throw new AgentError(
+      lastLine(result) || `${commands[0]} did not finish within ${Math.round(timeoutMs)} ms`,
+    );
+  }
+}
+
+function pausedAmong(entries: readonly Row[]): string[] {
+  return entries.flatMap(({ name = '', paused }) => (paused === '1' ? name : []));
+}
+
+async function leadHere(entries: readonly Row[], node: string): Promise<boolean> {
+  const own = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+  const isHere = async ({ host = '' }: Row) =>
+    host.split('.')[0] === node ||
+    (await lookup(host, { all: true }).catch(() => [])).some(({ address }) => own.includes(address));
+  return (await Promise.all(entries.map(isHere))).every(Boolean);
+}
+
+function quoted(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}

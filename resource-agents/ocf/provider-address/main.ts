@@ -1,0 +1,4 @@
+import { runAgent } from '@holdfast/agent-sdk';
+import { providerAddress } from './provider-address.ts';
+
+await runAgent(providerAddress);
