@@ -4,8 +4,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { heldFile } from '../shared/processes/run-files.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
@@ -217,6 +218,28 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
     expect(existsSync(heldFile(join(agents.directory, 'run'), one))).toBe(true);
     await run(one, 'start', { ...values, CRM_meta_restore: 'true' }, 0);
     expect([virtualIps(one).length, routesOf(one)]).toEqual([2, ['192.0.2.0/24']]);
+  });
+
+  test('resets the clients of its addresses at a stop, and no others', async () => {
+    const values = { addresses: '10.0.1.1; fd00::1:1' };
+    await run(one, 'start', values, 0);
+    const node = (host: string, code: string) => {
+      const child = spawn('ip', ['netns', 'exec', host, process.execPath, '--eval', code]);
+      onTestFinished(() => void child.kill('SIGKILL'));
+      return createInterface(child.stdout);
+    };
+    const accept = "(each) => each.on('error', () => {}).write('hello')";
+    await once(node(one, `net.createServer(${accept}).listen(80, console.log)`), 'line');
+    const lines: string[] = [];
+    node(
+      client,
+      `for (const ip of ['10.0.0.2', 'fd00::2', '10.0.1.1', 'fd00::1:1'])
+      net.connect(80, ip).on('data', () => console.log(ip)).on('error', ({ code }) => console.log(ip, code))`,
+    ).on('line', (line) => lines.push(line));
+    await expect.poll(() => lines.length).toBe(4);
+    await run(one, 'stop', values, 0);
+    await expect.poll(() => lines.slice(4).sort()).toEqual(['10.0.1.1 ECONNRESET', 'fd00::1:1 ECONNRESET']);
+    expect(inside(one, 'ss -Htan').match(/^\S+/gm)).toEqual(['LISTEN', 'ESTAB', 'ESTAB']);
   });
 
   test('leaves alone the same address on another interface', async () => {

@@ -1,5 +1,6 @@
 import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
 import { holdfastPostgres } from '../../cluster/databases/fixtures/holdfast-postgres.ts';
+import type { PgBouncer } from '../../cluster/databases/fixtures/pgbouncer.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration } from '../../harness/namespaces/namespace-cluster.ts';
 import { NO_TOLERANCE } from '../../harness/timing.ts';
@@ -34,6 +35,12 @@ export class HoldfastCluster implements ManagedCluster {
     const statements = `${baseConfiguration(this.#cluster)}${holdfastPostgres.configuration}`.split('\n');
     await this.#cluster.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
     this.#cluster.observer?.stop();
+  }
+
+  /** Adds the resource that pauses and repoints a pooler. */
+  async manage(pooler: PgBouncer): Promise<void> {
+    const example = await pooler.configurationFor(this.#cluster);
+    await this.#cluster.configure(example.slice(example.indexOf('primitive poolers')));
   }
 
   close(): Promise<void> {

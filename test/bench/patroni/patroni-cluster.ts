@@ -87,6 +87,20 @@ export class PatroniCluster implements ManagedCluster {
     await patronictl(primary, 'switchover', '--force');
   }
 
+  /** Asks the REST API for a switchover, which spares the start of `patronictl`. */
+  requestSwitchover(primary: Machine): Promise<string> {
+    const url = `http://${primary.options.addresses[0]}:8008/switchover`;
+    return primary.exec(
+      'curl',
+      '--noproxy',
+      '*',
+      '-fsS',
+      '-d',
+      JSON.stringify({ leader: primary.name }),
+      url,
+    );
+  }
+
   logs(): string {
     const tail = ({ disk }: Machine) =>
       readFileSync(join(disk, 'patroni.log'), 'utf8').split('\n').slice(-40);

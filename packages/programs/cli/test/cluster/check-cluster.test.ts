@@ -2,6 +2,7 @@ import type { MachineReport, StatusReport } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
 import { checkCluster } from '../../src/cluster/check-cluster.ts';
+import { checkFenceTimeouts } from '../../src/cluster/check-timing.ts';
 import type { Finding } from '../../src/cluster/finding.ts';
 
 const LINK = { link: 0, up: true, lastHeardMs: 10 };
@@ -48,6 +49,38 @@ describe('cluster check', () => {
     const findings = found([machine('a'), machine('b')], undefined, { history });
     expect(findings.filter(({ level }) => level !== 'good')).toEqual([]);
     expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
+  });
+
+  test.each([
+    [5000, 'holdfast cluster timing --tolerance 30s'],
+    [30_000, undefined],
+  ])('compares a tolerance of %i ms with the platform that pauses longest', (toleranceMs, action) => {
+    const status = {
+      ...statusOf([LINK], {}),
+      timing: { toleranceMs, detectionMs: 1000, isOverridden: false },
+    };
+    const machines = [
+      machine('a', { platform: { name: 'KVM', toleranceMs: 15_000 } }),
+      machine('b', { platform: { name: 'Microsoft Azure', toleranceMs: 30_000 } }),
+    ];
+    const findings = checkCluster({ status, machines: { machines, unheard: [] } });
+    expect(findings.filter(({ subject }) => subject === 'timing').map((each) => each.action)).toEqual([
+      action,
+    ]);
+  });
+
+  test.each([
+    ['fence_xvm', 2000, ['pcmk_reboot_timeout 25s']],
+    ['fence_xvm params pcmk_reboot_timeout=25s', 4000, []],
+    ['fence_xvm', 45_000, ['pcmk_reboot_timeout 135s']],
+    ['fence_xvm\nproperty fencing-action=off', 10_000, ['pcmk_off_timeout 30s']],
+    ['fence_sbd', 10_000, []],
+  ])('recommends a timeout for %s after a test of %i ms', (device, fencedAfterMs, settings) => {
+    const trial = { node: 'b', device: 'power', fencedAfterMs, backAfterMs: 0 };
+    const findings = checkFenceTimeouts(trial, readConfiguration(`primitive power stonith:${device}`));
+    expect(findings.map(({ action }) => action)).toEqual(
+      settings.map((each) => `holdfast resource param power set ${each}`),
+    );
   });
 
   test('names the node on which Redis lacks a persistence setting', () => {
