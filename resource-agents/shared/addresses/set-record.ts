@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import type { SkippedEntries, VirtualIp } from '@holdfast/model';
 import type { RoutingEntry } from '../network/routing.ts';
-import { writeRunFile } from '../processes/run-files.ts';
+import { bootId, writeRunFile } from '../processes/run-files.ts';
 import type { AddressSet } from './address-set.ts';
 import type { Place } from './place.ts';
 
@@ -108,9 +108,4 @@ function parseRecord(set: AddressSet): SetRecord | undefined {
 
 function recordFile({ context, recordName }: AddressSet): string {
   return join(context.runFolder, `${recordName}.json`);
-}
-
-/** Returns the boot id, which is needed because the run directory is not always cleared at boot. */
-function bootId(): string {
-  return unlessAbsent(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) || 'this boot';
 }

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { unlessAbsent } from '@holdfast/agent-sdk';
 import { replaceFileSync } from '@holdfast/store/files';
 
 /**
@@ -38,4 +39,9 @@ export function readIfPresent(path: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Returns the boot id, which is needed because the run directory is not always cleared at boot. */
+export function bootId(): string {
+  return unlessAbsent(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) || 'this boot';
 }

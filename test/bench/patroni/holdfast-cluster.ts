@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
 import { holdfastPostgres } from '../../cluster/databases/fixtures/holdfast-postgres.ts';
 import type { PgBouncer } from '../../cluster/databases/fixtures/pgbouncer.ts';
@@ -40,7 +42,9 @@ export class HoldfastCluster implements ManagedCluster {
   /** Adds the resource that pauses and repoints a pooler. */
   async manage(pooler: PgBouncer): Promise<void> {
     const example = await pooler.configurationFor(this.#cluster);
-    await this.#cluster.configure(example.slice(example.indexOf('primitive poolers')));
+    const file = join(this.#cluster.directory, 'poolers.crm');
+    writeFileSync(file, example.slice(example.indexOf('primitive poolers')));
+    await this.#cluster.machine('m1').holdfast(`configure load ${file} --wait`);
   }
 
   close(): Promise<void> {

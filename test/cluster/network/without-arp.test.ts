@@ -45,6 +45,7 @@ function failsOver(nodes: number, host: string, prepare: (site: RoutedSite) => P
   afterEach(({ task }) => {
     if (task.result?.state === 'fail') console.error(cluster.logs());
     expect(site.overlaps).toEqual([]);
+    expect(cluster.logs(10_000)).not.toContain('running-twice');
   });
 
   test('follows a planned move', async () => {
@@ -189,7 +190,7 @@ describe.skipIf(reason)("a provider's API", () => {
     site.write('mode', '0');
     await expect.poll(warnings).not.toContain('degraded');
     expect([site.holders(), (await site.cluster.status()).failures]).toEqual([[holder.name], []]);
-    expect(`${await holder.holdfast('configure show')}${site.cluster.logs(10_000)}`).not.toContain(
+    expect(`${await holder.holdfastOnTerminal('configure show')}${site.cluster.logs(10_000)}`).not.toContain(
       '$(false)',
     );
   });
