@@ -89,7 +89,7 @@ export const providerAddress = defineAgent({
   },
 });
 
-/** Returns the last answer: this server, or unknown. @throws AgentError if the provider still points elsewhere */
+/** Returns this server, or why that is unknown. @throws AgentError if the provider still points elsewhere */
 async function assignUntilConfirmed(context: Context): Promise<Outcome> {
   let holder = await queryHolder(context);
   let assignment: Outcome | undefined;
@@ -104,9 +104,10 @@ async function assignUntilConfirmed(context: Context): Promise<Outcome> {
     }
     // A provider may carry out an accepted request later, and reject others until then.
     if (assignment?.output === undefined) assignment = await runCommand(context, 'assign_command');
-    holder = await queryHolder(context);
+    const answer = await queryHolder(context);
+    if (answer.problem === undefined) holder = answer;
     // Nothing more can be done, and the cluster's other actions may be waiting.
-    if (assignment.problem === undefined && holder.problem !== undefined) break;
+    else if (assignment.problem === undefined) return answer;
   }
   if (holder.output === undefined || holder.output === serverOf(context)) return holder;
   throw new AgentError(elsewhereText(context, holder.output, assignment));

@@ -42,6 +42,8 @@ describe.skipIf(reason).each([
     await cluster.configure(
       withAbruptServer(await exampleFor(cluster, example, isExternal ? {} : { address })),
     );
+    // `cluster init` writes this default, without which the virtual IP would move needlessly.
+    await cluster.configure('rsc_defaults resource-stickiness=1');
     await holdfast('status --wait well');
     if (isExternal) {
       const file = join(cluster.directory, 'haproxy.cfg');
@@ -78,6 +80,7 @@ describe.skipIf(reason).each([
     for (const machine of cluster.machines.filter(({ name }) => name !== balancer)) {
       await cluster.rebootCleanly(machine);
       await allServe();
+      expect(await cluster.holderOf('pool-address')).toBe(balancer);
     }
     expect(failures()).toEqual([]);
   });

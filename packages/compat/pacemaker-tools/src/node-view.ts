@@ -5,7 +5,7 @@ import type { StatusContext } from '@holdfast/what-if';
 import { type Cluster, nodeNumber } from './cluster.ts';
 import { timeText } from './time-text.ts';
 
-/** Returns the state to print. An instance that has exited unmonitored is shown as failed, which no operation records. */
+/** Returns the state to print. An unmonitored exit is shown as a failure, although no operation records it. */
 export function shownState(information: ClusterInformation, { resources }: StatusReport): ClusterState {
   const state = unpackCluster(information);
   const exits = new Map(resources.map(({ id, exitedOn }) => [id, exitedOn]));

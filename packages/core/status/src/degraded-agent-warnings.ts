@@ -7,22 +7,20 @@ export function degradedAgentWarnings(
   reports: LeaderView['reports'],
   resources: readonly ResourceReport[],
 ): StatusWarning[] {
-  return resources.flatMap(({ id, copies = [] }) =>
-    copies
-      .filter(({ degraded, failed }) => degraded && !failed)
-      .map(({ node }) => {
-        const reason = [...(reports.get(node)?.histories.values() ?? [])]
-          .filter((history) => ownershipSubject(history.id).resource === id)
-          .flatMap(({ operations }) => operations)
-          .findLast(({ rcCode }) => stateOfExitCode(rcCode)?.condition === 'degraded')?.exitReason;
-        const fact = `${id} is degraded on ${node}${reason ? `: ${reason}` : ''}.`;
-        const advice = 'The cluster leaves it running.';
-        return statusWarning('AGENT_DEGRADED', fact, {
-          resources: [id],
-          nodes: [node],
-          key: `${id} ${node}`,
-          advice,
-        });
-      }),
-  );
+  // The policy engine's summary lacks the result of a first monitor, which causes no transition.
+  const nodesOf = new Map(resources.map(({ id, nodes }) => [id, nodes]));
+  const warnings: StatusWarning[] = [];
+  for (const node of new Set([...nodesOf.values()].flat()))
+    for (const { id: instance, operations } of reports.get(node)?.histories.values() ?? []) {
+      const found = operations.findLast(({ rcCode }) => stateOfExitCode(rcCode)?.condition === 'degraded');
+      if (!found || operations.some(({ callId }) => callId > found.callId)) continue;
+      const id = ownershipSubject(instance).resource;
+      if (!nodesOf.get(id)?.includes(node)) continue;
+      const fact = `${id} is degraded on ${node}${found.exitReason ? `: ${found.exitReason}` : ''}.`;
+      const about = { resources: [id], nodes: [node], key: `${instance} ${node}` };
+      warnings.push(
+        statusWarning('AGENT_DEGRADED', fact, { ...about, advice: 'The cluster leaves it running.' }),
+      );
+    }
+  return warnings;
 }
