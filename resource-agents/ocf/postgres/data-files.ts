@@ -1,11 +1,11 @@
 import { constants, copyFileSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { AgentError } from '@holdfast/agent-sdk';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../../shared/database/disk-space.ts';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import type { Context } from './parameters.ts';
-import { endOfWal, parseLsn } from './wal-position.ts';
+import { endOfWal, historyName, parseLsn, segmentName, segmentStart } from './wal-position.ts';
 
 /** Timeout in milliseconds for copying or recovering the database, which can take hours. */
 export const COPY_MS = 48 * 3_600_000;
@@ -62,15 +62,24 @@ export async function scanWal(
   timeoutMs = 10_000,
 ): Promise<{ readonly end: bigint; readonly commits: number | undefined }> {
   const path = join(context.parameters.pgdata, 'pg_wal');
-  const args = ['--path', path, '--timeline', String(timeline), '--start', from];
+  const begin = parseLsn(from);
+  // Unless it is given files, pg_waldump reads the segment size from any, and fails at a preallocated one.
+  const prefix = historyName(timeline).replace('.history', '');
+  const first = `${prefix}${segmentName(begin, BigInt(segment))}`;
+  const later = (unlessAbsent(() => readdirSync(path)) ?? []).filter(
+    (name) => name.startsWith(prefix) && /^[0-9A-F]{24}$/.test(name) && name > first,
+  );
+  const final = later.sort().at(-1) ?? first;
+  const args = ['--path', path, '--start', from, first, final];
   const [all, transactions] = await Promise.all([
-    runAsServerUser(context, 'pg_waldump', [...args, '--quiet', '--stats'], timeoutMs),
-    runAsServerUser(context, 'pg_waldump', [...args, '--rmgr=Transaction'], timeoutMs),
+    runAsServerUser(context, 'pg_waldump', ['--quiet', '--stats', ...args], timeoutMs),
+    runAsServerUser(context, 'pg_waldump', ['--rmgr=Transaction', ...args], timeoutMs),
   ]);
   if (all.code === TIMED_OUT_CODE) throw new AgentError(`timed out reading the WAL in ${path}`);
-  const begin = parseLsn(from);
-  // If there is no record after the start position, the WAL ends there.
-  const last = endOfWal(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ?? begin;
+  // Without an error, the WAL fills the final segment. If there is no record after the start position, it ends there.
+  const last =
+    endOfWal(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ??
+    (all.code === 0 ? segmentStart(final, BigInt(segment)) + BigInt(segment) : begin);
   const commits = transactions.stdout.split('desc: COMMIT').length - 1;
   // pg_waldump exits with 1 at the end of the WAL.
   const isKnown = commits > 0 || transactions.code <= 1;

@@ -27,8 +27,13 @@ export function endOfWal(errorOutput: string, segmentBytes: bigint): bigint | un
   const [, last, next] =
     /record at ([0-9A-F]+\/[0-9A-F]+): (?:.* at ([0-9A-F]+\/[0-9A-F]+))?/.exec(errorOutput) ?? [];
   if (last !== undefined) return parseLsn(next ?? last);
-  const [, high, low] = /"[0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8})"/.exec(errorOutput) ?? [];
-  return high === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`) * segmentBytes;
+  const name = /"([0-9A-F]{24})"/.exec(errorOutput)?.[1];
+  return name === undefined ? undefined : segmentStart(name, segmentBytes);
+}
+
+/** Returns the position at which the WAL file of this name begins. */
+export function segmentStart(name: string, segmentBytes: bigint): bigint {
+  return (BigInt(`0x${name.slice(8, 16)}`) << 32n) + BigInt(`0x${name.slice(16)}`) * segmentBytes;
 }
 
 /** Returns the position and timeline history of a server whose WAL ends at `at`, from the files in pg_wal. */

@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -34,6 +34,22 @@ describe.skipIf(isMissing(needs, 'inspecting PostgreSQL'))('the inspection of Po
     prepareNodes(directory, [n1, n2]);
   }, 60_000);
   afterAll(() => agents.stop());
+
+  test('finds the same end of the WAL beside preallocated segments', async () => {
+    const position = async () => {
+      expect(await n1.run('inspect')).toBe('0');
+      return replicaReportFromText('', n1.output.trim())?.position;
+    };
+    const before = await position();
+    expect(before).toBeDefined();
+    // pg_waldump takes the segment size from whichever file the directory lists first.
+    for (let number = 10; number < 100; number++) {
+      const path = join(n1.pgdata, `pg_wal/0000000100000000000000${number}`);
+      writeFileSync(path, Buffer.alloc(8192), { mode: 0o644 });
+      onTestFinished(() => rmSync(path));
+    }
+    expect(await position()).toEqual(before);
+  });
 
   test('finds no hazard in an empty directory, in quoted options, or if no unit matches', async () => {
     n1.parameters = { options: `-c "log_line_prefix=%m %p" -c search_path='a, b'` };
