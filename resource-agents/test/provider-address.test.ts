@@ -1,72 +1,69 @@
 // @module-tag system
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { executeAction } from '@holdfast/agent-sdk';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { providerAddress } from '../ocf/provider-address/provider-address.ts';
+import { findByEnvironment } from '@holdfast/agent-sdk';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { BuiltAgents } from './built-agents.ts';
 
-let directory = '';
-const holderFile = () => join(directory, 'holder');
-const RECURRING = { CRM_meta_interval: '60000' };
+const agents = new BuiltAgents();
+const holderFile = join(agents.directory, 'holder');
+const holder = () => readFileSync(holderFile, 'utf8');
 
-function run(action: string, values: Readonly<Record<string, string>> = {}) {
+async function run(action: string, values: Readonly<Record<string, string>> = {}, timeoutMs = 600_000) {
   const all = {
-    address: holderFile(),
+    address: holderFile,
     assign_command: 'printf %s "$SERVER" > "$ADDRESS"',
     query_command: 'cat "$ADDRESS"',
     servers: 'n1=$(one) n2=two',
     CRM_meta_on_node: 'n1',
-    CRM_meta_timeout: '7000',
     ...values,
   };
-  const parameters = Object.fromEntries(
-    Object.entries(all).map(([name, value]) => [`OCF_RESKEY_${name}`, value]),
-  );
-  const environment = {
-    ...parameters,
-    PATH: process.env.PATH,
-    HA_RSCTMP: directory,
-    OCF_RESOURCE_INSTANCE: 'ip',
-  };
-  return executeAction(providerAddress, { action, environment, log: () => {} });
+  const times = { timeoutMs, intervalMs: action === 'monitor' ? 60_000 : 0 };
+  const { rcCode, exitReason } = await agents.run('provider-address', action, all, times);
+  return { code: rcCode, reason: exitReason };
 }
 
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'holdfast-provider-'));
-  writeFileSync(holderFile(), 'two');
-});
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeAll(() => agents.start());
+beforeEach(() => writeFileSync(holderFile, 'two'));
+afterEach(() => run('stop'));
+afterAll(() => agents.stop());
 
 test('a monitor corrects the provider only while the resource runs', async () => {
-  expect([await run('monitor', RECURRING), await run('start')]).toEqual([{ code: 7 }, { code: 0 }]);
-  writeFileSync(holderFile(), 'two');
-  expect(await run('monitor', RECURRING)).toEqual({ code: 0 });
-  expect(readFileSync(holderFile(), 'utf8')).toBe('$(one)');
+  expect([await run('monitor'), holder(), await run('start')]).toEqual([{ code: 7 }, 'two', { code: 0 }]);
+  writeFileSync(holderFile, 'two');
+  expect(await run('monitor')).toEqual({ code: 0 });
+  await expect.poll(holder).toBe('$(one)');
   expect([await run('stop'), await run('monitor')]).toEqual([{ code: 0 }, { code: 7 }]);
 });
 
-test.each(['true', 'echo service unavailable', 'false | echo null', 'sleep 60 | cat'])(
+test.each(['true', 'echo service unavailable', 'false | echo null', 'sleep 600 | cat'])(
   'the query "%s" is unknown, and assigns nothing',
   async (query_command) => {
     await run('start');
-    writeFileSync(holderFile(), 'two');
-    expect(await run('monitor', { ...RECURRING, query_command, command_timeout: '500ms' })).toEqual({
-      code: 190,
-      reason: expect.stringContaining('it is unknown'),
-    });
-    expect(readFileSync(holderFile(), 'utf8')).toBe('two');
+    writeFileSync(holderFile, 'two');
+    await expect
+      .poll(() => run('monitor', { query_command, command_timeout: '1s' }))
+      .toEqual({ code: 190, reason: expect.stringContaining('it is unknown') });
+    expect(holder()).toBe('two');
   },
 );
 
+test('a monitor does not wait for a query that hangs, and a stop ends that query', async () => {
+  const queries = () => findByEnvironment('ADDRESS', holderFile);
+  await run('start');
+  await run('monitor', { query_command: 'sleep 600' });
+  await expect.poll(queries).not.toEqual([]);
+  expect([await run('stop'), queries()]).toEqual([{ code: 0 }, []]);
+});
+
 test('a start fails if the provider is known to point elsewhere, but not if it is unreachable', async () => {
   const assign_command = 'echo forbidden >&2; false';
-  expect(await run('start', { assign_command })).toEqual({
+  expect(await run('start', { assign_command }, 9000)).toEqual({
     code: 1,
     reason: expect.stringMatching(/to two .*forbidden/),
   });
-  expect(await run('start', { assign_command, query_command: 'false' })).toEqual({ code: 0 });
+  expect(await run('start', { assign_command, query_command: 'false' }, 9000)).toEqual({ code: 0 });
 });
 
 test('a start names a missing program or id', async () => {

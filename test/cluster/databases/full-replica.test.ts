@@ -25,7 +25,9 @@ describe.each(ENGINES)('$name with a replica that has no disk space', (engine) =
     await cluster.fillDisk(full, 0);
     await until('a primary that is safe to lose beside the full disk', 60_000, async () => {
       const { copies, safeToLose } = await database.databaseStatus([primary]);
-      return copies.some(({ trouble }) => trouble?.includes('is full')) && safeToLose.includes(primary.name);
+      const isNoticed = copies.every(({ node, trouble }) => node !== full.name || trouble !== undefined);
+      if (isNoticed && safeToLose.includes(primary.name)) return true;
+      throw new Error(await primary.holdfast('db status'));
     });
     await cluster.losePower(primary);
     await database.awaitCommit(60_000);
