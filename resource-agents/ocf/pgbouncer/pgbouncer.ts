@@ -35,7 +35,7 @@ export const pgbouncer = defineAgent({
   },
 
   async start(context) {
-    const problem = await onEach(context, (pooler) => pooler.follow());
+    const problem = await onEach(context, (pooler) => pooler.takeOver());
     if (problem) context.log('warn', problem);
     await cancelDeadline(context);
     recordStarted(context, true);

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError, findProcess, NotConfiguredError, NotInstalledError } from '@holdfast/agent-sdk';
 import { lastLine, newestProgram } from '../../shared/database/server-programs.ts';
@@ -50,7 +51,7 @@ export class Pooler {
   }
 
   async resume(names: readonly string[]): Promise<void> {
-    await this.#run(names.map((name) => `RESUME ${quoted(name)}`));
+    await this.#run(names.map(resumption));
   }
 
   /** Makes the pooler send its clients to this node. It ends a pause even if it cannot repoint the pooler. */
@@ -67,11 +68,27 @@ export class Pooler {
     if (missing !== undefined) throw new AgentError(`it has no database ${missing}`);
   }
 
+  /** Like `follow`, after a promotion. Clients are waiting, so it acts in one session before it checks anything. */
+  async takeOver(): Promise<void> {
+    // RESUME fails for a database that is not paused. `follow` reports what matters.
+    await this.#run([...this.#reloading, ...this.#databases.map(resumption)]).catch(() => undefined);
+    await this.follow();
+  }
+
+  /** The pooler's configuration file for this node, unless it uses a virtual IP. */
+  get #file(): string | undefined {
+    const { nodeName, parameters } = this.#context;
+    return parameters.config_directory && join(parameters.config_directory, `${nodeName}.ini`);
+  }
+
+  get #reloading(): string[] {
+    return this.#file ? [`SET conffile = '${this.#file.replaceAll("'", "''")}'`, 'RELOAD'] : [];
+  }
+
   async #repoint(entries: readonly Row[]): Promise<void> {
-    const { nodeName = '', parameters } = this.#context;
-    if (parameters.config_directory === undefined || (await leadHere(entries, nodeName))) return;
-    const file = `${parameters.config_directory.replace(/\/$/, '')}/${nodeName}.ini`;
-    await this.#run([`SET conffile = '${file.replaceAll("'", "''")}'`, 'RELOAD']);
+    const [file, nodeName = ''] = [this.#file, this.#context.nodeName];
+    if (!file || (await leadHere(entries, nodeName))) return;
+    await this.#run(this.#reloading);
     // PgBouncer 1.18 confirms the reload of a file that it cannot read.
     if (!(await leadHere(await this.#entries(), nodeName)))
       throw new AgentError(
@@ -147,6 +164,10 @@ async function leadHere(entries: readonly Row[], node: string): Promise<boolean>
     host.split('.')[0] === node ||
     (await lookup(host, { all: true }).catch(() => [])).some(({ address }) => own.includes(address));
   return (await Promise.all(entries.map(isHere))).every(Boolean);
+}
+
+function resumption(name: string): string {
+  return `RESUME ${quoted(name)}`;
 }
 
 function quoted(name: string): string {

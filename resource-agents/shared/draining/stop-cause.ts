@@ -17,7 +17,7 @@ export async function findStopCause(context: AgentContext): Promise<StopCause> {
  * Any failure counts, because its recovery may wait for the stop that is in progress. One that the cluster has given
  * up does not, or it would end the draining of all resources for as long as it lasts.
  */
-export function stopCauseIn(statusXml: string, resource: string): StopCause {
+function stopCauseIn(statusXml: string, resource: string): StopCause {
   const tags = statusXml.match(/<(?:current_dc|node|resource) [^>]*>/g) ?? [];
   const has = (name: string, ...attributes: string[]) =>
     tags.some((tag) => tag.startsWith(`<${name} `) && attributes.every((each) => tag.includes(` ${each}`)));

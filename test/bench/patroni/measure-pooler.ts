@@ -1,7 +1,7 @@
 /**
  * Measures the pause that pgbench sees through PgBouncer during switchovers, under Holdfast and under Patroni.
  *
- *   node --conditions=source test/bench/patroni/measure-pooler.ts [--repetitions 20]
+ *   node --conditions=source test/bench/patroni/measure-pooler.ts [--repetitions 20] [--only holdfast|patroni]
  */
 import { parseArgs } from 'node:util';
 import { PgBouncer } from '../../cluster/databases/fixtures/pgbouncer.ts';
@@ -11,7 +11,9 @@ import { pause, until } from '../../harness/timing.ts';
 import { HoldfastCluster } from './holdfast-cluster.ts';
 import { PatroniCluster } from './patroni-cluster.ts';
 
-const { values } = parseArgs({ options: { repetitions: { type: 'string', default: '20' } } });
+const { values } = parseArgs({
+  options: { repetitions: { type: 'string', default: '20' }, only: { type: 'string' } },
+});
 const repetitions = Number(values.repetitions);
 if (!Number.isInteger(repetitions) || repetitions < 1) throw new Error('--repetitions must be at least 1.');
 
@@ -38,7 +40,10 @@ async function switchPatroni(cluster: PatroniCluster, pooler: PgBouncer, primary
     AWAIT_PROMOTION,
   );
   await pooler.admin('PAUSE app', ...repointing(pooler, node));
-  await Promise.all([cluster.requestSwitchover(primary), promoted.then(() => pooler.admin('RESUME app'))]);
+  await Promise.all([
+    cluster.requestSwitchover(primary, node),
+    promoted.then(() => pooler.admin('RESUME app')),
+  ]);
 }
 
 async function measure(cluster: HoldfastCluster | PatroniCluster, pooler: PgBouncer): Promise<void> {
@@ -69,7 +74,8 @@ async function measure(cluster: HoldfastCluster | PatroniCluster, pooler: PgBoun
   );
 }
 
-for (const cluster of [new HoldfastCluster(1000), new PatroniCluster()]) {
+for (const name of values.only === undefined ? ['holdfast', 'patroni'] : [values.only]) {
+  const cluster = name === 'holdfast' ? new HoldfastCluster(1000) : new PatroniCluster();
   const pooler = new PgBouncer(cluster.network);
   try {
     await measure(cluster, pooler);

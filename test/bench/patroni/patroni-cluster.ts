@@ -88,7 +88,7 @@ export class PatroniCluster implements ManagedCluster {
   }
 
   /** Asks the REST API for a switchover, which spares the start of `patronictl`. */
-  requestSwitchover(primary: Machine): Promise<string> {
+  requestSwitchover(primary: Machine, next: Machine): Promise<string> {
     const url = `http://${primary.options.addresses[0]}:8008/switchover`;
     return primary.exec(
       'curl',
@@ -96,7 +96,7 @@ export class PatroniCluster implements ManagedCluster {
       '*',
       '-fsS',
       '-d',
-      JSON.stringify({ leader: primary.name }),
+      JSON.stringify({ leader: primary.name, candidate: next.name }),
       url,
     );
   }

@@ -88,7 +88,7 @@ describe.skipIf(reason)('PostgreSQL behind PgBouncer', () => {
     expect(await underLoad(() => holdfast('db switchover'))).toEqual([]);
   });
 
-  test('a power loss repoints the pooler, and ends the transactions of the lost primary', SOAK, async () => {
+  test('a power loss repoints the pooler, and ends the transactions of the lost primary', async () => {
     const lost = await primary();
     const client = await startLongQuery();
     await cluster.cut(lost, ['public']);
