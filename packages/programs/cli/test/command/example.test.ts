@@ -110,7 +110,7 @@ test.each<[string, string, readonly string[], string]>([
     'FE80::A is used for both address1 and address2; x.service is used for both unit1 and unit2',
   ],
   ['hot-standby', 'a1,a2', ['address'], 'invalid entry in --set or --values: expected NAME=VALUE'],
-  ['standby', 'a1,a2', PAIR, 'unknown example "standby" (available: balancer-pair, containers,'],
+  ['standby', 'a1,a2', PAIR, 'unknown example "standby" (available: balanced-servers, balancer-pair,'],
   ['health-check', 'a1,a2', ['check=true\nproperty x=y'], 'invalid value for check: expected a command'],
 ])('%s for %s with %j is rejected', async (name, machines, pairs, problem) => {
   const { out, err, code } = await write(name, machines, ...pairs);
