@@ -69,7 +69,11 @@ describe('an endpoint', () => {
 
   beforeAll(async () => {
     mkdirSync(agents.directory, { recursive: true });
-    service = createServer((client) => client.resume().end('HTTP/1.0 200 OK\r\n\r\nserved'));
+    service = createServer((client) => {
+      // A check of the endpoint closes its connection without reading the response, which resets it.
+      client.on('error', () => undefined);
+      client.resume().end('HTTP/1.0 200 OK\r\n\r\nserved');
+    });
     await new Promise<void>((resolve) => service.listen(socket, resolve));
   });
   afterAll(() => new Promise<void>((resolve) => service.close(() => resolve())));

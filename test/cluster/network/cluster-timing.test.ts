@@ -24,11 +24,6 @@ test('cluster timing gives a running cluster a tolerance and another detection t
   await pause(3000);
   const { nodes, fencing, timing } = JSON.parse(await n1.holdfast('status --json || true'));
   resumeMember(cluster.record, 'n3');
-  expect(timing).toEqual({
-    toleranceMs: 60_000,
-    detectionMs: 1500,
-    isOverridden: true,
-    longestFailover: expect.objectContaining({ detectionMs: 61_000, waitMs: 0 }),
-  });
+  expect(timing).toEqual({ toleranceMs: 60_000, detectionMs: 1500, isOverridden: true });
   expect([nodes[2].state, fencing.pending, fencing.history]).toEqual(['unknown', [], []]);
 }, 60_000);

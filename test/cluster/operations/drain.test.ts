@@ -61,13 +61,14 @@ test('a failed command stops later drains until it is cleared', async () => {
 });
 
 test('a drain waits during maintenance and can be interrupted, and the maintenance ends by itself', async () => {
-  expect(await holdfast(0, 'maintenance', 'on', '--for', '5s')).toMatchObject({ code: 0 });
+  // The maintenance must outlast the start of two commands on a busy host.
+  expect(await holdfast(0, 'maintenance', 'on', '--for', '20s')).toMatchObject({ code: 0 });
   const waiting = drain(0, 'true');
   await until('the reason', 10_000, () => waiting.output.stderr.includes('in maintenance mode'));
   waiting.child.kill('SIGINT');
   expect(await waiting.ended).toMatchObject({ code: 130 });
   const warnings = async () => (await status()).warnings.join('\n');
-  await until('the countdown', 5000, async () => /of the cluster ends in \d s/.test(await warnings()));
+  await until('the countdown', 20_000, async () => /of the cluster ends in \d s/.test(await warnings()));
   await until('the end', 15_000, async () => !/maintenance mode/i.test(await warnings()));
 });
 
