@@ -30,7 +30,7 @@ export const PARAMETERS = {
     reloadable,
   }),
   pause_timeout: parameter.time({
-    text: 'Time after which a pause ends in any case',
+    text: 'Time after which a pause ends without a promotion',
     default: 30_000,
     reloadable,
   }),

@@ -92,7 +92,7 @@ export class Pooler {
     // PgBouncer 1.18 confirms the reload of a file that it cannot read.
     if (!(await leadHere(await this.#entries(), nodeName)))
       throw new AgentError(
-        `${file} is missing there, is invalid, or does not name an address of ${nodeName}`,
+        `${file} is missing there, is invalid, or names a host that ${nodeName} cannot resolve to itself`,
       );
   }
 
