@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { packageAll } from './package.mjs';
 import {
   buildLibraries,
@@ -15,6 +15,7 @@ import {
   say,
 } from './setup.mjs';
 import { buildSite } from './site/build-site.mjs';
+import { beginRun } from './test-log.mjs';
 import { runPhases, VITEST } from './test-phases.mjs';
 import { summarize } from './test-results.mjs';
 import { listTestFiles, phasesOf } from './test-tiers.mjs';
@@ -107,19 +108,24 @@ async function test(tier, selection) {
     process.exit(64);
   }
   if (tier === 'soak') say(`the seed is ${seed}; set HOLDFAST_SEED=${seed} to repeat this run`);
+  const log = beginRun();
   const { results, broken } = await runPhases(phases, { tier, seed });
-  const { passed, failures, skips } = summarize(results, {
+  const rules = {
     root: ROOT,
     tier,
     isStrict: process.env.HOLDFAST_STRICT_SKIPS === '1',
     hasRecordedCases: existsSync(
       resolve(ROOT, process.env.HOLDFAST_SHARED ?? '../shared', 'scheduler-cases'),
     ),
-  });
+  };
+  const files = results.map((each) => ({ path: relative(ROOT, each.name), ...summarize([each], rules) }));
+  const { passed, failures, skips } = summarize(results, rules);
+  const isBroken = broken && failures.length === 0;
+  log({ tier, seed, isBroken, files });
   // Skips and failures are repeated at the end so that they survive truncation of the output to its last lines.
   for (const line of skips) say(`skipped: ${line}`);
   for (const line of failures) say(`failed: ${line}`);
-  if (broken && failures.length === 0) say('failed: vitest reported an error outside the tests');
+  if (isBroken) say('failed: vitest reported an error outside the tests');
   process.stdout.write(`${passed} passed, ${failures.length} failed, ${skips.length} skipped\n`);
   process.exitCode = broken || failures.length > 0 ? 1 : 0;
 }

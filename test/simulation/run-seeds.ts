@@ -10,6 +10,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { coverageReport, type RecoveryTime, type SeedResult } from '@holdfast/simulator';
+import { beginRun } from '../../scripts/test-log.mjs';
 import { CAMPAIGNS, type Campaign } from './campaigns.ts';
 import type { SeedTask } from './seed-worker.ts';
 
@@ -31,6 +32,7 @@ const campaign = positionals[0] as Campaign;
 const total = Number(values.seeds);
 const first = Number(values.first);
 const workerCount = Math.min(Number(values.workers), total);
+const log = beginRun();
 const startedAt = performance.now();
 const cpuBefore = process.cpuUsage();
 let next = first;
@@ -38,7 +40,7 @@ let finished = 0;
 const failed: SeedResult[] = [];
 const coverage: (readonly string[])[] = [];
 const recoveries: RecoveryTime[] = [];
-const sums = { events: 0, computations: 0, elections: 0, fencings: 0, acknowledgedWrites: 0 };
+const sums = { simulatedMs: 0, events: 0, computations: 0, elections: 0, fencings: 0, acknowledgedWrites: 0 };
 
 function take(result: SeedResult): void {
   finished++;
@@ -108,6 +110,13 @@ function runWorker(): Promise<void> {
 }
 
 await Promise.all(Array.from({ length: workerCount }, runWorker));
+log({
+  campaign,
+  first,
+  count: finished,
+  failed: failed.map(({ seed }) => seed),
+  simulatedMs: sums.simulatedMs,
+});
 const seconds = (performance.now() - startedAt) / 1000;
 const perCore = finished / seconds / workerCount;
 // On a shared host, CPU time is more meaningful than wall-clock time.

@@ -61,6 +61,7 @@ export function runPlainFailures(
     shape: world.design.shape,
     faults: [],
     events: world.queue.executed,
+    simulatedMs: world.queue.nowMs,
     computations: world.computations,
     elections: world.checkers.leaders.elections,
     fencings: world.fencing.executed,

@@ -71,6 +71,7 @@ export interface SeedResult {
   readonly shape: ClusterShape;
   readonly faults: readonly FaultKind[];
   readonly events: number;
+  readonly simulatedMs: number;
   readonly computations: number;
   readonly elections: number;
   readonly fencings: number;
@@ -197,6 +198,7 @@ export function runSeed(options: SeedOptions): SeedResult {
     shape: design.shape,
     faults: [...faults.kinds],
     events: world.queue.executed,
+    simulatedMs: world.queue.nowMs,
     computations: world.computations,
     elections: world.checkers.leaders.elections,
     fencings: world.fencing.executed,

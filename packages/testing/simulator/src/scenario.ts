@@ -84,6 +84,7 @@ export class Scenario {
       shape: world.design.shape,
       faults: [],
       events: world.queue.executed,
+      simulatedMs: world.queue.nowMs,
       computations: world.computations,
       elections: world.checkers.leaders.elections,
       fencings: world.fencing.executed,

@@ -191,6 +191,7 @@ export function runOperatorSeed(options: OperatorSeedOptions): SeedResult {
     shape: world.design.shape,
     faults: [],
     events: world.queue.executed,
+    simulatedMs: world.queue.nowMs,
     computations: world.computations,
     elections: checkers.leaders.elections,
     fencings: world.fencing.executed,
