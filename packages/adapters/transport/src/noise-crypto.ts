@@ -1,18 +1,8 @@
-import {
-  createCipheriv,
-  createDecipheriv,
-  createPrivateKey,
-  createPublicKey,
-  createSecretKey,
-  diffieHellman,
-  hkdfSync,
-  type KeyObject,
-} from 'node:crypto';
+import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 import type { ICryptoInterface } from '@libp2p/noise';
 import { defaultCrypto } from '@libp2p/noise/crypto';
 
 const CIPHER = 'chacha20-poly1305';
-const X25519 = { kty: 'OKP', crv: 'X25519' } as const;
 const TAG_BYTES = 16;
 const WITH_TAG = { authTagLength: TAG_BYTES } as const;
 /** Below this size, which heartbeats do not reach, Noise's bundled cipher is faster than setting up one of OpenSSL. */
@@ -25,8 +15,7 @@ const keys = new WeakMap<Uint8Array, KeyObject>();
  * Noise's default algorithms, but with cached key objects. Given raw key bytes, Node's check for a key object creates
  * an error with a stack trace on every call, which costs four times as much as the encryption.
  *
- * A handshake derives its keys in OpenSSL, because a starting daemon would interpret the JavaScript for that. Keys are
- * imported as JWK, which takes half the time of DER.
+ * A handshake derives its keys in OpenSSL, because a starting daemon would interpret the JavaScript for that.
  */
 export const noiseCrypto: ICryptoInterface = {
   ...defaultCrypto,
@@ -34,14 +23,6 @@ export const noiseCrypto: ICryptoInterface = {
     const bytes = new Uint8Array(hkdfSync('sha256', createSecretKey(ikm), ck, '', 96));
     return [bytes.subarray(0, 32), bytes.subarray(32, 64), bytes.subarray(64)];
   },
-  generateX25519SharedKey: (privateKey, publicKey) =>
-    diffieHellman({
-      privateKey: keyObject(
-        privateKey instanceof Uint8Array ? privateKey : privateKey.subarray(),
-        importPrivateKey,
-      ),
-      publicKey: createPublicKey({ format: 'jwk', key: { ...X25519, x: base64Url(publicKey.subarray()) } }),
-    }),
   chaCha20Poly1305Encrypt: (plaintext, nonce, ad, k) => {
     if (plaintext.byteLength < OPENSSL_FROM_BYTES)
       return defaultCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, k);
@@ -66,19 +47,10 @@ export const noiseCrypto: ICryptoInterface = {
   },
 };
 
-function base64Url(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64url');
-}
-
-function importPrivateKey(bytes: Uint8Array): KeyObject {
-  // Node requires `x`, but derives the public key from `d`.
-  return createPrivateKey({ format: 'jwk', key: { ...X25519, x: '', d: base64Url(bytes) } });
-}
-
-function keyObject(bytes: Uint8Array, create: (bytes: Uint8Array) => KeyObject = createSecretKey): KeyObject {
+function keyObject(bytes: Uint8Array): KeyObject {
   let key = keys.get(bytes);
   if (key === undefined) {
-    key = create(bytes);
+    key = createSecretKey(bytes);
     keys.set(bytes, key);
   }
   return key;
