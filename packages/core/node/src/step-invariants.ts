@@ -1,7 +1,7 @@
+import { STARTING } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
 import type { NodeOutput } from './io.ts';
 import type { LocalMember } from './member/local-member.ts';
-import { STARTING } from './member/resource-slot.ts';
 import type { Uses } from './node-context.ts';
 
 type Parts = Uses<'replica' | 'timing' | 'fenceRuns' | 'nowMs'>;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorLineIn, isOwnAddressAgent, OCF, OP_STATUS } from '@holdfast/model';
+import { errorLineIn, isOwnAddressAgent, OCF, OP_STATUS, STARTING } from '@holdfast/model';
 import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger } from '@holdfast/ports';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
 import { type ResolvedParameters, referencesOf } from '../secrets/resolve-secrets.ts';
@@ -200,7 +200,19 @@ export class HostAgentRunner implements AgentRunner {
       prestarted: keepsHost ? 0 : this.#prestartCount(run),
     };
     const isRepeatable = run.operation === 'monitor';
-    const request = { file, args, env, timeoutMs, ...limits, maxOutputBytes, ...reuse, isRepeatable };
+    const subject =
+      entry.key === undefined ? undefined : { resource: entry.key, isStart: STARTING.has(run.operation) };
+    const request = {
+      file,
+      args,
+      env,
+      timeoutMs,
+      ...limits,
+      maxOutputBytes,
+      ...reuse,
+      isRepeatable,
+      subject,
+    };
     const onDone = (report: SpawnReport, mainPid?: number) => {
       if (report.cutShort && entry.mayRetry) {
         // Retry: a run lost with the spawner shows nothing about the service, and a failure would cause a restart or

@@ -8,3 +8,12 @@ export function logWarning(text: string): void {
     // There is nowhere else to report the error.
   }
 }
+
+export function tryOrWarn<T>(consequence: string, act: () => T): T | undefined {
+  try {
+    return act();
+  } catch (error) {
+    logWarning(`${consequence}: ${(error as Error).message}`);
+    return undefined;
+  }
+}

@@ -18,6 +18,7 @@ export interface ProcessEntry {
 /** Whether this system has /proc, so that a failure to read it leaves unknown which processes are alive. */
 export const HAS_PROC = process.platform === 'linux';
 
+const SIGKILL_BIT = 0x100;
 const PREFIX = `${OPERATION_MARK}=`;
 
 /**
@@ -27,7 +28,7 @@ const PREFIX = `${OPERATION_MARK}=`;
 export function listProcesses(procDirectory = '/proc'): ProcessEntry[] | undefined {
   try {
     const pids = readdirSync(procDirectory).map(Number).filter(Number.isInteger);
-    return pids.flatMap((pid) => readEntry(procDirectory, pid) ?? []);
+    return pids.flatMap((pid) => processEntry(pid, procDirectory) ?? []);
   } catch {
     return undefined;
   }
@@ -39,7 +40,19 @@ function ignoreIfGone(error: unknown): undefined {
     throw error;
 }
 
-function readEntry(procDirectory: string, pid: number): ProcessEntry | undefined {
+/** Returns whether a process has been sent SIGKILL and has not yet exited, or whether that cannot be ruled out. */
+export function hasPendingKill(pid: number): boolean {
+  try {
+    // After a fatal SIGTERM, the kernel marks each thread as killed, and discards further signals to the process.
+    const masks = readFileSync(`/proc/${pid}/status`, 'latin1').match(/^(Sig|Shd)Pnd:.*/gm) ?? [];
+    return masks.some((mask) => (Number.parseInt(mask.slice(-4), 16) & SIGKILL_BIT) !== 0);
+  } catch (error) {
+    return !['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '');
+  }
+}
+
+/** Returns undefined if the process has exited. */
+export function processEntry(pid: number, procDirectory = '/proc'): ProcessEntry | undefined {
   try {
     const stat = readFileSync(`${procDirectory}/${pid}/stat`, 'latin1');
     // The command name can contain spaces and parentheses, so count fields from the last `)`.

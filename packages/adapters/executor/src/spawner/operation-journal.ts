@@ -1,5 +1,5 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, unlinkSync } from 'node:fs';
-import { logWarning } from './log-warning.ts';
+import { tryOrWarn } from './log-warning.ts';
 import { HAS_PROC, listProcesses } from './marked-processes.ts';
 import { prestartMark } from './spawn-protocol.ts';
 
@@ -68,14 +68,5 @@ export class OperationJournal {
       if (!runs) this.remove(mark);
       return runs;
     });
-  }
-}
-
-function tryOrWarn<T>(consequence: string, act: () => T): T | undefined {
-  try {
-    return act();
-  } catch (error) {
-    logWarning(`${consequence}: ${(error as Error).message}`);
-    return undefined;
   }
 }

@@ -24,6 +24,8 @@ export interface SpawnRequest {
   readonly prestarted?: number;
   /** Whether the program only observes, so that it may be run again if it could not fork. */
   readonly isRepeatable?: boolean;
+  /** The resource whose state the program reports or changes, and whether it may make that resource active. */
+  readonly subject?: { readonly resource: string; readonly isStart: boolean } | undefined;
   readonly timeoutMs: number;
   /** Delay from SIGTERM to SIGKILL. */
   readonly graceMs: number;

@@ -27,11 +27,19 @@ import {
   type SpawnRequest,
   type ToSpawner,
 } from './spawn-protocol.ts';
+import { UnfinishedStarts } from './unfinished-starts.ts';
 
 const MAX_FRAME_LENGTH = 4 * 1024 * 1024;
 const REAP_POLL_MS = 50;
 const REAP_ROUNDS = 60;
 const ABANDON_GRACE_MS = 1000;
+const STUCK_START = {
+  error: 'SPAWNER_LOST',
+  exitReason: 'a process of an interrupted start cannot be killed, and may still take effect',
+  execTimeMs: 0,
+  stdout: '',
+  stderr: '',
+};
 
 const running = new Map<number, RunningOperation>();
 let exits: ExitWatcher | undefined;
@@ -49,6 +57,8 @@ const watcher = new PidFileWatcher({
 let hosted: HostedAgents | undefined;
 let prestarted: PrestartedAgents | undefined;
 let journal: OperationJournal | undefined;
+let starts: UnfinishedStarts | undefined;
+let isAbandoning = false;
 let pending = '';
 
 function send(frame: FromSpawner): void {
@@ -68,7 +78,10 @@ function handle(frame: ToSpawner): void {
       baseEnvironment = frame.env;
       hosted = new HostedAgents({ baseEnvironment, fork });
       prestarted = new PrestartedAgents(baseEnvironment);
-      if (frame.journalDirectory !== undefined) journal = new OperationJournal(frame.journalDirectory);
+      if (frame.journalDirectory !== undefined) {
+        journal = new OperationJournal(frame.journalDirectory);
+        starts = new UnfinishedStarts(`${frame.journalDirectory}.starts`);
+      }
       if (baseEnvironment.HA_RSCTMP !== undefined) void limitLogs(baseEnvironment.HA_RSCTMP);
       killOrphans(REAP_ROUNDS);
       return;
@@ -94,6 +107,10 @@ function handle(frame: ToSpawner): void {
       addresses.forget(frame.resource);
       return;
     case 'run': {
+      if (frame.subject && starts?.isStuck(frame.subject.resource)) {
+        send({ type: 'done', id: frame.id, ...STUCK_START });
+        return;
+      }
       const own = frame.prestarted && frame.args[0] === 'notify' ? notify : fork;
       const run = frame.hosted && hosted ? hosted.run.bind(hosted) : own;
       running.set(
@@ -108,16 +125,21 @@ function handle(frame: ToSpawner): void {
 }
 
 function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
-  const { mark } = request;
+  const { mark, subject } = request;
   journal?.recordPending(mark);
   return new OperationProcess({
     request,
     baseEnvironment,
     control: hostProcesses,
     prestarted: request.prestarted ? prestarted?.take(request) : undefined,
-    onStarted: (pid) => journal?.recordStarted(mark, pid),
+    onStarted: (pid) => {
+      journal?.recordStarted(mark, pid);
+      if (subject?.isStart) starts?.record(mark, subject.resource, pid);
+    },
     onDone: (report) => {
       journal?.remove(mark);
+      // The exit of an abandoned agent does not show that its children have exited.
+      if (subject?.isStart && !report.unknown && !isAbandoning) starts?.remove(mark);
       onDone(report);
     },
   });
@@ -136,12 +158,13 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
 /** Kills the orphans of an earlier spawner, and reports ready once they are gone or prove unkillable. */
 function killOrphans(rounds: number): void {
   const marks = journal?.findOrphans() ?? [];
-  if (marks.length === 0 || rounds === 0) {
+  if (marks.length > 0) killMarked([...marks, ...marks.map(prestartMark)]);
+  const stuck = starts?.stuckResources() ?? [];
+  if (marks.length + stuck.length === 0 || rounds === 0) {
     if (marks.length > 0) logWarning(`cannot kill orphaned operations: ${marks.join(', ')}`);
     send({ type: 'ready' });
     return;
   }
-  killMarked([...marks, ...marks.map(prestartMark)]);
   setTimeout(() => killOrphans(rounds - 1), REAP_POLL_MS);
 }
 
@@ -152,6 +175,7 @@ function reap(marks: readonly string[], rounds: number): void {
 }
 
 function abandonAll(): void {
+  isAbandoning = true;
   const inFlight = [...running.values()];
   if (inFlight.length === 0) process.exit(0);
   for (const operation of inFlight) operation.abandon('SIGTERM');

@@ -1,9 +1,9 @@
-import { type GraphAction, OCF } from '@holdfast/model';
+import { type GraphAction, OCF, STARTING } from '@holdfast/model';
 import type { Command, CommandResult } from '@holdfast/protocol';
 import type { ChangeLog } from './change-log.ts';
 import { CommandGuard } from './command-guard.ts';
 import type { MemberFacts } from './member-facts.ts';
-import { type Job, STARTING } from './resource-slot.ts';
+import type { Job } from './resource-slot.ts';
 
 interface Waiting {
   readonly command: Command;

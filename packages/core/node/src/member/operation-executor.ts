@@ -1,4 +1,4 @@
-import { hasFailed, OCF, OP_STATUS, ownershipSubject } from '@holdfast/model';
+import { hasFailed, OCF, OP_STATUS, ownershipSubject, STARTING } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
@@ -28,7 +28,7 @@ import { MonitorScheduler } from './monitor-scheduler.ts';
 import { logNotification, logOperation } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
-import { type Job, type ResourceSlot, STARTING } from './resource-slot.ts';
+import type { Job, ResourceSlot } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { RunIds } from './run-ids.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';

@@ -21,9 +21,6 @@ import {
   startedInstanceOf,
 } from './started-instance.ts';
 
-/** Operations that may activate or promote a resource. */
-export const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
-
 /** Operations that create an instance here. It may be running with their parameters from the moment they start. */
 const CREATES_INSTANCE: ReadonlySet<string> = new Set(['start', 'migrate_from']);
 

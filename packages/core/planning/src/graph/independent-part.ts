@@ -6,11 +6,9 @@ import {
   primitivesOf,
   type Resource,
   resourceIdOf,
+  STARTING,
 } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
-
-/** Operations that activate an instance. None may run on a node until all its probes are recorded (rule 6). */
-const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
 /**
  * Partitions resources into families (union-find): those connected by groups, clones, bundles, orders or colocations.

@@ -45,3 +45,6 @@ export function hasFailed(status: number, exitCode: number, expected: number): b
   if (status === OP_STATUS.pending || status === OP_STATUS.cancelled) return false;
   return status !== OP_STATUS.done || withoutDegradation(exitCode) !== expected;
 }
+
+/** The operations that may activate or promote an instance. They require the node's probes and a grant (rule 6). */
+export const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);

@@ -1,5 +1,5 @@
 import { type ReportRegistry, storesNothing } from '@holdfast/cluster-state';
-import type { GraphAction } from '@holdfast/model';
+import { type GraphAction, STARTING } from '@holdfast/model';
 import type { TransitionSchedule } from '@holdfast/planning';
 import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
@@ -30,9 +30,6 @@ interface Dispatched {
   /** Whether the releases of all other owners have been proposed but are not committed yet. */
   readonly followsRelease?: true;
 }
-
-/** Operations that activate an instance. They require the node's probes (rule 6) and a grant (S2). */
-const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
 const STOPPING: ReadonlySet<string> = new Set(['stop', 'demote']);
 
