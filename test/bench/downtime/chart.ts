@@ -1,21 +1,23 @@
 // Draws the downtime of each workload and product as stacked bars, in SVG.
 import { KINDS, type Kind } from './schedule.ts';
-import { type Run, sumOf, TITLES } from './tables.ts';
+import { type Run, sumOf } from './tables.ts';
+import { WORKLOADS } from './workloads.ts';
 
 /** The colours are from Okabe and Ito's palette, which colour-blind readers can tell apart. */
 const NAMED: readonly { label: string; colour: string; kinds: readonly Kind[] }[] = [
-  { label: 'power loss', colour: '#0072b2', kinds: ['power loss'] },
-  { label: 'hang', colour: '#56b4e9', kinds: ['hang'] },
-  { label: 'service crash', colour: '#d55e00', kinds: ['service crash'] },
-  { label: 'carrier loss', colour: '#e69f00', kinds: ['carrier loss'] },
-  { label: 'pause, short cut', colour: '#009e73', kinds: ['pause', 'short cut'] },
+  { label: 'lost host', colour: '#0072b2', kinds: ['power loss', 'hang'] },
+  { label: 'bad device', colour: '#56b4e9', kinds: ['power loss with BMC', 'slow device'] },
+  { label: 'service', colour: '#d55e00', kinds: ['service crash', 'broken configuration'] },
+  { label: 'carrier', colour: '#e69f00', kinds: ['carrier loss'] },
+  { label: 'pause, cut', colour: '#009e73', kinds: ['pause', 'long pause', 'short cut'] },
+  { label: 'double fault', colour: '#cc79a7', kinds: ['double fault'] },
 ];
 const OTHERS = KINDS.filter((kind) => !NAMED.some(({ kinds }) => kinds.includes(kind)));
 const SEGMENTS = [...NAMED, { label: 'other', colour: '#999999', kinds: OTHERS }];
 
-const WIDTH = 720;
+const WIDTH = 760;
 const MARGIN = 16;
-const BARS = { left: 110, width: 540, height: 20 };
+const BARS = { left: 150, width: 540, height: 20 };
 const LINE = 26;
 
 const text = (x: number, y: number, words: string, weight = 'normal') =>
@@ -39,10 +41,10 @@ function bar(name: string, runs: readonly Run[], y: number, scale: number): stri
 
 export function chartOf(runs: readonly Run[]): string {
   const workloads = [...Map.groupBy(runs, ({ workload }) => workload)].map(
-    ([workload, own]) => [TITLES[workload], [...Map.groupBy(own, ({ name }) => name)]] as const,
+    ([workload, own]) => [WORKLOADS[workload].title, [...Map.groupBy(own, ({ name }) => name)]] as const,
   );
   const longest = Math.max(1, ...workloads.flatMap(([, products]) => products.map(([, own]) => meanOf(own))));
-  const title = `Seconds without service in ${runs[0]?.outcomes.length} faults and operations`;
+  const title = 'Seconds without service in one schedule of faults and planned work';
   const parts = [text(MARGIN, MARGIN, title, 'bold')];
   let y = MARGIN + LINE;
   let x = MARGIN;

@@ -11,6 +11,8 @@ function runOf(name: string, downtimeMs: number, healthyResets = 0): Run {
     beganAt: '',
     lastedMs: 0,
     downtimeMs: event.target === 'active' ? downtimeMs : 0,
+    failedNew: 2,
+    failedKept: 3,
     healthyResets: event.kind === 'daemon crash' ? healthyResets : 0,
     twoHoldersMs: 0,
     persons: 0,
@@ -18,9 +20,9 @@ function runOf(name: string, downtimeMs: number, healthyResets = 0): Run {
   return { seed: 7, workload: 'two-nodes', name, outcomes, toleratedSeconds: 5 };
 }
 
-test('a seed changes the order of the 40 events, but not the mix', () => {
+test('a seed changes the order of the 47 events, but not the mix', () => {
   const eventsOf = (seed: number) => scheduleOf(seed).map(({ event }) => JSON.stringify(event));
-  expect(MIX).toHaveLength(40);
+  expect(MIX).toHaveLength(47);
   expect(scheduleOf(1)).toEqual(scheduleOf(1));
   expect(eventsOf(1)).not.toEqual(eventsOf(2));
   expect(eventsOf(1).sort()).toEqual(eventsOf(2).sort());
@@ -29,13 +31,15 @@ test('a seed changes the order of the 40 events, but not the mix', () => {
 test('the tables and the chart sum the events by kind', () => {
   const runs = [runOf('Holdfast', 1000), runOf('Pacemaker', 4000, 1)];
   const tables = tablesOf(runs);
-  expect(tables).toContain('| daemon crash | 2.0 | 8.0 (R 3) |');
-  expect(tables).toContain('| **total** | **24.0** | **96.0 (R 3)** |\n| ratio | 0.25 |  |');
+  expect(tables).toContain('| daemon crash | 0.0 | 2.0 | 8.0 (R 3) |');
+  expect(tables).toContain('| hang | 14.1 | 2.0 | 8.0 |');
+  expect(tables).toContain("| **31.0** | **124.0 (R 3)** |\n| Holdfast's ratio |  |  | 0.25 |");
+  expect(tables).toContain('| Two nodes, Holdfast | 82 | 123 | 12 | 18 |');
   expect(tables).toContain('| Two nodes, Pacemaker | 5 s | 4.0 s | 4.0 s | 4.0 s |');
-  expect(chartOf(runs)).toMatch(/>24 s<.*>96 s</s);
+  expect(chartOf(runs)).toMatch(/>31 s<.*>124 s</s);
 });
 
 test('a run that ended early has no total and gives no ratio', () => {
   const tables = tablesOf([{ ...runOf('Holdfast', 1000), failure: 'timeout' }, runOf('Pacemaker', 4000)]);
-  expect(tables).toContain('| **total** | **incomplete** | **96.0** |\n| ratio |  |  |');
+  expect(tables).toContain("| **incomplete** | **124.0** |\n| Holdfast's ratio |  |  |  |");
 });

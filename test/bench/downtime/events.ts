@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { drop, strictFirewall } from '../../harness/products/faults.ts';
-import { freeze } from '../../harness/rack/freeze.ts';
+import { bmcParameters } from '../../harness/rack/bmc.ts';
 import { pause, until } from '../../harness/timing.ts';
 import type { Host, Hosts } from './hosts.ts';
 import type { Product } from './products.ts';
@@ -14,17 +14,27 @@ export interface Site {
   readonly product: Product;
   /** Waits until the cluster has recovered. Returns false if it does not without a person. */
   recovers(): Promise<boolean>;
+  /** Waits until the client is served again, or this time has passed. */
+  servesWithin(limitMs: number): Promise<void>;
 }
 
 /** A host that has lost power or hangs is reset after this time, unless it has been fenced. */
 const DEAD_MS = 20_000;
+const DEAD_WITH_SLOW_DEVICE_MS = 40_000;
+/** A host without any power gets it back when the service has returned, or after this time. */
+const UNPLUGGED_MS = 120_000;
+/** The first of two faults precedes the second by this time, and outlasts it by at most the other. */
+const DOUBLE_FAULT = { leadMs: 10_000, restMs: 30_000 };
 const CLOCK_STEP_SECONDS = 3600;
 const CPUS = availableParallelism();
 
 /** Takes every block, and again whenever one becomes free, as a runaway log does. */
 const FILL = `fallocate -l $(df --output=avail -k / | tail -1)K /var/log/filler
 setsid --fork sh -c 'echo $$ > /run/filler; while sleep 0.2; do cat /dev/zero >> /var/log/filler; done' > /dev/null 2>&1`;
-const FREE = 'pkill -s "$(cat /run/filler)"; rm /var/log/filler';
+const FREE = 'pkill -s "$(cat /run/filler)"; rm -f /var/log/filler';
+
+const CRASH = 'systemctl kill -s KILL nginx';
+const TYPO = '/etc/nginx/conf.d/typo.conf';
 
 const pin = (cpus: string) =>
   `for pid in $(ps -e -o pid=); do taskset -a -c -p ${cpus} $pid; done > /dev/null 2>&1; true`;
@@ -44,8 +54,13 @@ function sameBoot(hosts: Hosts, host: Host): () => boolean {
   return () => hosts.isUp(host) && host.pid === pid;
 }
 
-/** Applies an event to these hosts, and returns when the fault has ended. */
-export async function applyEvent(site: Site, event: Event, targets: readonly Host[]): Promise<void> {
+/** Applies an event to these hosts, and returns when the fault has ended. A double fault also hits `idle`. */
+export async function applyEvent(
+  site: Site,
+  event: Event,
+  targets: readonly Host[],
+  idle: Host,
+): Promise<void> {
   const { hosts, product } = site;
   const [host] = targets as [Host];
   const isUp = sameBoot(hosts, host);
@@ -62,8 +77,8 @@ export async function applyEvent(site: Site, event: Event, targets: readonly Hos
         return lasting(each.type(begin).then(() => async () => isStillUp() && each.type(end)));
       }),
     ).then(() => undefined);
-  // The shortest cuts can fall between two of keepalived's advertisements.
-  const mayDropNothing = event.kind === 'short cut' && event.seconds <= 1;
+  // A short cut can fall between two of keepalived's advertisements, and random loss can spare all of them.
+  const mayDropNothing = event.kind === 'packet loss' || (event.kind === 'short cut' && event.seconds <= 1);
   const dropping = (...matches: string[]) =>
     lasting(drop(hosts, ...matches).then((end) => () => end({ mayDropNothing })));
 
@@ -71,13 +86,38 @@ export async function applyEvent(site: Site, event: Event, targets: readonly Hos
     case 'power loss':
     case 'hang':
       return stayDead(hosts, host, event.kind === 'hang');
+    case 'power loss with BMC': {
+      const plugIn = await unplug(hosts, host);
+      await site.servesWithin(UNPLUGGED_MS);
+      return plugIn();
+    }
+    case 'slow device':
+      hosts.setSlowDevices(true);
+      await stayDead(hosts, host, event.fault === 'hang', DEAD_WITH_SLOW_DEVICE_MS);
+      await site.recovers();
+      return hosts.setSlowDevices(false);
+    case 'double fault': {
+      const end = await (event.lasting === 'full disk' ? fillDisk : unplug)(hosts, idle);
+      await pause(DOUBLE_FAULT.leadMs);
+      // The first fault may already have stopped the service, or cost the active host.
+      const second =
+        isUp() &&
+        (event.fault === 'power loss'
+          ? stayDead(hosts, host, false)
+          : host.type(`${CRASH} || ! pgrep -x nginx`));
+      await Promise.all([second, site.servesWithin(DOUBLE_FAULT.restMs)]);
+      return end();
+    }
+    case 'broken configuration':
+      return between(`echo typo > ${TYPO}; ${CRASH}`, `rm ${TYPO}; ${product.cleanUp}`);
     case 'service crash':
-      return void (await host.type('systemctl kill -s KILL nginx'));
+      return void (await host.type(CRASH));
     case 'daemon crash':
       return void (await host.type(`kill -KILL $(${product.daemons[event.daemon]})`));
     case 'pause':
-      freeze(host.pid);
-      return dropping(...isolation(host)).finally(() => isUp() && freeze(host.pid, 'SIGCONT'));
+    case 'long pause':
+      hosts.setFrozen(host, true);
+      return dropping(...isolation(host)).finally(() => isUp() && hosts.setFrozen(host, false));
     case 'short cut':
       if (event.from === 'everything') return dropping(...isolation(host));
       return dropping(`iifname ${portsOf(host)} oifname "m*"`, `iifname "m*" oifname ${portsOf(host)}`);
@@ -105,14 +145,30 @@ export async function applyEvent(site: Site, event: Event, targets: readonly Hos
   }
 }
 
-async function stayDead(hosts: Hosts, host: Host, hangs: boolean): Promise<void> {
+/** Cuts the power of a host and of its BMC. Returns the function that restores it. */
+async function unplug(hosts: Hosts, host: Host): Promise<() => Promise<void>> {
+  const reviveBmc = await drop(hosts, `ip daddr ${bmcParameters(hosts.machines.indexOf(host) + 1).ip}`);
+  await hosts.powerOff(host);
+  return async () => {
+    await reviveBmc({ mayDropNothing: true });
+    await hosts.pressReset(host);
+  };
+}
+
+/** Returns the function that frees the disk. */
+async function fillDisk(hosts: Hosts, host: Host): Promise<() => Promise<void>> {
+  await host.type(FILL);
+  return async () => void (hosts.isUp(host) && (await host.type(FREE)));
+}
+
+async function stayDead(hosts: Hosts, host: Host, hangs: boolean, deadMs = DEAD_MS): Promise<void> {
   const beganMs = Date.now();
   await (hangs ? hosts.hang(host) : hosts.powerOff(host));
   const isFenced = () =>
     hangs
       ? hosts.power.executed.some(({ machine, atMs }) => machine === host.name && atMs >= beganMs)
       : hosts.bmcs.get(host)?.isOn;
-  while (!isFenced() && Date.now() < beganMs + DEAD_MS) await pause(100);
+  while (!isFenced() && Date.now() < beganMs + deadMs) await pause(100);
   if (!isFenced()) await hosts.pressReset(host);
 }
 

@@ -1,19 +1,19 @@
 // Takes Holdfast and its peers through the same schedule of faults. README.md describes the method and the options.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { rebuildPackage } from '../../harness/built-package.ts';
 import { installedMachinesSkipReason } from '../../harness/containers/systemd-cluster.ts';
 import { enterPrivateNetwork } from '../../harness/private-network.ts';
-import { productSkipReason } from '../../harness/products/products.ts';
 import { bmcSkipReason } from '../../harness/rack/bmc.ts';
 import { chartOf } from './chart.ts';
-import { Hosts } from './hosts.ts';
-import { type Product, WORKLOADS, type Workload } from './products.ts';
+import { Hosts, prepareRoot } from './hosts.ts';
+import type { Product } from './products.ts';
 import { runSchedule } from './run-schedule.ts';
 import { KINDS, scheduleOf } from './schedule.ts';
 import { type Run, tablesOf } from './tables.ts';
+import { WORKLOADS, type Workload } from './workloads.ts';
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
@@ -43,19 +43,18 @@ const kinds = flags.kind?.map((name) => oneOf(KINDS, name)) ?? KINDS;
 const only = flags.only && oneOf(['holdfast', 'peer'], flags.only);
 if (![...flags.seed, flags.together].every((each) => /^[1-9]\d{0,8}$/.test(each)))
   refuse('--seed and --together must be positive integers');
-const reason =
-  installedMachinesSkipReason() ??
-  bmcSkipReason() ??
-  productSkipReason('pacemaker') ??
-  productSkipReason('keepalived');
+const reason = installedMachinesSkipReason() ?? bmcSkipReason();
 if (reason) refuse(`cannot run the benchmark: ${reason}`);
 
 const debianPackage = flags.package ?? rebuildPackage().debian;
+console.error('preparing the root file system');
+const versions = await prepareRoot();
+mkdirSync(flags.out, { recursive: true });
 enterPrivateNetwork();
 
 const jobs = flags.seed.flatMap((seed) =>
   workloads.flatMap((workload) =>
-    Object.entries<Product>(WORKLOADS[workload].products)
+    Object.entries(WORKLOADS[workload].products)
       .filter(([name]) => !only || (name === 'Holdfast') === (only === 'holdfast'))
       .map(([name, product]) => ({
         product,
@@ -66,23 +65,42 @@ const jobs = flags.seed.flatMap((seed) =>
 const runs = jobs.map(({ run }) => run);
 const open = new Set<Hosts>();
 
+async function saveJournals({ machines }: Hosts, { seed, workload, name }: Run): Promise<void> {
+  const directory = join(flags.out, `${seed}-${workload}-${name.replace(' ', '-')}`);
+  mkdirSync(directory, { recursive: true });
+  for (const host of machines.filter(({ poweredOn }) => poweredOn))
+    await host
+      .type('journalctl --merge -o short-iso-precise > /tmp/journal')
+      .then(() => copyFileSync(`/proc/${host.pid}/root/tmp/journal`, join(directory, `${host.name}.log`)))
+      .catch(console.error);
+}
+
 async function execute(run: Run, product: Product): Promise<void> {
-  const schedule = scheduleOf(run.seed).filter(({ event }) => kinds.includes(event.kind));
-  const hosts = new Hosts(WORKLOADS[run.workload].nodes);
+  const { nodes, hasWatchdogs, omits } = WORKLOADS[run.workload];
+  const schedule = scheduleOf(run.seed).filter(
+    ({ event }) => kinds.includes(event.kind) && !omits.includes(event.kind),
+  );
+  const hosts = new Hosts(nodes, hasWatchdogs);
   const label = `seed ${run.seed}, ${run.workload}, ${run.name}`;
   open.add(hosts);
   console.error(`${label}: setting up in ${hosts.directory}`);
   try {
     await hosts.openWith(run.name === 'Holdfast' ? debianPackage : undefined);
-    run.toleratedSeconds = await runSchedule(hosts, product, schedule, (outcome) => {
-      run.outcomes.push(outcome);
-      console.error(`${label}, ${run.outcomes.length} of ${schedule.length}: ${JSON.stringify(outcome)}`);
-    });
+    run.toleratedSeconds = await runSchedule(
+      hosts,
+      product,
+      { schedule, isWhole: !flags.kind },
+      (outcome) => {
+        run.outcomes.push(outcome);
+        console.error(`${label}, ${run.outcomes.length} of ${schedule.length}: ${JSON.stringify(outcome)}`);
+      },
+    );
   } catch (error) {
     run.failure = String(error);
     console.error(`${label} failed:`, error);
     process.exitCode = 1;
   } finally {
+    await saveJournals(hosts, run);
     await hosts.close();
     open.delete(hosts);
   }
@@ -111,11 +129,10 @@ await Promise.all(
 const [busyMs, totalMs] = cpuTimes();
 
 const tables = tablesOf(runs);
-mkdirSync(flags.out, { recursive: true });
 writeFileSync(join(flags.out, 'results.json'), `${JSON.stringify(runs, null, 1)}\n`);
 writeFileSync(join(flags.out, 'tables.md'), tables);
 if (!process.exitCode) writeFileSync(join(flags.out, 'downtime.svg'), chartOf(runs));
-console.log(tables);
+console.log(`${tables}\nThe hosts had ${versions}.`);
 console.log(
   `The cores were ${Math.round((100 * (busyMs - busyBeforeMs)) / (totalMs - totalBeforeMs))} % busy.`,
 );

@@ -15,9 +15,14 @@ const ARP_INTERVAL_MS = 50;
 const ADD_PROBE_PORT = `ip link add probe type veth peer name probe-port &&
 ip link set probe-port master public up && ip link set probe arp off up`;
 
+type Connection = 'new' | 'kept';
+
 /** A client that requests a page, and sends ARP requests for the virtual IP. Times are epoch milliseconds. */
 export class OutsideClient {
-  readonly #requests: { readonly sentMs: number; readonly isServed: boolean }[] = [];
+  readonly #requests: Record<Connection, { readonly sentMs: number; readonly isServed: boolean }[]> = {
+    new: [],
+    kept: [],
+  };
   readonly #asking: ChildProcess;
   readonly #observer: AddressObserver;
 
@@ -30,8 +35,8 @@ export class OutsideClient {
     const program = join(import.meta.dirname, 'page_probe.py');
     const args = ['-S', program, VIRTUAL_IP, `${REQUEST_INTERVAL_MS}`, `${REQUEST_LIMIT_MS}`];
     this.#asking = network.followClient('python3', args, (line) => {
-      const [sentMs, result] = line.split(' ');
-      this.#requests.push({ sentMs: Number(sentMs), isServed: result === 'ok' });
+      const [sentMs, connection, result] = line.split(' ');
+      this.#requests[connection as Connection].push({ sentMs: Number(sentMs), isServed: result === 'ok' });
     });
     this.#observer = new AddressObserver(network, VIRTUAL_IP, ['probe', addressOf('public', 253)]);
   }
@@ -42,13 +47,13 @@ export class OutsideClient {
     return reply && machineOf(reply);
   }
 
-  /** Each failed request counts until the next one was sent. @throws Error if the client has not run */
+  failedRequests(connection: Connection, fromMs: number, toMs: number): number {
+    return this.#sent(connection, fromMs, toMs).filter(({ isServed }) => !isServed).length;
+  }
+
+  /** Each failed request on a new connection counts until the next one was sent. */
   downtimeMs(fromMs: number, toMs: number): number {
-    const sent = this.#requests
-      .filter(({ sentMs }) => sentMs >= fromMs && sentMs < toMs)
-      .sort((a, b) => a.sentMs - b.sentMs);
-    if (sent.length === 0 || this.#asking.exitCode !== null)
-      throw new Error('the client has sent no requests');
+    const sent = this.#sent('new', fromMs, toMs);
     return sent.reduce(
       (sum, { sentMs, isServed }, at) => (isServed ? sum : sum + (sent[at + 1]?.sentMs ?? toMs) - sentMs),
       0,
@@ -69,5 +74,13 @@ export class OutsideClient {
   stop(): void {
     this.#asking.kill('SIGKILL');
     this.#observer.stop();
+  }
+
+  /** @throws Error if the client has not run */
+  #sent(connection: Connection, fromMs: number, toMs: number) {
+    const sent = this.#requests[connection].filter(({ sentMs }) => sentMs >= fromMs && sentMs < toMs);
+    if (sent.length === 0 || this.#asking.exitCode !== null)
+      throw new Error('the client has sent no requests');
+    return sent.sort((a, b) => a.sentMs - b.sentMs);
   }
 }

@@ -4,10 +4,13 @@ import { applyEvent } from './events.ts';
 import type { Host, Hosts } from './hosts.ts';
 import { OutsideClient, REQUEST_LIMIT_MS } from './outside-client.ts';
 import type { Product } from './products.ts';
-import { type Event, MIX, type ScheduledEvent } from './schedule.ts';
+import type { Event, ScheduledEvent } from './schedule.ts';
 
 export interface Cost {
   readonly downtimeMs: number;
+  /** The failed requests on new connections, and on those that are kept open. */
+  readonly failedNew: number;
+  readonly failedKept: number;
   readonly healthyResets: number;
   readonly twoHoldersMs: number;
   /** 1 if the cluster did not recover by itself. */
@@ -56,11 +59,20 @@ class Installation {
     return false;
   };
 
+  async servesWithin(limitMs: number): Promise<void> {
+    const endMs = Date.now() + limitMs;
+    await pause(STEADY_MS);
+    while (Date.now() < endMs && !(await this.#serves().catch(() => false))) await pause(500);
+  }
+
   /** Does what a person would, from the mildest remedy to the most drastic. */
   async repair(): Promise<void> {
     const { hosts, product } = this;
     const remedies = [
-      (host: Host) => (hosts.isUp(host) ? host.type(product.repair).catch(String) : hosts.pressReset(host)),
+      (host: Host) =>
+        hosts.isUp(host)
+          ? host.type(`${product.restart}; ${product.cleanUp}`).catch(String)
+          : hosts.pressReset(host),
       (host: Host) => hosts.pressReset(host),
     ];
     for (const remedy of remedies) {
@@ -71,36 +83,49 @@ class Installation {
     throw new Error('the cluster has not recovered after a reset of all hosts');
   }
 
-  async #isSound(): Promise<boolean> {
-    const { hosts, product, client } = this;
+  async #serves(): Promise<boolean> {
+    const { client } = this;
     const toMs = Date.now() - REQUEST_LIMIT_MS;
     const fromMs = toMs - 1000;
-    if (!hosts.machines.every((host) => hosts.isUp(host))) return false;
-    if (client.downtimeMs(fromMs, toMs) + client.twoHoldersMs(fromMs, Date.now()) > 0) return false;
-    return product.isWhole(hosts);
+    return client.downtimeMs(fromMs, toMs) + client.twoHoldersMs(fromMs, Date.now()) === 0;
   }
+
+  async #isSound(): Promise<boolean> {
+    const { hosts, product } = this;
+    const areUp = hosts.machines.every((host) => hosts.isUp(host)) && hosts.areWatchdogsArmed;
+    return areUp && (await this.#serves()) && product.isWhole(hosts);
+  }
+}
+
+/** Returns the host that loses power or hangs in an event. A reset of any other hits a healthy node. */
+function deadHostOf(event: Event, [target]: readonly Host[], idle: Host): Host | undefined {
+  if (event.kind === 'double fault') return event.fault === 'power loss' ? target : idle;
+  return ['power loss', 'hang', 'power loss with BMC', 'slow device'].includes(event.kind)
+    ? target
+    : undefined;
 }
 
 async function measure(site: Installation, { event, delayMs, choice }: ScheduledEvent): Promise<Outcome> {
   const { hosts, client } = site;
   const beganMs = Date.now();
   await pause(delayMs);
-  const idle = hosts.machines.filter(({ name }) => name !== client.holder);
+  const others = hosts.machines.filter(({ name }) => name !== client.holder);
+  const idle = others[choice % others.length] as Host;
   const targets = {
     all: hosts.machines,
     active: [hosts.machine(client.holder ?? '')],
-    idle: [idle[choice % idle.length] as Host],
+    idle: [idle],
   }[event.target];
-  await applyEvent(site, event, targets);
+  await applyEvent(site, event, targets, idle);
   const lastedMs = Date.now() - beganMs - delayMs;
   await pause(Math.max(0, beganMs + delayMs + MIN_WATCH_MS - STEADY_MS - Date.now()));
   await site.recovers();
   const endedMs = Date.now();
   await pause(REQUEST_LIMIT_MS + 100);
   const names = targets.map(({ name }) => name);
-  const isDead = event.kind === 'power loss' || event.kind === 'hang';
+  const dead = deadHostOf(event, targets, idle);
   const resets = [
-    ...hosts.power.executed.filter(({ machine }) => !(isDead && names.includes(machine))),
+    ...hosts.power.executed.filter(({ machine }) => machine !== dead?.name),
     ...(event.kind === 'rolling reboot' ? [] : hosts.reboots),
   ];
   return {
@@ -109,7 +134,10 @@ async function measure(site: Installation, { event, delayMs, choice }: Scheduled
     beganAt: new Date(beganMs + delayMs).toISOString(),
     lastedMs,
     downtimeMs: client.downtimeMs(beganMs, endedMs),
-    healthyResets: resets.filter(({ atMs }) => atMs >= beganMs).length,
+    failedNew: client.failedRequests('new', beganMs, endedMs),
+    failedKept: client.failedRequests('kept', beganMs, endedMs),
+    // A host that resets itself is usually fenced as well.
+    healthyResets: new Set(resets.filter(({ atMs }) => atMs >= beganMs).map(({ machine }) => machine)).size,
     twoHoldersMs: client.twoHoldersMs(beganMs, endedMs),
     persons: Number(site.needsPerson),
   };
@@ -127,11 +155,11 @@ async function toleratedSilence(site: Installation): Promise<number> {
   return tolerated;
 }
 
-/** Sets a product up on booted hosts, and reports each event. Returns the tolerated silence after a whole schedule. */
+/** Sets a product up on booted hosts, and reports each event. Returns the tolerated silence if `isWhole`. */
 export async function runSchedule(
   hosts: Hosts,
   product: Product,
-  schedule: readonly ScheduledEvent[],
+  { schedule, isWhole }: { schedule: readonly ScheduledEvent[]; isWhole: boolean },
   onOutcome: (outcome: Outcome) => void,
 ): Promise<number | undefined> {
   const client = await OutsideClient.start(hosts.network);
@@ -144,7 +172,7 @@ export async function runSchedule(
       onOutcome(await measure(site, scheduled));
       if (site.needsPerson) await site.repair();
     }
-    return schedule.length === MIX.length ? await toleratedSilence(site) : undefined;
+    return isWhole ? await toleratedSilence(site) : undefined;
   } finally {
     client.stop();
   }

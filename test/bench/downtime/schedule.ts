@@ -5,13 +5,28 @@ import { SeededRandom } from '../../../packages/testing/simulator/src/world/rand
 type Target = 'active' | 'idle' | 'all';
 
 export type Event = { readonly target: Target } & (
-  | { readonly kind: 'power loss' | 'hang' | 'service crash' | 'rolling reboot' }
+  | { readonly kind: 'power loss' | 'hang' | 'service crash' | 'rolling reboot' | 'power loss with BMC' }
+  | { readonly kind: 'slow device'; readonly fault: 'power loss' | 'hang' }
+  | {
+      readonly kind: 'double fault';
+      /** The fault of an idle host, during which `fault` hits the active one. */
+      readonly lasting: 'full disk' | 'power loss with BMC';
+      readonly fault: 'power loss' | 'service crash';
+    }
   | { readonly kind: 'daemon crash'; readonly daemon: 'heartbeats' | 'manager' }
   | { readonly kind: 'configuration change'; readonly change: 'second address' | 'check timeout' }
   | { readonly kind: 'short cut'; readonly seconds: number; readonly from: 'peers' | 'everything' }
   | { readonly kind: 'packet loss'; readonly seconds: number; readonly percent: number }
   | {
-      readonly kind: 'pause' | 'firewall reload' | 'carrier loss' | 'full disk' | 'overload' | 'clock step';
+      readonly kind:
+        | 'pause'
+        | 'long pause'
+        | 'broken configuration'
+        | 'firewall reload'
+        | 'carrier loss'
+        | 'full disk'
+        | 'overload'
+        | 'clock step';
       readonly seconds: number;
     }
 );
@@ -56,15 +71,24 @@ export const MIX: readonly Event[] = [
   { kind: 'overload', target: 'active', seconds: 20 },
   { kind: 'overload', target: 'idle', seconds: 20 },
   { kind: 'clock step', target: 'active', seconds: 10 },
+  { kind: 'power loss with BMC', target: 'active' },
+  { kind: 'slow device', target: 'active', fault: 'power loss' },
+  { kind: 'slow device', target: 'active', fault: 'hang' },
+  { kind: 'long pause', target: 'active', seconds: 15 },
+  { kind: 'broken configuration', target: 'active', seconds: 20 },
+  { kind: 'double fault', target: 'active', lasting: 'full disk', fault: 'power loss' },
+  { kind: 'double fault', target: 'active', lasting: 'power loss with BMC', fault: 'service crash' },
   ...times(2, { kind: 'rolling reboot', target: 'all' }),
   ...times(2, { kind: 'configuration change', target: 'all', change: 'second address' }),
   ...times(2, { kind: 'configuration change', target: 'all', change: 'check timeout' }),
 ];
 
 export const KINDS: readonly Kind[] = [...new Set(MIX.map(({ kind }) => kind))];
+export const PLANNED: readonly Kind[] = ['rolling reboot', 'configuration change'];
+export const FAULTS = KINDS.filter((kind) => !PLANNED.includes(kind));
 
 /** A monitor may be what detects these, so they must fall at any point of its interval. */
-const MONITORED: readonly Kind[] = ['service crash', 'carrier loss'];
+const MONITORED: readonly Kind[] = ['service crash', 'carrier loss', 'broken configuration', 'double fault'];
 const MONITOR_INTERVAL_MS = 10_000;
 const HEARTBEAT_SPREAD_MS = 2000;
 

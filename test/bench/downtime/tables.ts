@@ -1,7 +1,8 @@
 // Sums the outcomes of runs, and prints them as Markdown.
-import type { Workload } from './products.ts';
+
 import type { Cost, Outcome } from './run-schedule.ts';
-import { KINDS, type Kind } from './schedule.ts';
+import { FAULTS, KINDS, type Kind, PLANNED } from './schedule.ts';
+import { limitMs, WORKLOADS, type Workload } from './workloads.ts';
 
 /** One product's way through one schedule. */
 export interface Run {
@@ -14,12 +15,6 @@ export interface Run {
   failure?: string;
 }
 
-export const TITLES: Readonly<Record<Workload, string>> = {
-  'three-nodes': 'Three nodes',
-  'two-nodes': 'Two nodes',
-  'no-fencing': 'Two nodes without fencing',
-};
-
 /** Sums one figure over the events of these kinds. */
 export function sumOf(runs: readonly Run[], figure: keyof Cost, kinds: readonly Kind[] = KINDS): number {
   return runs
@@ -29,9 +24,12 @@ export function sumOf(runs: readonly Run[], figure: keyof Cost, kinds: readonly 
 
 const seconds = (ms: number) => (ms / 1000).toFixed(1);
 
+/** Returns one value for each seed. */
+const perSeed = (runs: readonly Run[], value: (run: Run) => string | number) =>
+  runs.map((run) => (run.failure ? 'incomplete' : value(run))).join(' / ');
+
 /** The downtime, followed by whatever else the events have cost. */
 function cell(run: Run, kinds: readonly Kind[]): string {
-  if (run.failure) return 'incomplete';
   const sum = (figure: keyof Cost) => sumOf([run], figure, kinds);
   const notes = [
     sum('healthyResets') > 0 && `R ${sum('healthyResets')}`,
@@ -41,20 +39,52 @@ function cell(run: Run, kinds: readonly Kind[]): string {
   return seconds(sum('downtimeMs')) + (notes.length > 0 ? ` (${notes.join(', ')})` : '');
 }
 
-function tableOf(runs: readonly Run[]): string {
-  const kinds = KINDS.filter((kind) =>
-    runs.some(({ outcomes }) => outcomes.some((o) => o.event.kind === kind)),
-  );
-  const ratioOf = (run: Run) => {
-    const peer = runs.find((each) => each.seed === run.seed && each !== run);
-    if (run.name !== 'Holdfast' || !peer || run.failure || peer.failure) return '';
-    return (sumOf([run], 'downtimeMs') / sumOf([peer], 'downtimeMs')).toFixed(2);
+function downtimeTableOf(workload: Workload, runs: readonly Run[]): string {
+  const products = [...Map.groupBy(runs, ({ name }) => name)];
+  const events = (runs.find(({ failure }) => !failure)?.outcomes ?? []).map(({ event }) => event);
+  const row = (title: string, kinds: readonly Kind[]) => [
+    title,
+    seconds(events.reduce((sum, each) => sum + (kinds.includes(each.kind) ? limitMs(workload, each) : 0), 0)),
+    ...products.map(([, own]) => perSeed(own, (run) => cell(run, kinds))),
+  ];
+  const bold = (cells: string[]) => cells.map((each) => `**${each}**`);
+  const section = (title: string, kinds: readonly Kind[]) => [
+    ...kinds.filter((kind) => events.some((each) => each.kind === kind)).map((kind) => row(kind, [kind])),
+    bold(row(title, kinds)),
+  ];
+  const ratioTo = (peer: Run) => {
+    const own = runs.find(({ seed, name, failure }) => seed === peer.seed && name === 'Holdfast' && !failure);
+    return own ? (sumOf([own], 'downtimeMs') / sumOf([peer], 'downtimeMs')).toFixed(2) : '';
   };
   return markdown([
-    ['event', ...runs.map(({ name, seed }) => `${name}, seed ${seed}`)],
-    ...kinds.map((kind) => [kind, ...runs.map((run) => cell(run, [kind]))]),
-    ['**total**', ...runs.map((run) => `**${cell(run, KINDS)}**`)],
-    ['ratio', ...runs.map(ratioOf)],
+    ['event', 'limit', ...products.map(([name]) => name)],
+    ...section('all faults', FAULTS),
+    ...section('all planned work', PLANNED),
+    bold(row('total', KINDS)),
+    [
+      "Holdfast's ratio",
+      '',
+      ...products.map(([name, own]) => (name === 'Holdfast' ? '' : perSeed(own, ratioTo))),
+    ],
+  ]);
+}
+
+const byCluster = (runs: readonly Run[]) => [
+  ...Map.groupBy(runs, ({ workload, name }) => `${WORKLOADS[workload].title}, ${name}`),
+];
+
+function requestTableOf(runs: readonly Run[]): string {
+  const rows = byCluster(runs).map(([title, own]) => [
+    title,
+    ...[FAULTS, PLANNED].flatMap((kinds) =>
+      (['failedNew', 'failedKept'] as const).map((figure) =>
+        perSeed(own, (run) => sumOf([run], figure, kinds)),
+      ),
+    ),
+  ]);
+  return markdown([
+    ['cluster', 'faults, new', 'faults, kept', 'planned work, new', 'planned work, kept'],
+    ...rows,
   ]);
 }
 
@@ -71,8 +101,7 @@ function medianOutage(runs: readonly Run[], kind: Kind): string {
 
 function failoverTableOf(runs: readonly Run[]): string {
   const kinds: readonly Kind[] = ['power loss', 'hang', 'service crash'];
-  const products = Map.groupBy(runs, ({ workload, name }) => `${TITLES[workload]}, ${name}`);
-  const rows = [...products].map(([title, own]) => {
+  const rows = byCluster(runs).map(([title, own]) => {
     const tolerated = own.flatMap(({ toleratedSeconds }) => toleratedSeconds ?? []);
     const silence = tolerated.length > 0 ? `${Math.min(...tolerated)} s` : '';
     return [title, silence, ...kinds.map((kind) => medianOutage(own, kind))];
@@ -100,14 +129,15 @@ function overrunsOf(runs: readonly Run[]): string[] {
 
 export function tablesOf(runs: readonly Run[]): string {
   const tables = [...Map.groupBy(runs, ({ workload }) => workload)].map(
-    ([workload, own]) => `### ${TITLES[workload]}\n\n${tableOf(own)}`,
+    ([workload, own]) => `### ${WORKLOADS[workload].title}\n\n${downtimeTableOf(workload, own)}`,
   );
   const legend =
-    'Seconds without service. In parentheses: healthy nodes reset (R), seconds with two holders (H), and events that ' +
-    'needed a person (P).\n';
+    'Seconds without service, for each seed. In parentheses: healthy nodes reset (R), seconds with two holders (H), and ' +
+    'events that needed a person (P).\n';
   return [
     legend,
     ...tables,
+    `### Failed requests\n\n${requestTableOf(runs)}`,
     `### Tolerance and failover\n\n${failoverTableOf(runs)}`,
     ...overrunsOf(runs),
   ].join('\n');

@@ -15,7 +15,7 @@ export function debianRoot(release: string): string {
 }
 
 /** Builds a minimal root file system of a release from this host's Debian mirror, unless it exists. */
-export function buildDebianRoot(release: string): void {
+export function buildDebianRoot(release: string, packages = PACKAGES): void {
   const root = debianRoot(release);
   if (existsSync(root)) return;
   if (spawnSync('mmdebstrap', ['--version']).error)
@@ -26,8 +26,13 @@ export function buildDebianRoot(release: string): void {
   const partial = `${root}.partial`;
   rmSync(partial, { recursive: true, force: true });
   mkdirSync(dirname(root), { recursive: true });
+  // A host whose mirror is a snapshot has this setting, which mmdebstrap does not inherit.
+  const expiry = execFileSync('apt-config', ['dump', 'Acquire::Check-Valid-Until'], {
+    encoding: 'utf8',
+  }).trim();
+  const options = ['--variant=minbase', `--include=${packages}`, ...(expiry ? [`--aptopt=${expiry}`] : [])];
   // In its own mount namespace, an interrupted build leaves nothing mounted in the directory.
-  const build = ['mmdebstrap', '--variant=minbase', `--include=${PACKAGES}`, release, partial, mirror];
+  const build = ['mmdebstrap', ...options, release, partial, mirror];
   execFileSync(...downloadCommand('unshare', '--mount', ...build), { stdio: 'pipe', maxBuffer: 2 ** 26 });
   renameSync(partial, root);
 }

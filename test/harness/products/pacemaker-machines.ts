@@ -10,7 +10,9 @@ const OPTIONS = {
   'cluster-name': 'shop',
 };
 
-type CorosyncSection = Readonly<Record<string, string | number>>;
+interface CorosyncSection {
+  readonly [key: string]: string | number | CorosyncSection;
+}
 
 interface CorosyncSettings {
   readonly links: readonly Network[];
@@ -28,8 +30,10 @@ const GENEROUS_COROSYNC: CorosyncSettings = {
 
 /** Returns `corosync.conf` for nodes m1, m2 ... */
 export function corosyncConf(count: number, { links, totem, quorum, logging } = GENEROUS_COROSYNC): string {
-  const section = (name: string, values: CorosyncSection, indent = '') => {
-    const lines = Object.entries(values).map(([key, value]) => `${indent}  ${key}: ${value}\n`);
+  const section = (name: string, values: CorosyncSection, indent = ''): string => {
+    const lines = Object.entries(values).map(([key, value]) =>
+      typeof value === 'object' ? section(key, value, `${indent}  `) : `${indent}  ${key}: ${value}\n`,
+    );
     return `${indent}${name} {\n${lines.join('')}${indent}}\n`;
   };
   const nodes = Array.from({ length: count }, (_, at) => {

@@ -23,15 +23,19 @@ echo '#!/bin/sh
 echo $2 > /sys/class/watchdog/watchdog0/timeout && printf %s $2${MAGIC_CLOSE} > $3' > /run/wdctl &&
 chmod +x /run/wdctl && mount --bind /run/wdctl "$(command -v wdctl)"`;
 
+type Host = Pick<Machine, 'name' | 'disk' | 'script'>;
+
 /** A simulated watchdog: a FIFO that is read from outside the host, whose power is cut if writes stop. */
 export class WatchdogDevice {
   /** The value for the daemons' `watchdog` setting. */
   static readonly path = '/srv/watchdog';
   static readonly timeoutMs = TIMEOUT_MS;
-  readonly machine: Machine;
+  readonly machine: Host;
   /** True once the watchdog has reset the host. */
   hasFired = false;
   isArmed = false;
+  /** While true, the timer stands still, as that of a paused virtual machine does. */
+  isPaused = false;
   readonly #pipe: Socket;
   readonly #timer: NodeJS.Timeout;
   #timeoutMs = TIMEOUT_MS;
@@ -39,7 +43,7 @@ export class WatchdogDevice {
   #expiredPolls = 0;
 
   /** @param onDisarm called when the daemon disarms the watchdog */
-  constructor(machine: Machine, onExpiry: () => Promise<void>, onDisarm: () => void = () => undefined) {
+  constructor(machine: Host, onExpiry: () => Promise<void>, onDisarm: () => void = () => undefined) {
     this.machine = machine;
     const path = join(machine.disk, 'watchdog');
     if (!existsSync(path)) execFileSync('mkfifo', [path]);
@@ -56,7 +60,8 @@ export class WatchdogDevice {
       this.isArmed = !closes;
     });
     this.#timer = setInterval(() => {
-      const isDue = this.isArmed && performance.now() - this.#fedMs > this.#timeoutMs;
+      if (this.isPaused) this.#fedMs += POLL_INTERVAL_MS;
+      const isDue = this.isArmed && !this.isPaused && performance.now() - this.#fedMs > this.#timeoutMs;
       this.#expiredPolls = isDue ? this.#expiredPolls + 1 : 0;
       if (this.#expiredPolls < EXPIRED_POLLS) return;
       this.isArmed = false;
