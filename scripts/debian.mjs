@@ -10,7 +10,7 @@ import { treeEntries } from './tree-entries.mjs';
 
 const FILES = join(ROOT, 'scripts/packaging');
 /** @type {Record<string, string>} */
-const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
+export const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 /** The files in scripts/packaging that an administrator may edit, each with its installed path. */
 export const CONFIGURATION_FILES = {
   logrotate: 'etc/logrotate.d/holdfast',

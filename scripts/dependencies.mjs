@@ -6,7 +6,7 @@ import { ROOT } from './setup.mjs';
 /**
  * @typedef {object} Dependency
  * @property {string} place its path in the repository, which is also its key
- * @property {string} name
+ * @property {string} name its name in the registry, even if it is installed under an alias
  * @property {string} version
  * @property {string | undefined} license
  * @property {string[]} needs the places of its own dependencies
@@ -29,7 +29,7 @@ export function withDependencies(names) {
     const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
     const { version, license, dependencies, optionalDependencies } = manifest;
     /** @type {Dependency} */
-    const entry = { place, name, version, license, needs: [] };
+    const entry = { place, name: manifest.name, version, license, needs: [] };
     found.set(place, entry);
     const needed = Object.keys({ ...dependencies, ...optionalDependencies });
     entry.needs = [...new Set(needed.flatMap((each) => visit(each, directory)))].sort();

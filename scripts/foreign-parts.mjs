@@ -1,4 +1,5 @@
 // Fetches the platform-specific npm packages needed to package for another CPU architecture.
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, runOrExit, say } from './setup.mjs';
@@ -44,7 +45,21 @@ export function foreignParts(platform) {
       directory,
       archive,
     ]);
+    if (name !== 'node') verifyLocked(archive, foreignName(platform));
     rmSync(archive);
   }
   return /** @type {Record<keyof typeof PARTS, string>} */ (directories);
+}
+
+/**
+ * Exits unless an archive is the one in the lock file, which `npm pack` does not read.
+ * @param {string} archive
+ * @param {string} name
+ */
+function verifyLocked(archive, name) {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
+  const found = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
+  if (found === packages[`node_modules/${name}`]?.integrity) return;
+  say(`the download of ${name} does not have the checksum in package-lock.json`);
+  process.exit(1);
 }

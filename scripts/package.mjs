@@ -25,7 +25,7 @@ import { writeLicences } from './licences.mjs';
 import { writeManual } from './manual.mjs';
 import { PACKAGES } from './packages.mjs';
 import { hasRpmTools, packRpm } from './rpm.mjs';
-import { PINNED_NODE, ROOT, runOrExit, say } from './setup.mjs';
+import { PINNED_NODE, ROOT, runOrExit, say, verifyNode } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
 import { linkUnversioned, moveToOwnDirectory } from './versions.mjs';
@@ -79,20 +79,26 @@ const GROUP = 'g haclient -\n';
  * Writes dist/holdfast-VERSION-PLATFORM.tar.gz, its bill of materials and the distribution packages, and prints how to
  * install them.
  * @param {string} arch target CPU architecture, as in `process.arch`
+ * @returns the paths of these files
  */
 export function packageAll(arch = process.arch) {
   const platform = `linux-${arch}`;
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const archive = join(ROOT, `dist/holdfast-${version}-${platform}.tar.gz`);
+  const billPath = archive.replace(/\.tar\.gz$/, '.cdx.json');
   const packages = packagesInside();
-  const bill = billOfMaterials(version, JSON.parse(JSON.stringify(packages).replaceAll(HERE, platform)));
+  const bill = billOfMaterials(
+    version,
+    platform,
+    JSON.parse(JSON.stringify(packages).replaceAll(HERE, platform)),
+  );
   /** @type {[where: string, path: string][]} */
   const made = [];
   const tree = mkdtempSync(join(tmpdir(), 'holdfast-package-'));
   try {
     const own = layOut(tree, { packages, bill, version, platform });
     mkdirSync(dirname(archive), { recursive: true });
-    writeFileSync(archive.replace(/\.tar\.gz$/, '.cdx.json'), bill);
+    writeFileSync(billPath, bill);
     say('packing');
     const owner = ['--owner=root', '--group=root', '--no-recursion', '--null', '-T', '-'];
     runOrExit('tar', ['-C', tree, ...owner, '-I', 'gzip -1', '-cf', archive], {
@@ -115,6 +121,7 @@ export function packageAll(arch = process.arch) {
   );
   for (const [where, path] of made)
     process.stdout.write(`${path}\non ${where} install ./${path.split('/').pop()}\n`);
+  return [archive, billPath, ...made.map(([, path]) => path)];
 }
 
 /**
@@ -154,6 +161,7 @@ function layOut(tree, { packages, bill, version, platform }) {
   const node = join(tree, HOME, 'node_modules/node/bin/node');
   mkdirSync(dirname(node), { recursive: true });
   cpSync(foreign ? join(foreign.node, 'bin/node') : PINNED_NODE, node);
+  verifyNode(node, platform);
   chmodSync(node, 0o755);
   const own = moveToOwnDirectory(join(tree, HOME), version);
   for (const unit of ['holdfastd.service', 'holdfast-sbd.service'])

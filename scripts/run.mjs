@@ -1,9 +1,10 @@
 // Entry point of the npm scripts. Installs and builds as needed, then runs on the pinned Node.js.
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { packageAll } from './package.mjs';
+import { buildRelease, planRelease } from './release.mjs';
 import {
   buildLibraries,
   ensureBundled,
@@ -17,10 +18,13 @@ import {
 import { buildSite } from './site/build-site.mjs';
 import { beginRun } from './test-log.mjs';
 import { runPhases, VITEST } from './test-phases.mjs';
+import { writeTestRecord } from './test-record.mjs';
 import { summarize } from './test-results.mjs';
 import { listTestFiles, phasesOf } from './test-tiers.mjs';
 
 const DEV_PROGRAM = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
+/** The fresh seeds of each campaign. A seed of the first two takes much longer than one of the others. */
+const SEEDS = { faults: 100, operator: 400, failovers: 500, silences: 500, outages: 500 };
 
 const [command = '', ...args] = process.argv.slice(2);
 /** @type {Record<string, (args: string[]) => unknown>} */
@@ -30,10 +34,13 @@ const COMMANDS = {
   'test:system': (rest) => test('system', rest),
   'test:soak': (rest) => test('soak', rest),
   'test:kernel': (rest) => test('kernel', rest),
+  'test:seeds': seeds,
+  'test:record': writeTestRecord,
   vt,
   build,
   docs: buildSite,
   package: pack,
+  release,
   prepare: prepareInstalled,
   libraries,
 };
@@ -88,6 +95,28 @@ async function pack(argv) {
   await build();
   buildLibraries();
   packageAll(arch);
+}
+
+/** @param {string[]} argv */
+async function release(argv) {
+  const plan = planRelease(argv);
+  await build();
+  buildLibraries();
+  await buildRelease(plan);
+}
+
+async function seeds() {
+  await ensureInstalled();
+  const first = process.env.HOLDFAST_SEED ?? `${randomInt(1_000_000_000)}`;
+  for (const [campaign, count] of Object.entries(SEEDS)) {
+    say(`${count} seeds of ${campaign}, from ${first}`);
+    const words = ['test/simulation/run-seeds.ts', campaign, '--seeds', `${count}`, '--first', first];
+    const { status } = spawnSync(PINNED_NODE, ['--conditions=source', ...words], {
+      cwd: ROOT,
+      stdio: 'inherit',
+    });
+    if (status !== 0) process.exitCode = 1;
+  }
 }
 
 /**

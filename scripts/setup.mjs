@@ -19,6 +19,8 @@ import { PACKAGES } from './packages.mjs';
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The Node.js binary, pinned in package.json, on which everything but these scripts runs. */
 export const PINNED_NODE = join(ROOT, 'node_modules/node/bin/node');
+/** @type {Record<string, string>} the SHA-256 of that binary on each platform */
+export const NODE_CHECKSUMS = JSON.parse(readFileSync(join(ROOT, 'scripts/node-checksums.json'), 'utf8'));
 /** The generator of the manual's site, which has dependencies of its own. */
 export const SITE = join(ROOT, 'scripts/site');
 
@@ -93,7 +95,24 @@ export function buildLibraries() {
   writeFileSync(LIBRARIES_STAMP, wanted);
 }
 
+/**
+ * Exits unless a Node.js binary is the pinned one. The lock file does not cover it, because an install script fetches it.
+ * @param {string} path
+ * @param {string} platform for example `linux-x64`
+ */
+export function verifyNode(path, platform) {
+  const found = createHash('sha256').update(readFileSync(path)).digest('hex');
+  if (found === NODE_CHECKSUMS[platform]) return;
+  say(
+    `the SHA-256 of ${path} is ${found}, which is not the one for ${platform} in scripts/node-checksums.json`,
+  );
+  process.exit(1);
+}
+
 function markInstalled() {
+  // Only the platforms that get a package are pinned.
+  const platform = `${process.platform}-${process.arch}`;
+  if (platform in NODE_CHECKSUMS) verifyNode(PINNED_NODE, platform);
   writeFileSync(INSTALL_STAMP, installationWanted());
 }
 

@@ -28,6 +28,11 @@ export const ALLOWED_SKIPS = [
     name: 'the status of a generated cluster',
     reason: 'the clusters are generated with Pacemaker 3, which could not be downloaded',
   },
+  {
+    file: 'test/cluster/ansible/ansible-modules.test.ts',
+    name: 'community.general changes nothing',
+    reason: 'it needs community.general 12 in HOLDFAST_ANSIBLE, which Debian 12 does not have',
+  },
 ];
 
 /**

@@ -1,8 +1,7 @@
 // @module-tag soak
 // @module-tag exclusive
 
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from '../../harness/built-package.ts';
@@ -14,7 +13,7 @@ import {
 } from '../../harness/containers/systemd-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
-import { buildReleased, hasReleased } from '../upgrade/released-version.ts';
+import { hasReleased, packageReleased } from '../upgrade/released-version.ts';
 
 /** The commit of 0.10.0, the last release whose files have no directory of their own. */
 const RELEASED = 'ae9eb69';
@@ -67,16 +66,10 @@ describe.skipIf(reason)('installing another version under running daemons', () =
   }
 
   beforeAll(async () => {
-    const released = buildReleased(RELEASED);
-    const built = join(released, 'dist');
-    if (!existsSync(join(built, 'holdfast-0.10.0-1.x86_64.rpm')))
-      execFileSync(process.execPath, ['scripts/run.mjs', 'package'], {
-        cwd: released,
-        env: { ...process.env, NODE_OPTIONS: '' },
-      });
+    const old = packageReleased(RELEASED);
     await cluster.open({ install: false });
     const { archive, debian = '', rpm = '' } = buildPackage();
-    const paths = { old: readdirSync(built).map((name) => join(built, name)), new: [archive, debian, rpm] };
+    const paths = { old, new: [archive, debian, rpm] };
     for (const [version, all] of Object.entries(paths))
       for (const [ending] of Object.values(KINDS))
         copyFileSync(all.find((path) => path.endsWith(ending))!, join(shared, `${version}${ending}`));

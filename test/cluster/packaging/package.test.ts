@@ -2,6 +2,7 @@
 // @module-tag exclusive
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import {
   mkdirSync,
   mkdtempSync,
@@ -104,6 +105,10 @@ describe('the archive built by npm run package', () => {
       bill.dependencies.flatMap((each) => each.dependsOn).filter((each) => !refs.includes(each)),
     ).toEqual([]);
     expect(bill.components[0]?.components?.map(({ name }) => name)).toContain('openssl');
+    const node = readFileSync(join(own(), 'node_modules/node/bin/node'));
+    expect(bill.components[0]?.hashes).toEqual([{ alg: 'SHA-256', content: hash('sha256', node) }]);
+    expect(text).toMatch(/"cpe:2.3:a:google:leveldb:\d.*"cpe:2.3:a:google:snappy:\d/s);
+    expect(text.match(/pkg:npm\/[^"]*gossipsub/g)).toEqual(['pkg:npm/%40libp2p/gossipsub']);
     expect(
       bill.components.slice(1).filter((each) => !each.purl.startsWith('pkg:npm/') || !each.hashes),
     ).toEqual([]);

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../harness/paths.ts';
 import { downloadCommand } from '../../harness/private-network.ts';
@@ -32,4 +32,17 @@ export function buildReleased(commit: string): string {
     execFileSync(join(root, 'node_modules/node/bin/node'), ['scripts/bundle.mjs'], options);
   writeFileSync(stamp, '');
   return root;
+}
+
+/** Builds the packages of a released commit, unless they are already built. Returns their paths. */
+export function packageReleased(commit: string): string[] {
+  const root = buildReleased(commit);
+  const stamp = join(root, 'packaged');
+  if (!existsSync(stamp))
+    execFileSync(process.execPath, ['scripts/run.mjs', 'package'], {
+      cwd: root,
+      env: { ...process.env, NODE_OPTIONS: '' },
+    });
+  writeFileSync(stamp, '');
+  return readdirSync(join(root, 'dist')).map((name) => join(root, 'dist', name));
 }

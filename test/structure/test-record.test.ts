@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { recordOf } from '../../scripts/test-record.mjs';
+
+const ORIGIN = { commit: 'new', isModified: false, startedAt: '', isFinal: true };
+const EARLIER = { commit: 'old', isFinal: false };
+const SEEDS = { ...ORIGIN, campaign: 'faults', first: 10, count: 6, failed: [], simulatedMs: 3_600_000 };
+const TIERS = { soak: ['a'] };
+
+function run(file: object = {}, more: object = {}) {
+  const files = [{ path: 'a', passed: 2, failures: [], skips: [], ...file }];
+  return { ...ORIGIN, tier: 'soak' as const, seed: 1, isBroken: false, files, ...more };
+}
+
+test.each([
+  ['has passed', run(), '1 | 0 | 0 | 0', true],
+  ['has passed on earlier code', run({}, EARLIER), '0 | 1 | 0 | 0', false],
+  ['has failed', run({ failures: ['x'] }), '0 | 0 | 1 | 0', false],
+  ['ran beside an unhandled error', run({}, { isBroken: true }), '0 | 0 | 1 | 0', false],
+  ['was skipped', run({ passed: 0, skips: ['x'] }), '0 | 0 | 0 | 1', false],
+  ['ran only in another tier', run({}, { tier: 'system' }), '0 | 0 | 0 | 1', false],
+])('the record of a file that %s', (_, logged, cells, isComplete) => {
+  expect(recordOf([logged, SEEDS], TIERS)).toEqual({
+    text: expect.stringContaining(`| soak | 1 | ${cells} |`),
+    isComplete,
+  });
+});
+
+test('a pass does not hide a failure on the same code', () => {
+  expect(recordOf([run({ failures: ['x'] }), run()], TIERS).text).toContain(
+    '`a` (soak) passed after it had failed',
+  );
+  expect(recordOf([run({ failures: ['x'] }, EARLIER), run()], TIERS).text).not.toContain('`a`');
+});
+
+test('a seed counts once, and its finding stays until it has run again', () => {
+  const found = { ...SEEDS, ...EARLIER, first: 7, failed: [8, 11] };
+  expect(recordOf([run(), found, SEEDS], TIERS)).toEqual({
+    text: expect.stringContaining('| faults | 9 | 3 | 1.5 | 7 to 15 | 8 |'),
+    isComplete: false,
+  });
+  expect(recordOf([run()], TIERS).isComplete).toBe(false);
+});
