@@ -140,7 +140,7 @@ SBD_TIMEOUT_ACTION=noflush,reboot SBD_MOVE_TO_ROOT_CGROUP=no`;
       ${dropIn('sbd', 'Environment=LD_PRELOAD=/mnt/shared/watchdog_ioctl.so')} && systemctl enable sbd`);
   return `primitive watchdog stonith:fence_watchdog
 fencing_topology ${machines.map(({ name }) => `${name}: power-${name} watchdog`).join(' ')}
-property stonith-watchdog-timeout=${2 * WATCHDOG_SECONDS}s
+property fencing-watchdog-timeout=${2 * WATCHDOG_SECONDS}
 `;
 }
 

@@ -32,6 +32,8 @@ import { UnfinishedStarts } from './unfinished-starts.ts';
 const MAX_FRAME_LENGTH = 4 * 1024 * 1024;
 const REAP_POLL_MS = 50;
 const REAP_ROUNDS = 60;
+/** The daemon replaces a spawner that is not ready within twice this time. */
+const ORPHAN_WAIT_MS = 2000;
 const ABANDON_GRACE_MS = 1000;
 const STUCK_START = {
   error: 'SPAWNER_LOST',
@@ -83,7 +85,7 @@ function handle(frame: ToSpawner): void {
         starts = new UnfinishedStarts(`${frame.journalDirectory}.starts`);
       }
       if (baseEnvironment.HA_RSCTMP !== undefined) void limitLogs(baseEnvironment.HA_RSCTMP);
-      killOrphans(REAP_ROUNDS);
+      killOrphans(performance.now() + ORPHAN_WAIT_MS);
       return;
     case 'prestart':
       prestarted?.keep(frame);
@@ -156,16 +158,16 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
 }
 
 /** Kills the orphans of an earlier spawner, and reports ready once they are gone or prove unkillable. */
-function killOrphans(rounds: number): void {
+function killOrphans(deadlineMs: number): void {
   const marks = journal?.findOrphans() ?? [];
   if (marks.length > 0) killMarked([...marks, ...marks.map(prestartMark)]);
   const stuck = starts?.stuckResources() ?? [];
-  if (marks.length + stuck.length === 0 || rounds === 0) {
+  if (marks.length + stuck.length === 0 || performance.now() >= deadlineMs) {
     if (marks.length > 0) logWarning(`cannot kill orphaned operations: ${marks.join(', ')}`);
     send({ type: 'ready' });
     return;
   }
-  setTimeout(() => killOrphans(rounds - 1), REAP_POLL_MS);
+  setTimeout(() => killOrphans(deadlineMs), REAP_POLL_MS);
 }
 
 function reap(marks: readonly string[], rounds: number): void {
