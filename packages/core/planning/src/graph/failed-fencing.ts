@@ -1,4 +1,9 @@
-import { ALL_OWNERS_LEVEL, isLimited, type ReplicatedState } from '@holdfast/cluster-state';
+import {
+  ALL_OWNERS_LEVEL,
+  isLimited,
+  type ReplicatedState,
+  type ReportRegistry,
+} from '@holdfast/cluster-state';
 import {
   type ActionGraph,
   type ClusterInformation,
@@ -17,6 +22,7 @@ import { ResourceFamilies } from './independent-part.ts';
 
 interface Sources {
   readonly state: ReplicatedState;
+  readonly reports: ReportRegistry;
   readonly facts: ConfigurationFacts;
   readonly input: ClusterInformation;
   readonly postponed: PolicyAnswer['postponed'];
@@ -31,19 +37,23 @@ const ENDING: ReadonlySet<string> = new Set(['stop', 'demote', 'notify']);
  * Lets a start or promotion go ahead without the fencing of a lost node, if that fencing has failed and the node cannot
  * hold the resource. The policy engine orders every start after every fencing, because Pacemaker does not know what a
  * lost node ran. The ownership records do, and the start gate checks each start against them again (S2).
+ *
+ * The first attempt can take minutes. Meanwhile, only the resources that have failed on another node go ahead.
  */
 export function withoutWaitsForFailedFencing(graph: ActionGraph, sources: Sources): ActionGraph {
   const { state, input, hasFailedToFence } = sources;
   const fencings = graph.synapses
     .map(({ action }) => action)
     .filter(
-      ({ operation, onNode = '' }) =>
-        operation === 'stonith' && state.members.get(onNode)?.status === 'lost' && hasFailedToFence(onNode),
+      ({ operation, onNode = '' }) => operation === 'stonith' && state.members.get(onNode)?.status === 'lost',
     );
   if (fencings.length === 0 || state.featureLevel < ALL_OWNERS_LEVEL) return graph;
   const { configuration } = input;
   const constraints = configuration.constraints.filter(waitsForStop);
   const families = new ResourceFamilies({ ...configuration, constraints });
+  const recovering = new Set(failedResources(sources).map((each) => families.of(each)));
+  const failed = new Set(fencings.filter(({ onNode = '' }) => hasFailedToFence(onNode)).map(({ id }) => id));
+  if (failed.size === 0 && recovering.size === 0) return graph;
   const blockedBy = new Map(
     fencings.map(({ id, onNode = '' }) => [
       id,
@@ -52,10 +62,21 @@ export function withoutWaitsForFailedFencing(graph: ActionGraph, sources: Source
   );
   const synapses = graph.synapses.map((synapse) => {
     const family = familyOf(synapse.action, families);
-    const waitsFor = (id: number) => family === undefined || (blockedBy.get(id)?.has(family) ?? true);
+    const waitsFor = (id: number) =>
+      family === undefined ||
+      !(failed.has(id) || recovering.has(family)) ||
+      (blockedBy.get(id)?.has(family) ?? true);
     return { ...synapse, inputs: synapse.inputs.filter(waitsFor) };
   });
-  return { ...graph, synapses: withDeferredStopsReleased(synapses, new Set(blockedBy.keys()), sources) };
+  return { ...graph, synapses: withDeferredStopsReleased(synapses, failed, sources) };
+}
+
+/** Returns the resources that have a fail count on an admitted node. */
+function failedResources({ state, reports }: Sources): string[] {
+  return [...state.members.values()]
+    .filter(({ status }) => status === 'admitted')
+    .flatMap(({ name }) => Object.keys(reports.get(name)?.attributes ?? {}))
+    .flatMap((attribute) => /^fail-count-(.+)#/.exec(attribute)?.[1] ?? []);
 }
 
 /**

@@ -74,3 +74,17 @@ describe('while a lost node cannot be fenced', () => {
     expect(world.where('w')).toEqual(['n2', 'n3']);
   });
 });
+
+test('during a slow first attempt, a crashed service is restarted, and nothing else starts', () => {
+  const world = clusterWith(3, POWER, serviceOn('db', 'n3'), serviceOn('web', 'n2'));
+  world.host('n3').active.delete('db');
+  world.run(15_000);
+  configure(world, 'property fencing-timeout=60s');
+  world.fenceMs = { power: 50_000, answer: 0 };
+  world.isolate('n3');
+  world.run(10_000);
+  configure(world, serviceOn('new', 'n1'));
+  world.host('n2').active.delete('web');
+  world.run(15_000);
+  expect(['web', 'db', 'new'].map((id) => world.where(id))).toEqual([['n2'], ['n3'], []]);
+});
