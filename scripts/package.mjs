@@ -9,12 +9,11 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { billOfMaterials } from './bill-of-materials.mjs';
 import { writeCompletion } from './completion.mjs';
 import { CONFIGURATION_FILES, hasDebianTools, packDebian } from './debian.mjs';
@@ -76,16 +75,16 @@ const OWN_DIRECTORIES = [HOME, 'usr/share/doc/holdfast'];
 const GROUP = 'g haclient -\n';
 
 /**
- * Writes dist/holdfast-VERSION-PLATFORM.tar.gz, its bill of materials and the distribution packages, and prints how to
- * install them.
+ * Writes dist/holdfast-VERSION-PLATFORM.tar.gz, its bill of materials and the distribution packages.
  * @param {string} arch target CPU architecture, as in `process.arch`
- * @returns the paths of these files
+ * @returns these files, each with how to use it
  */
 export function packageAll(arch = process.arch) {
   const platform = `linux-${arch}`;
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const archive = join(ROOT, `dist/holdfast-${version}-${platform}.tar.gz`);
   const billPath = archive.replace(/\.tar\.gz$/, '.cdx.json');
+  verifyNode(nodeOf(platform), platform);
   const packages = packagesInside();
   const bill = billOfMaterials(
     version,
@@ -115,13 +114,16 @@ export function packageAll(arch = process.arch) {
   } finally {
     rmSync(tree, { recursive: true, force: true });
   }
-  const megabytes = Math.round(statSync(archive).size / 1e6);
-  process.stdout.write(
-    `${archive} (${megabytes} MB)\non each host: tar -C / -xzf ${archive.split('/').pop()}\n`,
-  );
-  for (const [where, path] of made)
-    process.stdout.write(`${path}\non ${where} install ./${path.split('/').pop()}\n`);
-  return [archive, billPath, ...made.map(([, path]) => path)];
+  return [
+    { path: billPath, usage: 'the bill of materials, for a vulnerability scanner' },
+    { path: archive, usage: `on each host: tar -C / -xzf ${basename(archive)}` },
+    ...made.map(([where, path]) => ({ path, usage: `on ${where} install ./${basename(path)}` })),
+  ];
+}
+
+/** @param {string} platform */
+function nodeOf(platform) {
+  return platform === HERE ? PINNED_NODE : join(foreignParts(platform).node, 'bin/node');
 }
 
 /**
@@ -160,8 +162,7 @@ function layOut(tree, { packages, bill, version, platform }) {
   for (const { path, isFile } of treeEntries(modules)) if (isFile) chmodSync(join(modules, path), 0o644);
   const node = join(tree, HOME, 'node_modules/node/bin/node');
   mkdirSync(dirname(node), { recursive: true });
-  cpSync(foreign ? join(foreign.node, 'bin/node') : PINNED_NODE, node);
-  verifyNode(node, platform);
+  cpSync(nodeOf(platform), node);
   chmodSync(node, 0o755);
   const own = moveToOwnDirectory(join(tree, HOME), version);
   for (const unit of ['holdfastd.service', 'holdfast-sbd.service'])

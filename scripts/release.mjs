@@ -49,6 +49,11 @@ export function planRelease(args) {
   if (!fingerprint) refuse(`gpg has no secret key "${key}"; list the keys with gpg --list-secret-keys`);
   if (other) refuse(`gpg has several secret keys that match "${key}"; give a fingerprint`);
   signature(fingerprint, '--detach-sign', '');
+  try {
+    mkdirSync(dirname(directory), { recursive: true });
+  } catch (error) {
+    refuse(`cannot create ${directory}: ${/** @type {Error} */ (error).message}`);
+  }
   return { key: fingerprint, directory };
 }
 
@@ -72,10 +77,12 @@ export async function buildRelease({ key, directory }) {
   cpSync(join(ROOT, 'dist/site'), work, { recursive: true });
   const files = Object.keys(ARCHITECTURES)
     .flatMap((arch) => packageAll(arch))
-    .map((built) => {
+    .map(({ path: built }) => {
       const place = built.endsWith('.deb') ? 'apt/pool' : built.endsWith('.rpm') ? 'rpm' : 'downloads';
       const path = join(place, basename(built));
       cpSync(built, join(work, path));
+      // The unsigned file would be taken for the signed one.
+      if (place === 'rpm') rmSync(built);
       return path;
     });
   say('signing');
@@ -100,6 +107,10 @@ export async function buildRelease({ key, directory }) {
   runOrExit('chmod', ['-R', 'u=rwX,go=rX', work]);
   renameSync(work, directory);
   process.stdout.write(`the release is in ${directory}, signed with ${key}\n`);
+  if (/^## .*unreleased/m.test(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8')))
+    say('warning: the changelog calls this version unreleased');
+  if (spawnSync('git', ['diff', '--quiet', 'HEAD'], { cwd: ROOT }).status === 1)
+    say('warning: the release includes changes that are not committed');
 }
 
 /** @type {(cwd: string, key: string) => void} */

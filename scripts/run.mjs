@@ -20,11 +20,9 @@ import { beginRun } from './test-log.mjs';
 import { runPhases, VITEST } from './test-phases.mjs';
 import { writeTestRecord } from './test-record.mjs';
 import { summarize } from './test-results.mjs';
-import { listTestFiles, phasesOf } from './test-tiers.mjs';
+import { listTestFiles, phasesOf, SEEDS } from './test-tiers.mjs';
 
 const DEV_PROGRAM = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
-/** The fresh seeds of each campaign. A seed of the first two takes much longer than one of the others. */
-const SEEDS = { faults: 100, operator: 400, failovers: 500, silences: 500, outages: 500 };
 
 const [command = '', ...args] = process.argv.slice(2);
 /** @type {Record<string, (args: string[]) => unknown>} */
@@ -94,7 +92,7 @@ async function pack(argv) {
   }
   await build();
   buildLibraries();
-  packageAll(arch);
+  for (const { path, usage } of packageAll(arch)) process.stdout.write(`${path}\n${usage}\n`);
 }
 
 /** @param {string[]} argv */

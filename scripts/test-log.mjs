@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ROOT } from './setup.mjs';
+import { ROOT, say } from './setup.mjs';
 
 /**
  * @typedef {{ commit: string, isModified: boolean, startedAt: string }} Origin
@@ -12,7 +12,7 @@ import { ROOT } from './setup.mjs';
  * @typedef {Origin & (TierRun | SeedRun)} LoggedRun
  */
 
-const LOG = process.env.HOLDFAST_TEST_LOG ?? join(ROOT, '.holdfast/test-runs.jsonl');
+export const LOG = process.env.HOLDFAST_TEST_LOG ?? join(ROOT, '.holdfast/test-runs.jsonl');
 
 /**
  * Notes which code is about to be tested. The checkout may change while a long run lasts.
@@ -36,5 +36,13 @@ export function beginRun() {
 /** @returns {LoggedRun[]} the logged runs, oldest first */
 export function loggedRuns() {
   const lines = existsSync(LOG) ? readFileSync(LOG, 'utf8').split('\n').filter(Boolean) : [];
-  return lines.map((line) => JSON.parse(line)).sort((a, b) => a.startedAt.localeCompare(b.startedAt));
+  const runs = lines.map((line, at) => {
+    try {
+      return JSON.parse(line);
+    } catch {
+      say(`line ${at + 1} of ${LOG} is damaged; delete it, and repeat that run`);
+      return process.exit(1);
+    }
+  });
+  return runs.sort((a, b) => a.startedAt.localeCompare(b.startedAt));
 }

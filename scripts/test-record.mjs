@@ -4,8 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { PINNED_NODE, ROOT, say } from './setup.mjs';
-import { loggedRuns } from './test-log.mjs';
-import { listTestFiles, phasesOf, TIERS } from './test-tiers.mjs';
+import { LOG, loggedRuns } from './test-log.mjs';
+import { isAllowedSkip } from './test-results.mjs';
+import { listTestFiles, phasesOf, SEEDS, TIERS } from './test-tiers.mjs';
 
 /**
  * @typedef {import('./test-log.mjs').LoggedRun & { isFinal: boolean }} Run `isFinal`: it had today's product code
@@ -40,7 +41,7 @@ const table = (header, rows) =>
     .map((cells) => `| ${cells.map((cell) => cell.toLocaleString('en')).join(' | ')} |`)
     .join('\n');
 
-/** Exits with 1 unless every test file has passed on the present product code, and seeds have run on it without a finding. */
+/** Exits with 1 unless every test file and the full number of seeds have passed on the present product code. */
 export function writeTestRecord() {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const logged = loggedRuns().filter(({ isModified }) => !isModified);
@@ -54,7 +55,7 @@ export function writeTestRecord() {
     .filter(({ commit }) => commits.includes(commit))
     .map((run) => ({ ...run, isFinal: final.includes(run.commit) }));
   if (runs.length === 0) {
-    say(`no test of ${version} has run in this checkout without uncommitted changes; ${PAGE} is unchanged`);
+    say(`${LOG} has no run of ${version} without uncommitted changes; ${PAGE} is unchanged`);
     process.exit(1);
   }
   const files = listTestFiles(ROOT);
@@ -73,13 +74,15 @@ export function writeTestRecord() {
     join(ROOT, PAGE),
     page.replace(/(?<=<!-- Written by .* -->\n)[\s\S]*(?=<!-- End)/, () => `\n${parts.join('\n\n')}\n\n`),
   );
-  say(`wrote ${PAGE}${isComplete ? '' : '; some tests have not passed on the present product code'}`);
+  say(
+    `wrote ${PAGE}${isComplete ? '' : '; some tiers or `npm run test:seeds` have not passed on the present product code'}`,
+  );
   process.exitCode = isComplete ? 0 : 1;
 }
 
-/** @type {(runs: Run[], tiers: Tiers) => { text: string, isComplete: boolean }} */
-export function recordOf(runs, tiers) {
-  const parts = [tiersOf(runs, tiers), seedsOf(runs)];
+/** @type {(runs: Run[], tiers: Tiers, seeds?: Record<string, number>) => { text: string, isComplete: boolean }} */
+export function recordOf(runs, tiers, seeds = SEEDS) {
+  const parts = [tiersOf(runs, tiers), seedsOf(runs, seeds)];
   return {
     text: parts.map(({ text }) => text).join('\n\n'),
     isComplete: parts.every(({ isComplete }) => isComplete),
@@ -97,7 +100,8 @@ function resultOf(runs, tier, path) {
   if (!last) return { state: 'not run', passed: 0, skipped: 0, remark: '' };
   const counts = { passed: last.passed, skipped: last.skips.length };
   if (last.hasFailed) return { ...counts, state: 'failed', remark: 'failed' };
-  if (last.passed === 0 && counts.skipped > 0) return { ...counts, state: 'not run', remark: 'was skipped' };
+  if (!last.skips.every(isAllowedSkip))
+    return { ...counts, state: 'not run', remark: 'skipped tests that must run' };
   const isRepeated = attempts.some(
     ({ hasFailed, isFinal, commit }) => hasFailed && (isFinal || commit === last.commit),
   );
@@ -138,8 +142,11 @@ function tiersOf(runs, tiers) {
   };
 }
 
-/** @param {Run[]} runs */
-function seedsOf(runs) {
+/**
+ * @param {Run[]} runs
+ * @param {Record<string, number>} wanted the number of seeds of each campaign
+ */
+function seedsOf(runs, wanted) {
   /** A seed that ran again counts once, with its last result and the mean simulated time of that run. */
   const latest = new Map();
   for (const run of runs.toSorted((a, b) => Number(a.isFinal) - Number(b.isFinal))) {
@@ -155,7 +162,7 @@ function seedsOf(runs) {
       });
   }
   const all = [...latest.values()].sort((a, b) => a.seed - b.seed);
-  const rows = [...new Set(all.map(({ campaign }) => campaign))].sort().map((campaign) => {
+  const rows = Object.keys(wanted).map((campaign) => {
     const own = all.filter((each) => each.campaign === campaign);
     return [
       campaign,
@@ -176,7 +183,11 @@ function seedsOf(runs) {
   ];
   return {
     text: `## Simulator seeds\n\n${table(header, rows)}`,
-    isComplete: all.some(({ isFinal }) => isFinal) && !all.some(({ hasFailed }) => hasFailed),
+    isComplete:
+      Object.entries(wanted).every(
+        ([campaign, count]) =>
+          all.filter((each) => each.campaign === campaign && each.isFinal).length >= count,
+      ) && !all.some(({ hasFailed }) => hasFailed),
   };
 }
 

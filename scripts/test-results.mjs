@@ -34,6 +34,14 @@ export const ALLOWED_SKIPS = [
     reason: 'it needs community.general 12 in HOLDFAST_ANSIBLE, which Debian 12 does not have',
   },
 ];
+const NO_RECORDED_CASES = 'the recorded cases are absent';
+
+/** @param {string} skip a line of `summarize` */
+export function isAllowedSkip(skip) {
+  return [NO_RECORDED_CASES, ...ALLOWED_SKIPS.map(({ reason }) => reason)].some((each) =>
+    skip.endsWith(`(${each})`),
+  );
+}
 
 /**
  * @typedef {{ fullName: string, status: string, tags: string[], failureMessages: string[] | null }} TestResult
@@ -62,7 +70,7 @@ export function summarize(files, { root, tier, isStrict, hasRecordedCases }) {
       else if (tier === 'soak' || !tags.includes('soak')) {
         const reason =
           tags.includes('recorded') && !hasRecordedCases
-            ? 'the recorded cases are absent'
+            ? NO_RECORDED_CASES
             : ALLOWED_SKIPS.find((each) => each.file === file && fullName.includes(each.name))?.reason;
         if (reason !== undefined) summary.skips.push(`${test} (${reason})`);
         // A failed setup skips the tests that follow it, and is reported once below.

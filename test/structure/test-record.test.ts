@@ -16,10 +16,10 @@ test.each([
   ['has passed on earlier code', run({}, EARLIER), '0 | 1 | 0 | 0', false],
   ['has failed', run({ failures: ['x'] }), '0 | 0 | 1 | 0', false],
   ['ran beside an unhandled error', run({}, { isBroken: true }), '0 | 0 | 1 | 0', false],
-  ['was skipped', run({ passed: 0, skips: ['x'] }), '0 | 0 | 0 | 1', false],
+  ['has skipped a test', run({ skips: ['x'] }), '0 | 0 | 0 | 1', false],
   ['ran only in another tier', run({}, { tier: 'system' }), '0 | 0 | 0 | 1', false],
 ])('the record of a file that %s', (_, logged, cells, isComplete) => {
-  expect(recordOf([logged, SEEDS], TIERS)).toEqual({
+  expect(recordOf([logged, SEEDS], TIERS, { faults: 6 })).toEqual({
     text: expect.stringContaining(`| soak | 1 | ${cells} |`),
     isComplete,
   });
@@ -34,9 +34,15 @@ test('a pass does not hide a failure on the same code', () => {
 
 test('a seed counts once, and its finding stays until it has run again', () => {
   const found = { ...SEEDS, ...EARLIER, first: 7, failed: [8, 11] };
-  expect(recordOf([run(), found, SEEDS], TIERS)).toEqual({
+  expect(recordOf([run(), found, SEEDS], TIERS, { faults: 6 })).toEqual({
     text: expect.stringContaining('| faults | 9 | 3 | 1.5 | 7 to 15 | 8 |'),
     isComplete: false,
   });
-  expect(recordOf([run()], TIERS).isComplete).toBe(false);
 });
+
+test.each<Record<string, number>>([{ faults: 7 }, { faults: 6, operator: 1 }])(
+  'six seeds are too few for %o',
+  (wanted) => {
+    expect(recordOf([run(), SEEDS], TIERS, wanted).isComplete).toBe(false);
+  },
+);

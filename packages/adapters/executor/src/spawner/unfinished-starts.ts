@@ -49,7 +49,7 @@ export class UnfinishedStarts {
 
   /**
    * Returns the resources of which an earlier spawner's start may still take effect, and forgets the others. A sleeping
-   * process shows no mark and may have left its session, so every killed process counts that is not older than the agent.
+   * process shows no mark and may have left its session, so any killed one counts that is not older than the agent.
    */
   stuckResources(): string[] {
     if (this.#inherited.size === 0) return [];
