@@ -127,7 +127,9 @@ export async function applyEvent(
       return between(strictFirewall(randomInt(1, 65_536)), 'nft delete table ip wall');
     case 'carrier loss': {
       const set = (state: string) => hosts.network.run('ip', 'link', 'set', `${host.name}-public`, state);
-      return lasting(set('down').then(() => async () => isUp() && set('up')));
+      await lasting(set('down').then(() => async () => isUp() && set('up')));
+      if (product.afterCarrierLoss && isUp()) await host.type(product.afterCarrierLoss);
+      return;
     }
     case 'full disk':
       return between(FILL, FREE);

@@ -23,6 +23,8 @@ export interface Product {
   readonly restart: string;
   /** Lets a host run the service again once its configuration is repaired. */
   readonly cleanUp: string;
+  /** What the person runs who has plugged a cable in again. */
+  readonly afterCarrierLoss?: string;
   /** Each change, and then its reversal. */
   readonly changes: Readonly<Record<'second address' | 'check timeout', readonly [string, string]>>;
   /** Whether a change must be made on every host. */
@@ -121,7 +123,7 @@ interface PacemakerTiming {
   readonly totem: Readonly<Record<string, number>>;
   readonly link: Readonly<Record<string, number>>;
   readonly monitor: string;
-  /** `IPaddr2` does not notice a lost carrier. This resource sets the attribute `connected` instead. */
+  /** The resource that notices a lost client network, and sets the attribute `connected`. */
   readonly connectivity: string;
   /** Without a delay, two nodes may fence each other at the same time. */
   readonly delaySeconds: number;
@@ -193,6 +195,8 @@ ${hosts.hasWatchdogs ? await enableSbd(hosts) : ''}`,
   reboot: 'crm_standby --lifetime reboot -v on && crm_resource --wait && systemctl reboot',
   restart: 'systemctl start pacemaker',
   cleanUp: 'crm_resource --cleanup',
+  // Without a carrier, the monitor of `IPaddr2` can report "not installed", which bans the address from that node.
+  afterCarrierLoss: 'crm_resource --cleanup --resource address',
   changes: changesWith(
     'crm --force',
     'ocf:heartbeat:IPaddr2',
