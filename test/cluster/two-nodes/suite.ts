@@ -135,6 +135,7 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
       const device = new WatchdogDevice(machine, reset);
       watchdogs.set(machine, device);
       await device.install();
+      await device.makeAdjustable();
     }
 
     async function eventContext(): Promise<EventContext> {

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { InstalledAgent } from './installed-agents.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const LOADED_EXAMPLE = /(?:exampleConfiguration\('|loadExample\('|`example )([\w-]+)/g;
+const LOADED_EXAMPLE = /(?:exampleFor\([\w.]+, '|exampleConfiguration\('|loadExample\('|`example )([\w-]+)/g;
 
 /** The reasons why the tests do not run an agent, by name pattern. The first match applies. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
@@ -61,7 +61,7 @@ corrected copy on every node and use it as \`ocf:local:portblock\`:
 
 The [cluster tests](../../test/cluster/README.md) and the [kernel tests](../../test/kernel/README.md)
 run these ${run.length} agents.
-\`podman\` and \`VirtualDomain\` run only in the [soak tier](../../CONTRIBUTING.md#run-the-tests).
+\`dnsupdate\`, \`podman\` and \`VirtualDomain\` run only in the [soak tier](../../CONTRIBUTING.md#run-the-tests).
 
 ${run.map(entry).join('')}${untested.join('')}`;
 }
@@ -83,7 +83,7 @@ function testedAgents(): Set<string> {
     readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))
       .map((file) => readFileSync(join(ROOT, directory, file), 'utf8'));
-  const loaders = [...read('test/kernel'), ...read('test/cluster/guests')].join();
+  const loaders = ['test/kernel', 'test/cluster/guests', 'test/cluster/network'].flatMap(read).join();
   const examples = [...loaders.matchAll(LOADED_EXAMPLE)].map(([, name]) =>
     readFileSync(join(ROOT, `examples/${name}/cluster.crm`), 'utf8'),
   );
