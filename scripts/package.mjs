@@ -115,9 +115,9 @@ export function packageAll(arch = process.arch) {
     rmSync(tree, { recursive: true, force: true });
   }
   return [
-    { path: billPath, usage: 'the bill of materials, for a vulnerability scanner' },
     { path: archive, usage: `on each host: tar -C / -xzf ${basename(archive)}` },
     ...made.map(([where, path]) => ({ path, usage: `on ${where} install ./${basename(path)}` })),
+    { path: billPath, usage: 'the bill of materials, for a vulnerability scanner' },
   ];
 }
 

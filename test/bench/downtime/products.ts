@@ -23,7 +23,7 @@ export interface Product {
   readonly restart: string;
   /** Lets a host run the service again once its configuration is repaired. */
   readonly cleanUp: string;
-  /** What the person runs who has plugged a cable in again. */
+  /** The operator's command after the carrier has returned. */
   readonly afterCarrierLoss?: string;
   /** Each change, and then its reversal. */
   readonly changes: Readonly<Record<'second address' | 'check timeout', readonly [string, string]>>;

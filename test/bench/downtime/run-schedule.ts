@@ -62,6 +62,7 @@ class Installation {
   async servesWithin(limitMs: number): Promise<void> {
     const endMs = Date.now() + limitMs;
     await pause(STEADY_MS);
+    // A client that was stalled has not shown that it is served. If it has exited, the measurement of the event fails.
     while (Date.now() < endMs && !(await this.#serves().catch(() => false))) await pause(500);
   }
 
