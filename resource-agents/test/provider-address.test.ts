@@ -1,12 +1,14 @@
 // @module-tag system
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findByEnvironment } from '@holdfast/agent-sdk';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { BuiltAgents } from './built-agents.ts';
 
-const agents = new BuiltAgents();
+const home = mkdtempSync(join(tmpdir(), 'home-'));
+const agents = new BuiltAgents({ HOME: home });
 const holderFile = join(agents.directory, 'holder');
 const holder = () => readFileSync(holderFile, 'utf8');
 
@@ -28,6 +30,7 @@ beforeAll(() => agents.start());
 beforeEach(() => writeFileSync(holderFile, 'two'));
 afterEach(() => run('stop'));
 afterAll(() => agents.stop());
+afterAll(() => rmSync(home, { recursive: true }));
 
 test('a monitor corrects the provider only while the resource runs', async () => {
   expect([await run('monitor'), holder(), await run('start')]).toEqual([{ code: 7 }, 'two', { code: 0 }]);
@@ -64,6 +67,15 @@ test('a start fails if the provider is known to point elsewhere, but not if it i
     reason: expect.stringMatching(/to two .*forbidden/),
   });
   expect(await run('start', { assign_command, query_command: 'false' }, 9000)).toEqual({ code: 0 });
+});
+
+test("the commands do not run the user's .bashrc", async ({ onTestFinished }) => {
+  writeFileSync(join(home, '.bashrc'), 'echo Welcome back');
+  onTestFinished(() => rmSync(join(home, '.bashrc')));
+  expect(await run('start', { assign_command: 'true' }, 9000)).toEqual({
+    code: 1,
+    reason: expect.stringContaining('to two instead'),
+  });
 });
 
 test('a start names a missing program or id', async () => {

@@ -63,6 +63,8 @@ async function runCommand(context: Context, name: 'assign_command' | 'query_comm
     '--signal=KILL',
     String(limitMs / 1000),
     'bash',
+    // The pipes of Node.js are sockets. Bash takes that for a remote login, and would read ~/.bashrc.
+    '--norc',
     '-o',
     'pipefail',
     '-c',
