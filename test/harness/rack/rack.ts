@@ -38,6 +38,7 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   /** Time that a fenced host takes to boot. Milliseconds. */
   bootMs = 2_000;
   readonly #booting = new Map<Host, Promise<void>>();
+  readonly #stopping = new Map<Host, Promise<void>>();
   #closing = false;
 
   /** The socket of the fence device. */
@@ -54,8 +55,12 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
   /** A boot in progress is completed first. */
   async powerOff(machine: Host): Promise<void> {
     await this.#booting.get(machine)?.catch(() => undefined);
-    await this.switchOff(machine);
-    this.#reportPower(machine, false);
+    const stopping = this.switchOff(machine).then(() => this.#reportPower(machine, false));
+    const all = Promise.allSettled([this.#stopping.get(machine), stopping]).then(() => {
+      if (this.#stopping.get(machine) === all) this.#stopping.delete(machine);
+    });
+    this.#stopping.set(machine, all);
+    await stopping;
   }
 
   /** Freezes all processes of a host and silences it on all networks, until it is powered off. */
@@ -64,7 +69,9 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
     await this.cut(machine, NETWORKS);
   }
 
+  /** A power-off in progress is completed first, because it would kill the host in the middle of its boot. */
   async boot(machine: Host): Promise<void> {
+    while (this.#stopping.has(machine)) await this.#stopping.get(machine);
     const inProgress = this.#booting.get(machine);
     if (inProgress || machine.poweredOn || this.#closing) return inProgress;
     this.#reportPower(machine, true);
