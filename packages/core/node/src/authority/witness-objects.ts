@@ -5,7 +5,7 @@ import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
 
 /** Timeout for a response, in milliseconds. The object store adapter times out earlier. */
-const RESPONSE_TIMEOUT_MS = 15_000;
+export const RESPONSE_TIMEOUT_MS = 15_000;
 /** Delay before a failed create of a witness object is retried, in milliseconds. */
 export const RETRY_MS = 1000;
 /** Poll interval of an object store that did not respond, while there is no tie. Milliseconds. */

@@ -6,6 +6,10 @@ import { type StoreReply, type StoreRequest, witnessExchange } from '../../src/i
 class Pair extends InMemoryWorld {
   readonly objects = new Map<string, string>();
   isAtomic = true;
+  /** How long a claim takes to reach the object store. */
+  claimDelayMs = 0;
+  /** The node that first began a claim. */
+  claimant: string | undefined;
   /** Nodes that cannot reach the object store. */
   readonly unserved = new Set<string>();
 
@@ -16,10 +20,13 @@ class Pair extends InMemoryWorld {
       if (output.kind !== 'witnessObject') return;
       const { action, object } = output.question;
       const exchange = witnessExchange(output.question, { self: host.name, at: '', nonce: `${this.steps}` });
-      let step = exchange.next([]);
-      while (!step.done) step = exchange.next(this.#serve(host.name, step.value));
-      const answer = step.value;
-      this.after(50, () => this.feed(host, { kind: 'witnessObject', action, object, answer }));
+      if (action === 'create') this.claimant ??= host.name;
+      this.after(action === 'create' ? this.claimDelayMs : 0, () => {
+        let step = exchange.next([]);
+        while (!step.done) step = exchange.next(this.#serve(host.name, step.value));
+        const answer = step.value;
+        this.after(50, () => this.feed(host, { kind: 'witnessObject', action, object, answer }));
+      });
     };
     bootCluster(this, ['n1', 'n2']);
     configure(
@@ -101,6 +108,32 @@ describe('rule 19: when the object store loses the witness objects', () => {
     pair.kill('n1', true);
     pair.run(20_000);
     expect(pair.where('db')).toEqual(['n2']);
+  });
+});
+
+describe.each([
+  ['cut', 500],
+  ['cut', 4000],
+  ['pause', 4000],
+])('rule 19: a %s ends during a claim that takes %i ms', (fault, delayMs) => {
+  test.each([
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+  ])('when the claimant %s fails soon afterwards, %s takes over', (claimant, other) => {
+    const pair = new Pair();
+    configure(pair, `location home db 100000: ${claimant}`);
+    pair.run(20_000);
+    pair.claimDelayMs = delayMs;
+    if (fault === 'cut') pair.cut('n1', 'n2');
+    else pair.pause(other);
+    pair.run(10_000, () => pair.claimant !== undefined);
+    pair.cuts.clear();
+    pair.resume(other);
+    pair.run(delayMs + 3000);
+    expect([pair.claimant, pair.soleVoters(), pair.where('db')]).toEqual([claimant, [], [claimant]]);
+    pair.kill(claimant, true);
+    pair.run(30_000);
+    expect(pair.where('db')).toEqual([other]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { type TimedPart, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '@holdfast/cluster-state';
 import type { WitnessObject } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import { POLL_MS } from '../../authority/witness-objects.ts';
+import { POLL_MS, RESPONSE_TIMEOUT_MS } from '../../authority/witness-objects.ts';
 import type { Uses } from '../../node-context.ts';
 
 type Context = Uses<'options' | 'timers' | 'outbox' | 'replica' | 'witnessObjects' | 'nowMs'>;
@@ -20,9 +20,12 @@ export class WitnessObjectRotation implements TimedPart {
   #next: WitnessObject | undefined;
   /** Name of the last object whose deletion was logged. */
   #vanished = '';
+  /** An election may have ended a tie. A claim that either voter began in that tie can succeed until this time. */
+  readonly #claimsEndMs: number;
 
   constructor(context: Context) {
     this.#context = context;
+    this.#claimsEndMs = context.nowMs + RESPONSE_TIMEOUT_MS;
   }
 
   advance(): void {
@@ -45,8 +48,10 @@ export class WitnessObjectRotation implements TimedPart {
     if (object === undefined) return false;
     const { replica, witnessObjects, outbox, timers, nowMs } = this.#context;
     if (object.voters === undefined && replica.state.featureLevel >= WITNESS_MARKER_LEVEL) return true;
-    const answer = witnessObjects.query('look', object, nowMs, POLL_MS);
-    timers.after('object store', answer === undefined || answer.problem !== undefined ? RECHECK_MS : POLL_MS);
+    if (witnessObjects.isOwn(object)) return true;
+    const pollMs = nowMs < this.#claimsEndMs ? RECHECK_MS : POLL_MS;
+    const answer = witnessObjects.query('look', object, nowMs, pollMs);
+    timers.after('object store', answer === undefined || answer.problem !== undefined ? RECHECK_MS : pollMs);
     if (answer?.vanished && this.#vanished !== object.name) {
       this.#vanished = object.name;
       const text = `S3 tiebreaker object ${object.name} disappeared from the object store and is being replaced`;
