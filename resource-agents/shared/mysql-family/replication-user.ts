@@ -41,11 +41,22 @@ export async function updateUser(context: Context, sql: SqlClient, isWritable: b
 export async function userProblem(context: Context, sql: SqlClient): Promise<string | undefined> {
   if ((await readPrivileges(context, sql)).length > 0)
     return (await isDenied(context))
-      ? 'the server denies access to replication_user: check replication_password'
+      ? `the server denies access to replication_user: ${await denialRemedy(sql)}`
       : undefined;
   return (await context.flavor.refusesPassword?.(sql, context.parameters.replication_password))
     ? "the server's password policy refuses replication_password: choose a stronger one"
     : undefined;
+}
+
+/**
+ * The server takes the account with the most specific host, even if it has no user name. `mariadb-install-db` creates
+ * such an account for its own host, from which the replication user then cannot log in.
+ */
+async function denialRemedy(sql: SqlClient): Promise<string> {
+  const { accounts } =
+    await sql.query(`select coalesce(group_concat(concat(quote(''), '@', quote(host))), '') as accounts
+    from mysql.user where user = '' and host not in ('%', '', 'localhost')`);
+  return accounts ? `drop the anonymous account ${accounts}` : 'check replication_password';
 }
 
 async function correct(
