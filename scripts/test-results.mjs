@@ -33,6 +33,11 @@ export const ALLOWED_SKIPS = [
     name: 'community.general changes nothing',
     reason: 'it needs community.general 12 in HOLDFAST_ANSIBLE, which Debian 12 does not have',
   },
+  {
+    file: 'test/cluster/databases/postgres-operations.test.ts',
+    name: 'a logical slot survives',
+    reason: 'it needs PostgreSQL 17 in HOLDFAST_POSTGRES, and Debian 12 has version 15',
+  },
 ];
 const NO_RECORDED_CASES = 'the recorded cases are absent';
 
