@@ -135,9 +135,11 @@ export abstract class Rack<Host extends RackHost> implements TestCluster<Host> {
 
   /**
    * The network is disconnected first, because the kernel takes up to a second to tear down a namespace after its last
-   * process has died, and would reply for its addresses until then.
+   * process has died, and would reply for its addresses until then. The processes are frozen meanwhile, or they would
+   * record the loss of their interfaces.
    */
   protected async switchOff(machine: Host): Promise<void> {
+    if (machine.poweredOn) freeze(machine.pid);
     await this.network.disconnect(machine);
     await machine.powerOff();
   }
