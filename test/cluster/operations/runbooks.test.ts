@@ -122,6 +122,7 @@ describe.concurrent('the runbooks work as printed', () => {
     await cluster.atHome();
     await run('Check');
 
+    await cluster.reaches('the end of the first incident', (status) => !hasIncident('NO_QUORUM')(status));
     cluster.power.dead = true;
     await powerOff(cluster, 'm2', 'm3');
     await cluster.reaches(
