@@ -53,6 +53,9 @@ export function fencedCluster(): Promise<void> {
   return snapshot('fenced', async () => {
     await unfencedCluster();
     await loadConfiguration(FENCE_DEVICES.join('\n'));
+    // A restored guest must translate all its code again. With the first start of an agent on top, it misses heartbeats.
+    for (const node of NODES)
+      await run('node1', `holdfast status --wait power-${node}=running --within 120 --timeout 120`);
   });
 }
 
