@@ -53,7 +53,7 @@ export function fencedCluster(): Promise<void> {
   return snapshot('fenced', async () => {
     await unfencedCluster();
     await loadConfiguration(FENCE_DEVICES.join('\n'));
-    // A restored guest must translate all its code again. With the first start of an agent on top, it misses heartbeats.
+    // A restored guest translates all its code again. If it also starts its first agent, it can miss heartbeats.
     for (const node of NODES)
       await run('node1', `holdfast status --wait power-${node}=running --within 120 --timeout 120`);
   });
