@@ -14,8 +14,8 @@ import {
 } from '@holdfast/model';
 import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
 import { barredByFailure } from './answer/exhausted-resources.ts';
+import { withRestrictions } from './engine-input/node-restrictions.ts';
 import { asAdmitted, ownView } from './engine-input/own-view.ts';
-import { ban, withConstraints } from './engine-input/with-constraints.ts';
 import { ResourceFamilies } from './graph/independent-part.ts';
 
 // What the policy engine would do with the resources that prefer availability if this node were alone (rule 30).
@@ -163,10 +163,12 @@ export function planLocally(
     exhausted: barred.filter(({ isFinal }) => !isFinal).map(({ id }) => ownershipSubject(id).resource),
     nextActions(forbidden) {
       const ids = forbidden.flatMap((service) => service.resources);
-      const bans = ids.map((id) => ban(`holdfast-elsewhere-${id}`, id, name));
+      const bans = ids.map(
+        (resource) => ({ node: name, kind: 'ban', resource, reason: 'held-elsewhere' }) as const,
+      );
       const graph =
         graphs.get(ids.join()) ??
-        computeTransition(withConstraints(input, bans), { scores: false, definitions }).graph;
+        computeTransition(withRestrictions(input, bans), { scores: false, definitions }).graph;
       graphs.set(ids.join(), graph);
       return firstActions(graph);
     },

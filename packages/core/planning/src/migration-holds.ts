@@ -5,9 +5,9 @@ import {
   type ReadOnlyNode,
   type ReportRegistry,
 } from '@holdfast/cluster-state';
-import type { ActionGraph, ClusterInformation, Constraint, Primitive } from '@holdfast/model';
+import type { ActionGraph, ClusterInformation, Configuration, Primitive } from '@holdfast/model';
 import { mapPrimitives, override } from './engine-input/map-primitives.ts';
-import { ban } from './engine-input/with-constraints.ts';
+import type { NodeRestriction } from './engine-input/node-restrictions.ts';
 import { migrateToIn, stopsAfter, withoutStops } from './graph/migration-graph.ts';
 
 /** A live migration that has failed and has left its instance running on the source. */
@@ -57,13 +57,13 @@ export class MigrationHolds {
     this.#pinned = this.#inProgress();
   }
 
-  /** Returns the constraints that confine each instance that is being migrated to its target. */
-  bans({ configuration }: ClusterInformation): Constraint[] {
+  /** Returns the bans that confine each instance that is being migrated to its target. */
+  bans(configuration: Configuration): NodeRestriction[] {
     if (this.#pinned.size === 0) return [];
     return [...this.#pinned].flatMap(([instance, target]) =>
       configuration.nodes
         .filter(({ name }) => name !== target)
-        .map(({ name }) => ban(`holdfast-${instance}-is-migrating-not-to-${name}`, instance, name)),
+        .map(({ name }) => ({ node: name, kind: 'ban', resource: instance, reason: 'migrating' }) as const),
     );
   }
 

@@ -25,8 +25,9 @@ import {
   withoutLiveMigration,
 } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
-import { lastDrainedNode, withLastDrainedBans } from './engine-input/last-drained.ts';
+import { lastDrainedBans, lastDrainedNode } from './engine-input/last-drained.ts';
 import { type UnannouncedLosses, withLostInstances } from './engine-input/lost-instances.ts';
+import { type NodeRestriction, withRestrictions } from './engine-input/node-restrictions.ts';
 import {
   type ActiveRetired,
   activeRetired,
@@ -36,8 +37,7 @@ import {
 import { withShutdownLocks } from './engine-input/shutdown-locks.ts';
 import type { StalledMembers } from './engine-input/stalled-members.ts';
 import type { StopFencings } from './engine-input/stop-fencings.ts';
-import { banWhileProbed, withoutProbeWaits } from './engine-input/unprobed-members.ts';
-import { withConstraints } from './engine-input/with-constraints.ts';
+import { withoutProbeWaits } from './engine-input/unprobed-members.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
 import { withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
@@ -62,7 +62,7 @@ export interface InputSources extends ClusterViewOptions {
   readonly beingProbed?: readonly string[];
   readonly stalled?: Pick<StalledMembers, 'bans' | 'show'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
-  readonly crashLoops?: Pick<CrashLoops, 'restrict'>;
+  readonly crashLoops?: Pick<CrashLoops, 'bans' | 'restrict'>;
   readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   readonly stopFencings?: Pick<StopFencings, 'show'>;
   /** Whether the input is for a transition, as opposed to a status or forecast. */
@@ -146,11 +146,6 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   withShutdownLocks,
   (input, { stopFencings }) => stopFencings?.show(input) ?? input,
   (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
-  // The bans come last, so that they name exactly the resources and nodes that the policy engine sees.
-  (input, { beingProbed = [] }) => withConstraints(input, beingProbed.map(banWhileProbed)),
-  (input, { stalled }) => withConstraints(input, stalled?.bans(input) ?? []),
-  (input, { migrations }) => withConstraints(input, migrations?.bans(input) ?? []),
-  withLastDrainedBans,
 ];
 
 const REVISION_STEPS: readonly Step<ClusterInformation, Revision>[] = [
@@ -188,7 +183,20 @@ export function engineInput(sources: InputSources): ClusterInformation {
   const view = clusterView({ ...sources, drained }, (member, entry) =>
     run(HISTORY_STEPS, [...entry.histories.values()], { ...sources, member, entry }),
   );
-  return run(INPUT_STEPS, view, sources);
+  const input = run(INPUT_STEPS, view, sources);
+  return withRestrictions(input, restrictionsOf(input.configuration, sources));
+}
+
+/** Returns what the policy engine must know and the CIB cannot say. */
+function restrictionsOf(configuration: Configuration, sources: InputSources): NodeRestriction[] {
+  const { beingProbed = [], stalled, migrations, crashLoops } = sources;
+  return [
+    ...(crashLoops?.bans() ?? []),
+    ...beingProbed.map((node) => ({ node, kind: 'ban', reason: 'being-probed' }) as const),
+    ...(stalled?.bans(configuration) ?? []),
+    ...(migrations?.bans(configuration) ?? []),
+    ...lastDrainedBans(configuration, sources),
+  ];
 }
 
 /** Derives another input from a result of `engineInput`. */

@@ -25,6 +25,7 @@ import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
 import { unpackCluster } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
+import { unpackRestrictions } from './unpack/restrictions.ts';
 
 /** Computes the next transition (placement and action graph) from configuration and status. It is a pure function. */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
@@ -62,6 +63,7 @@ function computeOnce(
   // only decide the next state.
   const instances = instanceStates(state);
   const nodes = readNodeModes(state);
+  unpackRestrictions(state);
   delayFailbacks(state);
   applyNodeCriteria(state);
   const bans = banCrashLoops(state, lifted);

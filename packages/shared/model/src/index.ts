@@ -139,6 +139,7 @@ export * from './status/cluster-information.ts';
 export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
 export * from './status/poison-pill.ts';
+export * from './status/restrictions.ts';
 export * from './status/ticket-lapse.ts';
 export * from './tracked-checks.ts';
 export { describeUnitRisk, isOwnUnit, UNIT_RISK_KINDS, type UnitRisk } from './unit-risk.ts';

@@ -1,6 +1,6 @@
-import { type ClusterInformation, primitivesOf } from '@holdfast/model';
+import { type Configuration, primitivesOf } from '@holdfast/model';
 import type { ClusterViewOptions } from './cluster-view.ts';
-import { ban, withConstraints } from './with-constraints.ts';
+import type { NodeRestriction } from './node-restrictions.ts';
 
 /** Returns the drained node if all other hosts are gone, and it has resources with `guarantee=availability` to serve. */
 export function lastDrainedNode({ drained, state, facts }: ClusterViewOptions): string | undefined {
@@ -14,21 +14,16 @@ export function lastDrainedNode({ drained, state, facts }: ClusterViewOptions): 
 }
 
 /** Keeps the exclusive resources off that node, which the policy engine does not see in standby. */
-export function withLastDrainedBans(
-  input: ClusterInformation,
+export function lastDrainedBans(
+  { resources }: Configuration,
   sources: ClusterViewOptions,
-): ClusterInformation {
+): NodeRestriction[] {
   const node = lastDrainedNode(sources);
-  if (node === undefined) return input;
+  if (node === undefined) return [];
   const { facts } = sources;
   // A ban would also keep the node from using a fence device.
   const mayRun = (id: string) =>
     facts.prefersAvailability(id) || facts.primitives.get(id)?.primitive.class === 'stonith';
-  const exclusive = input.configuration.resources.filter(
-    (top) => !primitivesOf(top).some(({ id }) => mayRun(id)),
-  );
-  return withConstraints(
-    input,
-    exclusive.map(({ id }) => ban(`holdfast-drained-${id}`, id, node)),
-  );
+  const exclusive = resources.filter((top) => !primitivesOf(top).some(({ id }) => mayRun(id)));
+  return exclusive.map(({ id }) => ({ node, kind: 'ban', resource: id, reason: 'drained' }));
 }

@@ -2,14 +2,14 @@ import { backlogOf, type ReadOnlyNode, stalledAtMs, stallOf } from '@holdfast/cl
 import {
   bundleOfPart,
   type ClusterInformation,
-  type Constraint,
+  type Configuration,
   ownershipSubject,
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import { unattendedState } from './cluster-view.ts';
-import { ban } from './with-constraints.ts';
+import type { NodeRestriction } from './node-restrictions.ts';
 
 /**
  * Tracks the nodes whose disks or links have stalled. A node with a stalled disk cannot record a grant, so the policy
@@ -69,12 +69,12 @@ export class StalledMembers {
     return this.#dueMs;
   }
 
-  /** Returns the constraints that close those nodes to whatever they do not own. */
-  bans(input: ClusterInformation): Constraint[] {
-    return this.#names.flatMap((node) => this.#bansFrom(input, node));
+  /** Returns the bans that close those nodes to whatever they do not own. */
+  bans(configuration: Configuration): NodeRestriction[] {
+    return this.#names.flatMap((node) => this.#bansFrom(configuration, node));
   }
 
-  #bansFrom({ configuration }: ClusterInformation, node: string): Constraint[] {
+  #bansFrom(configuration: Configuration, node: string): NodeRestriction[] {
     const { state, facts } = this.#context.replica;
     const held = [...state.ownershipRecords.heldAt(node)].map(ownershipSubject);
     const idsOf = (subjects: typeof held) =>
@@ -83,10 +83,10 @@ export class StalledMembers {
     // The ban of a disabled resource would still drive away the resources with which it is colocated.
     const needsGrant = ({ id, class: standard }: Primitive) =>
       standard !== 'stonith' && facts.resolved.meta(id).get('target-role')?.toLowerCase() !== 'stopped';
-    return configuration.resources.flatMap((top): Constraint[] => {
+    return configuration.resources.flatMap((top): NodeRestriction[] => {
       const primitives = primitivesOf(top);
       const ids = [top.id, ...primitives.map(({ id }) => id)];
-      const banned = ban(`holdfast-${node}-cannot-write-${top.id}`, top.id, node);
+      const banned = { node, kind: 'ban', resource: top.id, reason: 'stalled' } as const;
       if (!ids.some((each) => owned.has(each)))
         return top.kind === 'bundle' || primitives.some(needsGrant) ? [banned] : [];
       const isPromotable = ids.some((each) => facts.promotedRole(each) !== undefined);

@@ -1,5 +1,5 @@
 import { isLimited, type ReadOnlyNode, type ReportRegistry } from '@holdfast/cluster-state';
-import { type ActionGraph, type Constraint, type GraphAction, ownershipSubject } from '@holdfast/model';
+import { type ActionGraph, type GraphAction, ownershipSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { TrackedInstances } from './tracked-instances.ts';
 
@@ -22,12 +22,6 @@ export function nodesBeingProbed({ replica }: ReadOnlyNode, reports: ReportRegis
       return [...histories.values()].every(({ copy }) => copy === undefined);
     })
     .map(({ name }) => name);
-}
-
-/** Returns a constraint that bans all resources from a node. The node is still probed. */
-export function banWhileProbed(node: string): Constraint {
-  const id = `holdfast-${node}-is-being-probed`;
-  return { kind: 'location', id, pattern: '.*', node, score: '-INFINITY', sets: [], rules: [] };
 }
 
 /**

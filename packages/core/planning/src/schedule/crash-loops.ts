@@ -3,7 +3,7 @@ import { type ClusterInformation, ownershipSubject, type ResourceHistory } from 
 import { NEVER } from '@holdfast/ports';
 import type { RestartBackoff } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
-import { ban, withConstraints } from '../engine-input/with-constraints.ts';
+import type { NodeRestriction } from '../engine-input/node-restrictions.ts';
 
 /** The failures of one instance on one incarnation of a node, each soon after the previous restart. */
 interface Streak {
@@ -63,25 +63,28 @@ export class CrashLoops {
     for (const streak of this.#streaks.values()) streak.isOnProbation = this.#needsProbation(streak);
   }
 
-  /** Returns the input with the starts marked that must wait, and with the promotions banned that must. */
-  restrict(input: ClusterInformation): ClusterInformation {
-    const { nowMs, replica } = this.#context;
-    const streaks = [...this.#streaks.values()];
-    const bans = streaks
+  /** Returns the bans of the promotions that must wait. */
+  bans(): NodeRestriction[] {
+    const { facts } = this.#context.replica;
+    return [...this.#streaks.values()]
       .filter((each) => this.#needsProbation(each))
       .map(({ node, instance }) => {
-        const [clone = instance] =
-          replica.facts.primitives.get(ownershipSubject(instance).resource)?.parents ?? [];
-        return { ...ban(`holdfast-${instance}-keeps-failing-on-${node}`, clone, node), role: 'Promoted' };
+        const [resource = instance] =
+          facts.primitives.get(ownershipSubject(instance).resource)?.parents ?? [];
+        return { node, kind: 'ban', resource, role: 'Promoted', reason: 'probation' };
       });
-    const waiting = streaks.filter(({ untilMs }) => untilMs > nowMs);
-    if (waiting.length === 0) return withConstraints(input, bans);
+  }
+
+  /** Returns the input with the starts marked that must wait. */
+  restrict(input: ClusterInformation): ClusterInformation {
+    const waiting = [...this.#streaks.values()].filter(({ untilMs }) => untilMs > this.#context.nowMs);
+    if (waiting.length === 0) return input;
     const byNode = Map.groupBy(waiting, ({ node }) => node);
     const nodes = input.status.nodes.map((node) => {
       const delayedStarts = byNode.get(node.name)?.map(({ instance }) => instance);
       return delayedStarts ? { ...node, delayedStarts } : node;
     });
-    return withConstraints({ ...input, status: { ...input.status, nodes } }, bans);
+    return { ...input, status: { ...input.status, nodes } };
   }
 
   /** Records which waits have had an effect on the newest transition. */

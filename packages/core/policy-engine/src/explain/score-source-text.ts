@@ -1,3 +1,4 @@
+import { DESCRIBED_SOURCE } from '../unpack/restrictions.ts';
 import { TICKET_SOURCES } from '../unpack/tickets.ts';
 
 /** Descriptions of the score sources that are not configured constraints. */
@@ -42,6 +43,7 @@ export function describeSource(source: string): string {
 function builtInDescription(source: string): string | undefined {
   const nameAfter = (prefix: string) => source.slice(prefix.length);
   const { missing, standby } = TICKET_SOURCES;
+  if (source.startsWith(DESCRIBED_SOURCE)) return nameAfter(DESCRIBED_SOURCE);
   if (source.startsWith(missing)) return `the ticket ${nameAfter(missing)} is not granted to this site`;
   if (source.startsWith(standby)) return `the ticket ${nameAfter(standby)} is in standby`;
   return SOURCES[source];

@@ -1,5 +1,6 @@
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { OperationRecord } from './operation-record.ts';
+import type { Restriction } from './restrictions.ts';
 
 /**
  * Operation options that stay with a running instance even if the configuration changes, by operation name: `stop` -> {
@@ -48,6 +49,8 @@ export interface NodeState {
   readonly unattended?: true;
   /** History ids of the instances that may not be restarted on this node yet. Not part of the CIB. */
   readonly delayedStarts?: readonly string[];
+  /** Not part of the CIB. */
+  readonly restrictions?: readonly Restriction[];
   readonly transientAttributes: readonly AttributeBlock[];
   readonly transientUtilization?: readonly AttributeBlock[];
   readonly resources: readonly ResourceHistory[];
