@@ -15,6 +15,7 @@ const ORDER = [
   'actions',
   'orderings',
   'graph',
+  'review',
   'explain',
 ];
 

@@ -99,13 +99,15 @@ function visibleNode(
     !hiddenResources.has(RESOURCE_ATTRIBUTE.exec(name)?.[1] ?? '');
   const filtered = (blocks: NodeState['transientAttributes']) =>
     blocks.map((block) => ({ ...block, pairs: block.pairs.filter(seesAttribute) }));
+  const isShown = ({ id }: { readonly id: string }) =>
+    !histories.has(id) && !hiddenResources.has(ownershipSubject(id).resource);
+  const { absence, restrictions: _, ...state } = node;
   return {
-    ...node,
+    ...state,
+    ...(absence && { absence: { ...absence, owns: absence.owns.filter(isShown) } }),
     transientAttributes: filtered(node.transientAttributes),
     transientUtilization: filtered(node.transientUtilization ?? []),
-    resources: node.resources
-      .filter(({ id }) => !histories.has(id) && !hiddenResources.has(ownershipSubject(id).resource))
-      .map(withoutParameters),
+    resources: node.resources.filter(isShown).map(withoutParameters),
   };
 }
 

@@ -32,7 +32,9 @@ export {
   ALL_OWNERS_LEVEL,
   instanceLimit,
   isLimited,
+  omittedFromRecords,
   possiblyActiveOn,
+  type RecordedState,
   unconfirmedNodes,
 } from './replicated/possibly-active.ts';
 export { attributeChanges, type OwnAttributes } from './replicated/replicated-attributes.ts';

@@ -15,6 +15,7 @@ export interface ReadOnlyLeader {
     };
     enabledBy(configuration: Configuration, facts: ConfigurationFacts): boolean;
     hasFailed(target: string): boolean;
+    isOrdered(target: string): boolean;
     levelsAgainst(target: string): readonly DeviceLevel[];
     pendingReports(): FenceReport[];
   };

@@ -8,10 +8,10 @@ export {
   policyAnswer,
 } from './answer/policy-answer.ts';
 export { heldBy } from './engine-input/absent-nodes.ts';
-export { neverJoined } from './engine-input/cluster-view.ts';
+export { assuming, neverJoined } from './engine-input/cluster-view.ts';
+export { blockedByFormerNames } from './engine-input/former-names.ts';
 export { asAdmitted, ownFenceBans, ownView, partOf } from './engine-input/own-view.ts';
 export { activeRetired } from './engine-input/removed-resources.ts';
-export { blockedByFormerNames } from './engine-input/unattended-instances.ts';
 export { inertPrimitives } from './engine-input/without-unsupported.ts';
 export { notBehindFabric } from './fabric-scope.ts';
 export { promotesAgain } from './graph/repromotions.ts';

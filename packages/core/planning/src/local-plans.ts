@@ -14,6 +14,7 @@ import {
 } from '@holdfast/model';
 import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
 import { barredByFailure } from './answer/exhausted-resources.ts';
+import { assuming } from './engine-input/cluster-view.ts';
 import { withRestrictions } from './engine-input/node-restrictions.ts';
 import { asAdmitted, ownView } from './engine-input/own-view.ts';
 import { ResourceFamilies } from './graph/independent-part.ts';
@@ -142,14 +143,12 @@ export function planLocally(
   const nodes = definitions.nodes.filter((each) => each.name === name);
   const configuration = { ...definitions, resources, constraints, nodes };
   const leaving = lifecycle.isShuttingDown;
-  const { holders, ownershipRecords, retired, siteTickets } = state;
-  const alone = {
+  const alone = assuming(state, {
     configuration: { ...state.configuration, configuration },
     members: new Map(asAdmitted(context).map(([, record]) => [name, { ...record, leaving }])),
     // The log keeps this flag until a leader has admitted a node again, which a node that boots alone cannot wait for.
     stopAll: false,
-    ...{ holders, ownershipRecords, retired, siteTickets },
-  };
+  });
   const input = ownView(context, records, alone, {
     fencing: false,
     drained: isLast ? undefined : state.drain.standbyNode,

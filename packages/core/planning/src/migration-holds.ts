@@ -5,14 +5,14 @@ import {
   type ReadOnlyNode,
   type ReportRegistry,
 } from '@holdfast/cluster-state';
-import type { ActionGraph, ClusterInformation, Configuration, Primitive } from '@holdfast/model';
-import { mapPrimitives, override } from './engine-input/map-primitives.ts';
+import { type ActionGraph, type Configuration, ownershipSubject } from '@holdfast/model';
 import type { NodeRestriction } from './engine-input/node-restrictions.ts';
-import { migrateToIn, stopsAfter, withoutStops } from './graph/migration-graph.ts';
+import { migrateToIn } from './graph/migration-graph.ts';
 
 /** A live migration that has failed and has left its instance running on the source. */
 export interface FailedMigration {
   readonly instance: string;
+  readonly source: string;
   readonly target: string;
   /** Identifies the attempt. */
   readonly key: string;
@@ -25,7 +25,7 @@ export interface FailedMigration {
  * Restricts the policy engine where it would restart a healthy instance or repeat a failed migration.
  *
  * An instance that is being migrated stays assigned to its target until its source has stopped it. After a failed
- * migration, a transition that would repeat it is computed again with that instance unmanaged. Every computation starts
+ * migration, a transition that would repeat it is computed again with that instance kept in place. Every computation starts
  * without this restriction, so it never prevents a stop or a recovery. It ends once the migration is no longer wanted,
  * and on cleanup.
  */
@@ -38,8 +38,6 @@ export class MigrationHolds {
   #failures: readonly FailedMigration[] = [];
   #pinned: ReadonlyMap<string, string> = new Map();
   #restricted = new Map<string, FailedMigration>();
-  /** The stops on a source that had to wait for a migration which is now held back. */
-  #deferredStops = new Set<string>();
   /** Failed attempts whose migration was no longer wanted at some point, so that another one is a new request. */
   #withdrawn = new Set<string>();
 
@@ -53,7 +51,6 @@ export class MigrationHolds {
     this.#failures = this.#findFailures();
     this.#withdrawn = new Set(this.#failures.map(({ key }) => key).filter((key) => this.#withdrawn.has(key)));
     this.#restricted = new Map();
-    this.#deferredStops = new Set();
     this.#pinned = this.#inProgress();
   }
 
@@ -83,19 +80,8 @@ export class MigrationHolds {
       this.held = new Map([...this.#restricted].filter(([, failure]) => !movesCold(failure)));
       return undefined;
     }
-    for (const [instance, failure] of repeated) {
-      this.#restricted.set(instance, failure);
-      if (!movesCold(failure)) for (const stop of stopsAfter(graph, instance)) this.#deferredStops.add(stop);
-    }
+    for (const [instance, failure] of repeated) this.#restricted.set(instance, failure);
     return repeated;
-  }
-
-  /**
-   * Returns the graph without the stops of what the held instances need on their sources, such as storage. The policy
-   * engine stops a clone instance in standby even under an unmanaged dependent.
-   */
-  protect(graph: ActionGraph): ActionGraph {
-    return this.#deferredStops.size === 0 ? graph : withoutStops(graph, this.#deferredStops);
   }
 
   /** Whether the newest computation assumed a migration to be open that has ended since. */
@@ -135,6 +121,7 @@ export class MigrationHolds {
       .filter(({ progress }) => progress === 'stayed')
       .map(({ instance, source, target, key }) => ({
         instance,
+        source,
         target,
         key,
         isDecided: !open.has(instance),
@@ -157,17 +144,13 @@ export class MigrationHolds {
   }
 }
 
-/** Returns the input with these failed migrations prevented. */
-export function withMigrationsHeld(
-  input: ClusterInformation,
-  repeated: ReadonlyMap<string, FailedMigration>,
-): ClusterInformation {
-  const restrict = (primitive: Primitive): Primitive => {
-    const failure = repeated.get(primitive.id);
-    return failure ? override(primitive, movesCold(failure) ? 'allow-migrate' : 'is-managed') : primitive;
-  };
-  const resources = input.configuration.resources.map((each) => mapPrimitives(each, restrict));
-  return { ...input, configuration: { ...input.configuration, resources } };
+/** Returns the restrictions that prevent these failed migrations. */
+export function againstRepeating(failures: Iterable<FailedMigration>): NodeRestriction[] {
+  return [...failures].map((each) => ({
+    node: each.source,
+    kind: movesCold(each) ? 'no-migration' : 'keep',
+    resource: ownershipSubject(each.instance).resource,
+  }));
 }
 
 /** A host that shuts down would take the instance with it, so the instance is stopped and started elsewhere. */

@@ -15,18 +15,12 @@ import type {
   GraphAction,
   ResourceHistory,
 } from '@holdfast/model';
-import type { PolicyAnswer } from './answer/policy-answer.ts';
-import { withBlockedUnmanaged, withoutLostInstances } from './engine-input/absent-nodes.ts';
+import { absenceHolds } from './engine-input/absent-nodes.ts';
 import { withAgentMissingFailures, withGrantedRole } from './engine-input/agent-missing-probes.ts';
 import { type ClusterViewOptions, clusterView } from './engine-input/cluster-view.ts';
-import {
-  withDerivedOptions,
-  withMembers,
-  withoutLiveMigration,
-} from './engine-input/derived-configuration.ts';
+import { coldMoves, withDerivedOptions, withMembers } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
 import { lastDrainedBans, lastDrainedNode } from './engine-input/last-drained.ts';
-import { type UnannouncedLosses, withLostInstances } from './engine-input/lost-instances.ts';
 import { type NodeRestriction, withRestrictions } from './engine-input/node-restrictions.ts';
 import {
   type ActiveRetired,
@@ -40,7 +34,6 @@ import type { StopFencings } from './engine-input/stop-fencings.ts';
 import { withoutProbeWaits } from './engine-input/unprobed-members.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
-import { withoutWaitsForFailedFencing } from './graph/failed-fencing.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
 import { withoutLocalActions } from './graph/local-actions.ts';
 import { withMigrationsCompleted } from './graph/migration-graph.ts';
@@ -48,9 +41,8 @@ import { withNumberedStops } from './graph/numbered-instances.ts';
 import { withOriginalTimeouts } from './graph/original-timeouts.ts';
 import { withOwnedProbedFirst } from './graph/owned-probed-first.ts';
 import { withRenamedProbedLast } from './graph/renamed-probed-last.ts';
-import { type FailedMigration, type MigrationHolds, withMigrationsHeld } from './migration-holds.ts';
+import type { MigrationHolds } from './migration-holds.ts';
 import type { CrashLoops } from './schedule/crash-loops.ts';
-import { afterCleanup } from './schedule/retry-simulation.ts';
 
 // Every adjustment of the policy engine's input and output, in the order in which it is applied.
 
@@ -60,33 +52,18 @@ export interface InputSources extends ClusterViewOptions {
   readonly arrivals?: ReadOnlyLeader['arrivals'];
   /** The nodes that have rejoined and can take no resources yet. */
   readonly beingProbed?: readonly string[];
-  readonly stalled?: Pick<StalledMembers, 'bans' | 'show'>;
+  readonly stalled?: Pick<StalledMembers, 'bans'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
   readonly crashLoops?: Pick<CrashLoops, 'bans' | 'restrict'>;
-  readonly unannounced?: Pick<UnannouncedLosses, 'show'>;
   readonly stopFencings?: Pick<StopFencings, 'show'>;
-  /** Whether the input is for a transition, as opposed to a status or forecast. */
-  readonly isExecuted?: boolean;
-}
-
-/** The changes to an input that has already been built, for a further run of the policy engine. */
-export interface Revision {
-  /** The failed migrations that the first run would repeat. */
-  readonly repeated?: ReadonlyMap<string, FailedMigration>;
-  readonly cleanup?: { readonly resource: string; readonly nodes: readonly string[] };
 }
 
 export interface GraphSources {
   readonly state: ReplicatedState;
   readonly facts: ConfigurationFacts;
   readonly reports: ReportRegistry;
-  readonly migrations: Pick<MigrationHolds, 'protect'>;
-  readonly unannounced: Pick<UnannouncedLosses, 'withoutFencing'>;
   /** Returns true for a probe that no action on another node needs to wait for. */
   readonly isNonBlocking: (action: GraphAction) => boolean;
-  /** Returns true if the last attempt to fence a node has failed. */
-  readonly hasFailedToFence: (node: string) => boolean;
-  readonly postponed: PolicyAnswer['postponed'];
   /** The input from which the graph was computed. */
   readonly input: ClusterInformation;
   /** The actions in flight, if the graph is to run beside other transitions. */
@@ -125,9 +102,6 @@ const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] 
     fencing ? withUnfencing(configuration, unfences) : configuration,
   withMembers,
   withDerivedOptions,
-  withoutLostInstances,
-  withoutLiveMigration,
-  withBlockedUnmanaged,
 ];
 
 const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
@@ -140,24 +114,12 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   },
   // After the configuration steps, because a deleted resource may be unsupported too.
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
-  (input, sources) => (sources.isExecuted ? withLostInstances(input, sources) : input),
-  (input, { fencing, unannounced }) => (fencing && unannounced ? unannounced.show(input) : input),
-  (input, { stalled }) => stalled?.show(input) ?? input,
   withShutdownLocks,
   (input, { stopFencings }) => stopFencings?.show(input) ?? input,
   (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
 ];
 
-const REVISION_STEPS: readonly Step<ClusterInformation, Revision>[] = [
-  (input, { repeated }) => (repeated ? withMigrationsHeld(input, repeated) : input),
-  (input, { cleanup }) => (cleanup ? afterCleanup(input, cleanup.resource, cleanup.nodes) : input),
-];
-
 const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
-  // First, because it drops whatever waits for a stop, and needs all edges to find that.
-  (graph, { migrations }) => migrations.protect(graph),
-  (graph, { unannounced }) => unannounced.withoutFencing(graph),
-  withoutWaitsForFailedFencing,
   (graph, { isLocal, facts }) => (isLocal ? withoutLocalActions(graph, facts) : graph),
   // Before the independent part is chosen, which would otherwise exclude all that waits for these probes.
   (graph, { isNonBlocking }) => withoutProbeWaits(graph, isNonBlocking),
@@ -191,17 +153,14 @@ export function engineInput(sources: InputSources): ClusterInformation {
 function restrictionsOf(configuration: Configuration, sources: InputSources): NodeRestriction[] {
   const { beingProbed = [], stalled, migrations, crashLoops } = sources;
   return [
+    ...absenceHolds(configuration, sources),
+    ...coldMoves(sources),
     ...(crashLoops?.bans() ?? []),
     ...beingProbed.map((node) => ({ node, kind: 'ban', reason: 'being-probed' }) as const),
     ...(stalled?.bans(configuration) ?? []),
     ...(migrations?.bans(configuration) ?? []),
     ...lastDrainedBans(configuration, sources),
   ];
-}
-
-/** Derives another input from a result of `engineInput`. */
-export function revisedInput(input: ClusterInformation, revision: Revision): ClusterInformation {
-  return run(REVISION_STEPS, input, revision);
 }
 
 /** Turns the policy engine's graph into the one to execute. */

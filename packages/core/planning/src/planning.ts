@@ -13,14 +13,16 @@ import {
   type RevisionedConfiguration,
 } from '@holdfast/model';
 import type { PolicyAnswer } from './answer/policy-answer.ts';
+import { assuming } from './engine-input/cluster-view.ts';
 import { FailedProbes } from './engine-input/failed-probes.ts';
-import { UnannouncedLosses } from './engine-input/lost-instances.ts';
+import { withRestrictions } from './engine-input/node-restrictions.ts';
 import { StalledMembers } from './engine-input/stalled-members.ts';
 import { StopFencings } from './engine-input/stop-fencings.ts';
 import { TrackedInstances } from './engine-input/tracked-instances.ts';
+import { notifyingInstances, UnannouncedLosses } from './engine-input/unannounced-losses.ts';
 import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
-import { MigrationHolds } from './migration-holds.ts';
-import { engineInput, executableGraph, type InputSources, revisedInput } from './pipeline.ts';
+import { againstRepeating, MigrationHolds } from './migration-holds.ts';
+import { engineInput, executableGraph, type InputSources } from './pipeline.ts';
 import { CrashLoops } from './schedule/crash-loops.ts';
 
 /** Node records and reports to use instead of the real ones. */
@@ -64,16 +66,18 @@ export class Planning {
     this.failedProbes.scan();
     this.crashLoops.scan();
     this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
-    const { migrations, unannounced } = this;
+    for (const { name, status, incarnation } of this.#context.replica.state.members.values())
+      if (status === 'lost') this.unannounced.remember(name, incarnation);
+    const { migrations } = this;
     migrations.begin();
-    unannounced.begin(isLookahead);
-    return engineInput({ ...this.#placementSources(), migrations, unannounced, isExecuted: true });
+    const unannounced = this.unannounced.begin(isLookahead);
+    return engineInput({ ...this.#placementSources(), migrations, unannounced });
   }
 
   /** Returns the input to compute instead if the graph repeats a failed migration, or undefined if it may run. */
   revise(input: ClusterInformation, graph: ActionGraph): ClusterInformation | undefined {
     const repeated = this.migrations.repeatedBy(graph);
-    return repeated && revisedInput(input, { repeated });
+    return repeated && withRestrictions(input, againstRepeating(repeated.values()));
   }
 
   /**
@@ -82,12 +86,11 @@ export class Planning {
    */
   executable(
     input: ClusterInformation,
-    { graph, postponed }: PolicyAnswer,
+    { graph }: PolicyAnswer,
     underWay?: readonly GraphAction[],
   ): ActionGraph {
     const { state, facts } = this.#context.replica;
     const { reports } = this.#leader;
-    const { migrations, unannounced } = this;
     const isNonBlocking = (action: GraphAction) =>
       isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports }, action) ||
       this.failedProbes.isRetry(action);
@@ -95,11 +98,7 @@ export class Planning {
       state,
       facts,
       reports,
-      migrations,
-      unannounced,
       isNonBlocking,
-      postponed,
-      hasFailedToFence: (node) => this.#leader.fencing.hasFailed(node),
       input,
       underWay,
       isLocal: this.#context.availability.isLocal,
@@ -117,14 +116,17 @@ export class Planning {
    * @param isExecuted true for the input of the transition that would follow
    */
   viewWithout(member: string, isFenced: boolean, isExecuted = false): ClusterInformation {
-    const members = new Map(this.#context.replica.state.members);
+    const { state } = this.#context.replica;
+    const members = new Map(state.members);
     const record = members.get(member);
     if (record) members.set(member, { ...record, status: isFenced ? 'fenced' : 'lost' });
     const reports = this.#leader.reports.without(member);
+    const owns = isExecuted ? notifyingInstances(this.#context, member) : [];
     return engineInput({
       ...this.#sources(undefined, { members, reports }),
       stalled: this.stalled,
-      isExecuted,
+      cutOff: this.stalled.cutOff,
+      ...(isFenced && { unannounced: new Map([[member, owns]]) }),
     });
   }
 
@@ -135,7 +137,7 @@ export class Planning {
 
   #placementSources(): InputSources {
     const { beingProbed, stalled, crashLoops } = this;
-    return { ...this.#sources(), beingProbed, stalled, crashLoops };
+    return { ...this.#sources(), beingProbed, stalled, cutOff: stalled.cutOff, crashLoops };
   }
 
   #sources(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): InputSources {
@@ -151,24 +153,16 @@ export class Planning {
       : fencing.enabled;
     const haveWatchdog = !hasDevices && fencing.watchdogs.replacesDevices(facts, members);
     const isFencing = hasDevices || haveWatchdog;
-    const { holders, ownershipRecords, stopAll, siteTickets } = state;
     const retired = configuration
       ? state.retired.after(state.configuration.configuration, configuration.configuration, state)
       : state.retired;
     return {
-      state: {
-        members,
-        holders,
-        ownershipRecords,
-        stopAll,
-        retired,
-        siteTickets,
-        configuration: configuration ?? state.configuration,
-      },
+      state: assuming(state, { members, retired, configuration: configuration ?? state.configuration }),
       facts,
       reports,
       leader: replica.consensus.self,
       drained: state.drain.standbyNode,
+      hasFailedToFence: (node) => fencing.hasFailed(node),
       wallMs,
       fencing: isFencing,
       haveWatchdog,

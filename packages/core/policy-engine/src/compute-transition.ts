@@ -20,61 +20,80 @@ import { banCrashLoops, bansToLift, type CrashLoopBan } from './node-criteria/cr
 import { delayFailbacks } from './node-criteria/failback-delay.ts';
 import { applyHealth } from './node-criteria/health.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
+import { Dependencies } from './orderings/dependencies.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
+import { avoidFutileStops, type FutileStops, findFutileStops, hasObstacles } from './review/futile-stops.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
-import { unpackCluster } from './unpack/cluster.ts';
+import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
+import { unpackInput } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
 import { unpackRestrictions } from './unpack/restrictions.ts';
 
 /** Computes the next transition (placement and action graph) from configuration and status. It is a pure function. */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
   const lifted = new Set<string>();
+  const unplaced = new Map<string, string>();
+  const kept = new Map<string, string>();
   for (;;) {
-    const { result, bans } = computeOnce(input, options, { lifted, unmoved: new Set() });
+    const { result, bans, dependencies } = computeOnce(input, options, { lifted, unplaced, kept });
     const harmful = bansToLift(bans);
     for (const key of harmful) lifted.add(key);
     if (harmful.length > 0) continue;
+    const futile = dependencies && findFutileStops(result.state, dependencies, unplaced);
+    for (const [id, reason] of futile?.unplaced ?? []) unplaced.set(id, reason);
+    for (const [id, reason] of futile?.kept ?? []) kept.set(id, reason);
+    if (futile && futile.unplaced.size + futile.kept.size > 0) continue;
     // A resource whose live migration would wait for itself is stopped and started instead.
     const unmoved = loopedMigrations(result.graph);
-    return unmoved.size === 0 ? result : computeOnce(input, options, { lifted, unmoved }).result;
+    return unmoved.size === 0
+      ? result
+      : computeOnce(input, options, { lifted, unplaced, kept, unmoved }).result;
   }
 }
 
 /** What earlier runs of the engine on the same input have found. */
-interface Corrections {
+interface Corrections extends FutileStops {
   /** The keys of the crash loop bans that would leave a resource without a node. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of resources that must not live-migrate, regardless of `allow-migrate`. */
-  readonly unmoved: ReadonlySet<string>;
+  readonly unmoved?: ReadonlySet<string>;
 }
 
-function computeOnce(
-  input: ClusterInformation,
-  options: ComputeOptions,
-  { lifted, unmoved }: Corrections,
-): { readonly result: PolicyResult; readonly bans: readonly CrashLoopBan[] } {
-  const state = unpackCluster(input, options);
-  for (const resource of state.allResources) if (unmoved.has(resource.id)) resource.allowMigrate = false;
+interface Plan {
+  readonly result: PolicyResult;
+  readonly bans: readonly CrashLoopBan[];
+  /** Only if the input has obstacles. */
+  readonly dependencies: Dependencies | undefined;
+}
+
+function computeOnce(input: ClusterInformation, options: ComputeOptions, corrections: Corrections): Plan {
+  const { lifted, unmoved } = corrections;
+  const context = unpackInput(input, options);
+  const { state } = context;
+  for (const resource of state.allResources) if (unmoved?.has(resource.id)) resource.allowMigrate = false;
   state.recordScores = options.scores ?? true;
   applyHealth(state);
   unpackConstraints(state);
   // Read the current state here: a missing ticket may freeze resources while constraints are unpacked, and later stages
-  // only decide the next state.
+  // only decide the next state. Nothing is known of the instances on lost nodes, so they are not reported as active.
   const instances = instanceStates(state);
   const nodes = readNodeModes(state);
+  unpackAbsentNodes(context, ['lost', 'fenced']);
   unpackRestrictions(state);
+  avoidFutileStops(state, corrections);
   delayFailbacks(state);
   applyNodeCriteria(state);
   const bans = banCrashLoops(state, lifted);
   createInternalConstraints(state);
+  const dependencies = hasObstacles(state) ? new Dependencies(state) : undefined;
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);
   assignResources(state);
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
-  applyOrderings(state);
+  applyOrderings(state, dependencies);
   const decisions = summarise(state);
   createNotifications(state);
   updateMaintenanceModes(state);
@@ -82,7 +101,7 @@ function computeOnce(
   const built = buildGraph(state, (resource, node) => resourceParameters(state, resource, node));
   const graph = healthy ? deferMovesUntilFenced(built, healthy) : built;
   const result = new ComputedTransition({ input, options, state, graph, decisions, instances, nodes });
-  return { result, bans };
+  return { result, bans, dependencies };
 }
 
 interface Computed {

@@ -86,6 +86,8 @@ export interface ResourceExplanation {
   readonly decisions: readonly Decision[];
   readonly nodes: readonly NodeExplanation[];
   readonly actions: readonly ActionExplanation[];
+  /** Why the instance may not start on any node. */
+  readonly hold?: string;
 }
 
 /** The result of one scheduler run. */

@@ -1,6 +1,6 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
 import type { ClusterInformation, NodeState } from '@holdfast/model';
-import { asAdmitted, ownView } from '@holdfast/planning';
+import { asAdmitted, assuming, ownView } from '@holdfast/planning';
 import type { StatusView } from './status-view.ts';
 
 /**
@@ -9,14 +9,13 @@ import type { StatusView } from './status-view.ts';
  */
 export function localState(context: StatusView, own: OwnRecords): ClusterInformation {
   const { state } = context.replica;
-  const { configuration, holders, ownershipRecords, retired, siteTickets } = state;
   // The log keeps a stop from before this daemon started until a leader admits the node again.
   const isRestarted = state.members.get(context.options.name)?.incarnation !== context.incarnation;
   const stopAll = state.stopAll && !isRestarted;
   const members = new Map(state.members);
   for (const [name, record] of asAdmitted(context))
     members.set(name, { ...record, leaving: record.leaving && !isRestarted });
-  const assumed = { configuration, members, holders, ownershipRecords, stopAll, retired, siteTickets };
+  const assumed = assuming(state, { members, stopAll });
   // A simulation of this state would start nothing if fencing were enabled without a device.
   const view = ownView(context, own, assumed, { fencing: context.fenceSetup.enabled });
   const nodes = view.status.nodes.map((node): NodeState => {
@@ -27,7 +26,8 @@ export function localState(context: StatusView, own: OwnRecords): ClusterInforma
       name,
       value,
     }));
-    return { ...node, resources: [], transientAttributes: [{ id, rules: [], pairs }] };
+    const { absence: _, ...known } = node;
+    return { ...known, resources: [], transientAttributes: [{ id, rules: [], pairs }] };
   });
   // The view is built as if this node were the leader, which its header would claim.
   return { ...view, header: {}, status: { ...view.status, nodes } };

@@ -1,6 +1,6 @@
 import type { OwnRecords } from '@holdfast/cluster-state';
 import { ownershipSubject } from '@holdfast/model';
-import { asAdmitted, ownView, partOf } from '@holdfast/planning';
+import { asAdmitted, assuming, ownView, partOf } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
 import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
 import { withGuarantees } from './guarantees.ts';
@@ -15,19 +15,9 @@ import type { StatusView } from './status-view.ts';
  */
 export function ownResources(context: StatusView, operations: OwnRecords): ResourceReport[] {
   const { facts, state } = context.replica;
-  const { configuration, holders, ownershipRecords, stopAll, retired, siteTickets } = state;
   // A node that has booted alone runs the resources that prefer availability without being admitted.
   const members = new Map([...state.members, ...(context.availability.isLocal ? asAdmitted(context) : [])]);
-  const assumed = {
-    configuration,
-    members,
-    holders,
-    ownershipRecords,
-    stopAll,
-    retired,
-    siteTickets,
-  };
-  const view = ownView(context, operations, assumed);
+  const view = ownView(context, operations, assuming(state, { members }));
   const ids = new Set([...operations.slots.all()].map(({ id }) => ownershipSubject(id).resource));
   const readOptions = { definitions: view.configuration };
   const reports = reportResources({

@@ -7,7 +7,7 @@ import {
   shutdownLocks,
   whyUnusable,
 } from '@holdfast/cluster-state';
-import { bundleOfPart, type GraphAction, ownershipSubject } from '@holdfast/model';
+import { bundleOfPart, type GraphAction, ownershipSubject, promotedOwnership } from '@holdfast/model';
 import {
   blockedByFormerNames,
   heldBy,
@@ -86,7 +86,16 @@ export function resourceReports(
     away: heldBy(replica.state, replica.facts, 'left'),
     unreported: unreportedInstances(replica, leadership),
     exited: exitedInstances(replica.state, leadership.reports),
-    refused: new Map([...leadership.current.refused, ...renamed]),
+    refused: new Map([
+      ...leadership.current.refused,
+      ...[...renamed].map(
+        ([id, { node, instance }]) =>
+          [
+            id,
+            `it may still be active on ${node} as ${instance.replace(promotedOwnership(''), '')}`,
+          ] as const,
+      ),
+    ]),
     renamed: new Set(renamed.keys()),
     keepsRemoved: !replica.facts.value('stop-removed-resources'),
     locked: new Map(
@@ -148,9 +157,12 @@ function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<strin
   return found;
 }
 
-/** Describes the moves and restarts that the last transition postpones until pending fencing has finished. */
+/** Describes the moves and restarts that the last transition postpones until a fencing or a repair. */
 function postponedMoves({ members }: ReplicatedState, answer: PolicyAnswer | undefined): Map<string, string> {
-  const found = new Map<string, string>();
+  const kept = Object.entries(answer?.kept ?? {});
+  const found = new Map(
+    kept.map(([resource, reason]) => [resource, `it is left as it is, because ${reason}`]),
+  );
   for (const [resource, { plan, fencing }] of Object.entries(answer?.postponed ?? {})) {
     const open = fencing.filter((name) => members.get(name)?.status !== 'fenced');
     if (open.length > 0) found.set(resource, `${plan} waits for the fencing of ${open.join(', ')}`);
@@ -293,8 +305,6 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   };
   return {
     ...report,
-    // Report the resource as managed if the cluster, not an operator, unmanaged it because of an absent node.
-    managed: report.managed || isHeld || isRenamed,
     failed: report.failed || unusable !== undefined,
     blocked,
     ...(isAgentBroken && { isAgentBroken }),

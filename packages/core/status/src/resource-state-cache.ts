@@ -126,17 +126,10 @@ export class ResourceStateCache {
     const known = this.#changes;
     const isFresh = known !== undefined && nowMs - known.atMs < FRESH_LARGE_MS;
     if (isFresh && known.transitionId === id && known.basis === basis) return known;
-    const planned = known?.transitionId === id ? known.planned : reportedIn(transition);
+    const planned = known?.transitionId === id ? known.planned : foundBy(transition.answer);
     this.#changes = { transitionId: id, basis, atMs: nowMs, planned, updated: new Map(), reportsVersion };
     return this.#changes;
   }
-}
-
-/** A transition's input also has instances on lost nodes, for the sake of notifications. Nothing is known of them. */
-function reportedIn({ input, answer }: KeptTransition): ObservedState {
-  const absent = input.status.nodes.filter(({ crmd, unattended }) => crmd === 'offline' && !unattended);
-  const instances = answer.instances.filter(({ node }) => !absent.some(({ name }) => name === node));
-  return foundBy({ instances, nodes: answer.nodes });
 }
 
 function foundBy({ instances, nodes }: ClusterReading): ObservedState {

@@ -70,7 +70,10 @@ function previewResponse(now: ClusterInformation, after: ClusterInformation | nu
   const names = Object.keys(after.configuration) as (keyof Configuration)[];
   const changed = names.filter((name) => after.configuration[name] !== now.configuration[name]);
   const configuration = Object.fromEntries(changed.map((name) => [name, after.configuration[name]]));
-  // Of the status, only the set of nodes depends on the configuration, so it is omitted unless the nodes changed.
-  const status = changed.includes('nodes') ? { status: after.status } : {};
+  // Of the status, only the set of nodes and their restrictions depend on the configuration.
+  const isRestricted = [now, after].some((each) =>
+    each.status.nodes.some(({ restrictions }) => restrictions),
+  );
+  const status = changed.includes('nodes') || isRestricted ? { status: after.status } : {};
   return { now, after: { configuration, ...status } };
 }

@@ -7,4 +7,5 @@ export { forecastLoss } from './forecast-loss.ts';
 export { type InMemoryHost, overJson } from './in-memory-host.ts';
 export { InMemoryWorld, type TimelessInput } from './in-memory-world.ts';
 export { PowerCluster, powerDevice } from './power-cluster.ts';
+export { monitored, replicatedDatabase, StackCluster } from './stack-cluster.ts';
 export { blockStreams, dropLargePackets, hangDisk } from './stalls.ts';

@@ -6,6 +6,12 @@ import type { StateFields } from './state-fields.ts';
 /** Lowest feature level at which every leader records the owner of every instance and promoted role. */
 export const ALL_OWNERS_LEVEL = 8;
 
+/** The parts of the replicated state that show what a node may run. */
+export type RecordedState = Pick<
+  StateFields,
+  'members' | 'ownershipRecords' | 'recovery' | 'confirmations' | 'featureLevel'
+>;
+
 /** Returns on how many nodes an instance or promoted role may be active, or Infinity if on all of them. */
 export function instanceLimit(
   { members }: Pick<StateFields, 'members'>,
@@ -33,12 +39,17 @@ export function isLimited(
  * Returns every instance and promoted role that may be active on a node, whichever of its incarnations started it.
  * These are its ownership records. If the records of a lost node may be incomplete, it may run whatever they omit.
  */
-export function possiblyActiveOn(
-  { members, ownershipRecords, recovery, confirmations, featureLevel }: StateFields,
+export function possiblyActiveOn(state: RecordedState, facts: ConfigurationFacts, node: string): string[] {
+  return [...state.ownershipRecords.heldAt(node), ...omittedFromRecords(state, facts, node)];
+}
+
+/** Returns what a node may run without an ownership record, because it was started in a way that leaves none. */
+export function omittedFromRecords(
+  { members, recovery, confirmations, featureLevel }: RecordedState,
   facts: ConfigurationFacts,
   node: string,
 ): string[] {
-  const found = [...ownershipRecords.heldAt(node)];
+  const found: string[] = [];
   const member = members.get(node);
   if (member === undefined || member.witness) return found;
   // An older daemon keeps its anonymous instances running beyond its watchdog timeout.

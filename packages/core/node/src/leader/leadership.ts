@@ -178,7 +178,7 @@ export class Leadership {
       guarded(
         context,
         'the preparation of failovers',
-        new FailoverPreparation(readOnly(context), reports, plans, (input) =>
+        new FailoverPreparation(readOnly(context), kernel, plans, (input) =>
           outbox.emit({ kind: 'prepare', input }),
         ),
       ),

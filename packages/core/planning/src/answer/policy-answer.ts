@@ -33,6 +33,8 @@ export interface PolicyAnswer {
   readonly uniqueInstances?: readonly string[];
   /** Moves and restarts that are postponed until nodes have been fenced, by resource. Default: none. */
   readonly postponed?: Readonly<Record<string, PostponedMove>>;
+  /** Why a healthy resource stays where it is, although it should move, stop or restart. Default: none. */
+  readonly kept?: Readonly<Record<string, string>>;
   /** State of every instance of every primitive, as the policy engine determined it. */
   readonly instances: readonly InstanceState[];
   /** State of every node, as the policy engine determined it. */
@@ -61,8 +63,6 @@ export interface PolicyAnswer {
 export interface PostponedMove {
   readonly plan: string;
   readonly fencing: readonly string[];
-  /** Set if the resource has the same score on both nodes, so that the move only balances the load. */
-  readonly isBalancing?: true;
 }
 
 /** Reduces a policy result to what the node needs, with a reason for each resource that is blocked or unplaced. */
@@ -100,6 +100,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     awaitedTickets: awaitedTickets(result),
     uniqueInstances: uniqueInstances(result),
     postponed: postponed(result),
+    kept: keptInPlace(result),
     instances: result.instances,
     usedNodes: [...usedNodes],
     nodes: result.nodes,
@@ -119,32 +120,26 @@ function uniqueInstances({ state }: PolicyResult): string[] {
     .map(({ id }) => id);
 }
 
+function keptInPlace({ state }: PolicyResult): Record<string, string> {
+  const kept = state.allResources.filter(({ isKept }) => isKept);
+  return Object.fromEntries(kept.map(({ configured, obstacle = '' }) => [configured.id, obstacle]));
+}
+
 /** Returns the moves and restarts that wait for fencing. No other stop has a fencing action among its inputs. */
-function postponed({ graph: { synapses }, decisions, state }: PolicyResult): Record<string, PostponedMove> {
+function postponed({ graph: { synapses }, decisions }: PolicyResult): Record<string, PostponedMove> {
   const fencings = new Map<number, string>();
   for (const { action } of synapses)
     if (action.operation === 'stonith') fencings.set(action.id, action.onNode ?? '');
   const found: Record<string, PostponedMove> = {};
   if (fencings.size === 0) return found;
   const moves = new Map(decisions.map(({ verb, subject, toNode }) => [subject, verb === 'Move' && toNode]));
-  const balancing = new Set(
-    state.allResources.flatMap(({ id, allowed, assignedTo: to, runningOn: [from] }) =>
-      from &&
-      to &&
-      from !== to &&
-      allowed.has(from.index) &&
-      allowed.score(from.index) === allowed.score(to.index)
-        ? id
-        : [],
-    ),
-  );
   for (const { action, inputs } of synapses) {
     const fencing = inputs.flatMap((input) => fencings.get(input) ?? []);
     const { kind, operation, resource } = action;
     if (kind !== 'resource' || operation !== 'stop' || !resource || fencing.length === 0) continue;
     const target = moves.get(resource.id);
     const plan = target ? `its move to ${target}` : 'its restart';
-    found[resource.id] = { plan, fencing, ...(balancing.has(resource.id) && { isBalancing: true }) };
+    found[resource.id] = { plan, fencing };
   }
   return found;
 }

@@ -1,67 +1,95 @@
-import { instanceLimit, sentByLostNodes } from '@holdfast/cluster-state';
+import { isLimited, omittedFromRecords } from '@holdfast/cluster-state';
 import {
-  type Clone,
+  bundleOfPart,
   type Configuration,
   type ConfigurationFacts,
-  type Definition,
+  fencesOnFailure,
+  type HoldReason,
+  type OwnedInstance,
+  operationsThatFence,
   ownershipSubject,
-  primitivesOf,
-  promotedOwnership,
 } from '@holdfast/model';
 import type { ClusterViewOptions, ViewedState } from './cluster-view.ts';
-import { mapPrimitives, override } from './map-primitives.ts';
-import { blockedByFormerNames } from './unattended-instances.ts';
+import { blockedByFormerNames } from './former-names.ts';
+import type { NodeRestriction } from './node-restrictions.ts';
 
-/**
- * Makes the resources unmanaged that may still run on an absent node: one that cannot be fenced (rule 17), is still
- * migrating them, or runs them under a former name.
- */
-export function withBlockedUnmanaged(
-  configuration: Configuration,
-  { state, facts, fencing }: ClusterViewOptions,
-): Configuration {
-  const blocked = new Set([
-    ...(fencing ? [] : heldBy(state, facts, 'lost')),
-    ...sentByLostNodes(state).map((instance) => ownershipSubject(instance).resource),
-    ...blockedByFormerNames(state, facts, fencing ? ['left'] : ['left', 'lost']).keys(),
-  ]);
-  if (blocked.size === 0) return configuration;
-  const unmanaged = <T extends Definition>(each: T) =>
-    blocked.has(each.id) ? override(each, 'is-managed') : each;
-  const resources = configuration.resources.map((each) =>
-    each.kind === 'bundle' ? unmanaged(each) : mapPrimitives(each, unmanaged),
-  );
-  return { ...configuration, resources };
-}
-
-/** Lowers the limits of clones by what lost nodes that cannot be fenced may run, so that the rest can stay managed. */
-export function withoutLostInstances(
-  configuration: Configuration,
-  { state, facts, fencing }: ClusterViewOptions,
-): Configuration {
-  if (fencing || ![...state.members.values()].some(({ status }) => status === 'lost')) return configuration;
-  const resources = configuration.resources.map((each) =>
-    each.kind === 'clone' ? lowerLimits(each, state, facts) : each,
-  );
-  return { ...configuration, resources };
-}
-
-function lowerLimits(clone: Clone, state: ViewedState, facts: ConfigurationFacts): Clone {
-  const ids = primitivesOf(clone).map(({ id }) => id);
-  let lowered = clone;
-  for (const [name, ownershipRecords] of [
-    ['clone-max', ids],
-    ['promoted-max', ids.map(promotedOwnership)],
-  ] as const) {
-    const limit = instanceLimit(state, facts, ownershipRecords[0] ?? '');
-    const owners = new Set(
-      ownershipRecords.flatMap((each) => state.holders.get(each) ?? []).map(({ node }) => node),
-    );
-    const lost = [...owners].filter((node) => state.members.get(node)?.status === 'lost').length;
-    if (lost > 0 && limit > 1 && Number.isFinite(limit))
-      lowered = override(lowered, name, String(Math.max(0, limit - lost)));
+/** Returns the instances that the log assigns to a node. Every leader derives the same from its ownership records. */
+export function ownedInstances(state: ViewedState, facts: ConfigurationFacts, node: string): OwnedInstance[] {
+  const held = [...state.ownershipRecords.heldAt(node)].sort();
+  const instances = held.filter((each) => !ownershipSubject(each).promotedRole);
+  const promoted = new Set<string>();
+  for (const { resource } of held.map(ownershipSubject).filter(({ promotedRole }) => promotedRole)) {
+    // The log does not say which instance of a unique clone is promoted, so take any. Version 0.9.0 recorded only the
+    // role.
+    const instance = instances.find((each) => ownershipSubject(each).resource === resource);
+    if (instance === undefined) instances.push(resource);
+    promoted.add(instance ?? resource);
   }
-  return lowered;
+  return instances.map((id) => ({
+    id,
+    ...agentOf(state, facts, id),
+    ...(promoted.has(id) && { isPromoted: true }),
+    ...(state.holders.get(id)?.some((each) => each.node === node && each.from) && { isArriving: true }),
+  }));
+}
+
+function agentOf(
+  state: ViewedState,
+  facts: ConfigurationFacts,
+  id: string,
+): Pick<OwnedInstance, 'class' | 'provider' | 'type'> {
+  const { resource } = ownershipSubject(id);
+  const retired = state.retired.get(resource);
+  const definition = facts.definitionOf(resource) ?? retired?.definition;
+  if (definition?.kind === 'bundle') {
+    const type = id.startsWith(`${bundleOfPart(id)}-ip-`) ? 'IPaddr2' : definition.container.runtime;
+    return { class: 'ocf', provider: 'heartbeat', type };
+  }
+  const agent = retired?.retirement.templates.find((each) => each.id === definition?.template) ?? definition;
+  const provider = agent?.provider === undefined ? {} : { provider: agent.provider };
+  return { class: agent?.class ?? 'ocf', ...provider, type: agent?.type ?? 'unknown' };
+}
+
+/** Returns what may not start because of an absent node, apart from the instances that the node owns. */
+export function absenceHolds(configuration: Configuration, sources: ClusterViewOptions): NodeRestriction[] {
+  const { state, facts, fencing } = sources;
+  const renamed = [...blockedByFormerNames(state, facts, ['left', 'lost'])];
+  const lost = [...state.members.values()].filter(({ status, witness }) => status === 'lost' && !witness);
+  const limited = (names: readonly string[]) =>
+    names.filter((each) => isLimited(state, facts, each) && !facts.prefersAvailability(each));
+  return [
+    ...renamed.flatMap(([resource, { node }]) => holds(node, 'former-name', [resource])),
+    ...lost.flatMap(({ name }) => {
+      if (!fencing) return [];
+      // Rule 26: a cluster filesystem cannot be mounted anywhere until the locks of the lost node are released.
+      const locked = state.dlm.lockspacesOf(name).length > 0 ? [...state.ownershipRecords.heldAt(name)] : [];
+      return [
+        ...holds(name, 'unrecorded', limited(omittedFromRecords(state, facts, name))),
+        ...holds(name, 'locks', locked),
+        ...holds(name, 'on-fail-fence', fencedAfterFailure(configuration, facts)),
+      ];
+    }),
+  ];
+}
+
+function holds(node: string, reason: HoldReason, ownershipNames: readonly string[]): NodeRestriction[] {
+  return ownershipNames.map(ownershipSubject).map(({ resource, promotedRole }) => ({
+    node,
+    kind: 'hold',
+    resource,
+    reason,
+    ...(promotedRole && { role: 'Promoted' }),
+  }));
+}
+
+/** Returns the resources with `on-fail=fence`. A monitor that finds one stopped releases it, yet demands the fencing. */
+function fencedAfterFailure({ operationDefaults }: Configuration, facts: ConfigurationFacts): string[] {
+  const { context } = facts.resolved;
+  const isDefault = fencesOnFailure(operationDefaults, context);
+  return [...facts.primitives].flatMap(([id, { primitive }]) => {
+    const fences = isDefault || operationsThatFence(primitive, context).some(({ name }) => name !== 'stop');
+    return fences && primitive.class !== 'stonith' ? id : [];
+  });
 }
 
 /**
@@ -79,8 +107,7 @@ export function heldBy(
       if (absence === 'lost' && (!facts.isExclusive(instance) || facts.prefersAvailability(instance)))
         continue;
       held.add(instance);
-      // The policy engine manages a clone as a whole, so one instance or role on an absent node makes all of it
-      // unmanaged.
+      // The status reports on a clone as a whole.
       held.add(ownershipSubject(instance).resource);
     }
   }

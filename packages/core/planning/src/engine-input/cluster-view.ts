@@ -1,5 +1,12 @@
-import type { MemberRecord, ReplicatedState, ReportedState, ReportRegistry } from '@holdfast/cluster-state';
+import type {
+  MemberRecord,
+  RecordedState,
+  ReplicatedState,
+  ReportedState,
+  ReportRegistry,
+} from '@holdfast/cluster-state';
 import {
+  type Absence,
   type AttributeBlock,
   type ClusterInformation,
   type ConfigurationFacts,
@@ -10,16 +17,20 @@ import {
   isReinitRequest,
   isReplicationReport,
   type NodeState,
+  type OwnedInstance,
   type ResourceHistory,
   TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
-import { unattendedHistories } from './unattended-instances.ts';
+import { ownedInstances } from './absent-nodes.ts';
 
 /** The parts of the replicated state from which the policy engine's input is built. */
-export type ViewedState = Pick<
-  ReplicatedState,
-  'configuration' | 'members' | 'holders' | 'ownershipRecords' | 'stopAll' | 'retired' | 'siteTickets'
->;
+export type ViewedState = RecordedState &
+  Pick<ReplicatedState, 'configuration' | 'holders' | 'stopAll' | 'retired' | 'siteTickets' | 'dlm'>;
+
+/** Returns those parts of a state, with some of them replaced by assumptions. */
+export function assuming(state: ViewedState, assumed: Partial<ViewedState>): ViewedState {
+  return { ...state, ...assumed };
+}
 
 export interface ClusterViewOptions {
   readonly state: ViewedState;
@@ -28,12 +39,18 @@ export interface ClusterViewOptions {
   readonly leader: string;
   /** The node that a drain keeps in standby. */
   readonly drained?: string | undefined;
+  /** The nodes whose links have stalled, so that they receive no commands. */
+  readonly cutOff?: readonly string[];
+  /** Per fenced node, the instances whose end is yet to be announced to their clones. It owns nothing else. */
+  readonly unannounced?: ReadonlyMap<string, readonly OwnedInstance[]>;
+  /** Returns true if the last attempt to fence a node has failed. */
+  readonly hasFailedToFence?: (node: string) => boolean;
   readonly wallMs: number;
   /** Whether fencing is enabled, with fence devices or with watchdogs. */
   readonly fencing: boolean;
   /** Whether watchdogs take the place of fence devices. */
   readonly haveWatchdog: boolean;
-  /** Whether live migration is allowed. It is only if recovery requires fencing; see `withoutLiveMigration`. */
+  /** Whether live migration is allowed. It is only if recovery requires fencing; see `coldMoves`. */
   readonly liveMigration: boolean;
   /** Returns true if nodes must be unfenced with this fence agent. */
   readonly unfences: (agent: string) => boolean;
@@ -68,10 +85,11 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
 }
 
 function nodeState(options: ClusterViewOptions, member: MemberRecord, read: ReadHistories): NodeState {
-  const { state, reports, wallMs } = options;
+  const { reports, wallMs } = options;
   const { name, status, incarnation } = member;
   const base = { id: name, name };
   const entry = reports.current(name, incarnation);
+  if (status === 'admitted' && options.cutOff?.includes(name)) return absentState(options, name, 'stalled');
   if (status === 'admitted') {
     const transient = { ...(entry?.attributes ?? {}) };
     if (member.leaving) transient.shutdown = String(Math.floor(wallMs / 1000));
@@ -86,20 +104,17 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord, read: Read
       ...transientUtilization(name, transient),
       resources: entry ? read(member, entry) : [],
       hasHistory: entry !== undefined,
+      ...(options.hasFailedToFence?.(name) && { hasFailedFencing: true }),
     };
   }
-  if (status === 'left') return unattendedState(state, options.facts, name);
-  const unclean = status === 'lost';
-  return {
-    ...base,
-    inCcm: 'false',
-    crmd: 'offline',
-    join: unclean ? 'member' : 'down',
-    expected: unclean ? 'member' : 'down',
-    transientAttributes: [],
-    resources: unclean ? [...(entry?.histories.values() ?? [])] : [],
-    hasHistory: unclean,
-  };
+  if (status === 'left') return absentState(options, name, 'left');
+  const owns = options.unannounced?.get(name);
+  if (owns) return { ...offlineState(name), ...(owns.length > 0 && { absence: { cause: 'fenced', owns } }) };
+  // A node that was cut off from a fabric needs no more fencing, but keeps what does not depend on that fabric.
+  const absent = absentState(options, name, 'lost');
+  if (status !== 'lost') return absent;
+  const absence = absent.absence ?? { cause: 'lost', owns: [] };
+  return { ...absent, join: 'member', expected: 'member', hasHistory: true, absence };
 }
 
 /**
@@ -112,11 +127,13 @@ export function neverJoined(state: ViewedState): string[] {
     .map(({ name }) => name);
 }
 
-/** Returns the state of a node that takes no commands, but on which whatever it owns keeps running. */
-export function unattendedState(state: ViewedState, facts: ConfigurationFacts, name: string): NodeState {
-  const resources = unattendedHistories(state, facts, name);
-  const offline = offlineState(name);
-  return resources.length === 0 ? offline : { ...offline, unattended: true, resources, hasHistory: true };
+/** Returns the state of a node that takes no commands, with whatever it owns. */
+function absentState({ state, facts }: ClusterViewOptions, name: string, cause: Absence['cause']): NodeState {
+  // The other nodes take over what prefers availability, whatever the log says (rule 30).
+  const owns = ownedInstances(state, facts, name).filter(
+    ({ id }) => cause !== 'lost' || !facts.prefersAvailability(id),
+  );
+  return { ...offlineState(name), ...(owns.length > 0 && { absence: { cause, owns } }) };
 }
 
 function offlineState(name: string): NodeState {

@@ -4,13 +4,10 @@ import {
   type Configuration,
   type ConfiguredNode,
   isTrue,
-  type Primitive,
-  primitivesOf,
   RENAMED_OPTIONS,
-  type Resource,
 } from '@holdfast/model';
 import type { ClusterViewOptions } from './cluster-view.ts';
-import { mapPrimitives, override } from './map-primitives.ts';
+import type { NodeRestriction } from './node-restrictions.ts';
 
 /** Gives every member an entry among the nodes, and omits the witnesses (rule 12). */
 export function withMembers(configuration: Configuration, { state }: ClusterViewOptions): Configuration {
@@ -50,25 +47,21 @@ function overrideOptions(
 }
 
 /**
- * Disables live migration where it is unsafe, so that the resource is stopped and started instead. With
+ * Returns where live migration is unsafe, so that the resource must be stopped and started instead. With
  * `unsafe-recovery` a lost node must stop its resources by a deadline, which it cannot meet for an instance that
  * arrives after the node's lease has expired. An anonymous instance would count twice against `clone-max` while it
  * migrates.
  */
-export function withoutLiveMigration(
-  configuration: Configuration,
-  { state, facts, liveMigration }: ClusterViewOptions,
-): Configuration {
-  const isShared = ({ id }: Primitive) => !facts.isExclusive(id) && isLimited(state, facts, id);
-  const migratesShared = (each: Primitive) =>
-    isShared(each) && isTrue(facts.resolved.meta(each.id).get('allow-migrate'));
-  const changes = (each: Resource) =>
-    !liveMigration || (each.kind === 'clone' && primitivesOf(each).some(migratesShared));
-  if (!configuration.resources.some(changes)) return configuration;
-  const restricted = (each: Primitive) =>
-    liveMigration && !isShared(each) ? each : override(each, 'allow-migrate');
-  const resources = configuration.resources.map((each) =>
-    changes(each) ? mapPrimitives(each, restricted) : each,
-  );
-  return { ...configuration, resources };
+export function coldMoves({ state, facts, liveMigration }: ClusterViewOptions): NodeRestriction[] {
+  const hosts = [...state.members.values()].filter(({ status }) => status === 'admitted');
+  if (!liveMigration) return hosts.map(({ name: node }) => ({ node, kind: 'no-migration' }));
+  const migratesShared = (id: string) =>
+    !facts.isExclusive(id) &&
+    isLimited(state, facts, id) &&
+    isTrue(facts.resolved.meta(id).get('allow-migrate'));
+  return [...facts.primitives.keys()]
+    .filter(migratesShared)
+    .flatMap((resource) =>
+      hosts.map(({ name: node }) => ({ node, kind: 'no-migration', resource }) as const),
+    );
 }

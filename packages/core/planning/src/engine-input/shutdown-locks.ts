@@ -16,7 +16,9 @@ export function withShutdownLocks(
   );
   if (locks.length === 0) return input;
   const active = new Set(
-    input.status.nodes.flatMap(({ resources }) => resources.filter(mayBeActive).map(({ id }) => id)),
+    input.status.nodes.flatMap(({ resources, absence }) =>
+      [...resources.filter(mayBeActive), ...(absence?.owns ?? [])].map(({ id }) => id),
+    ),
   );
   const marked = (node: NodeState): NodeState => {
     const own = locks.filter(({ member, resource }) => member.name === node.name && !active.has(resource));

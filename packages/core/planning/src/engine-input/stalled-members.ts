@@ -1,14 +1,12 @@
 import { backlogOf, type ReadOnlyNode, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import {
   bundleOfPart,
-  type ClusterInformation,
   type Configuration,
   ownershipSubject,
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import { unattendedState } from './cluster-view.ts';
 import type { NodeRestriction } from './node-restrictions.ts';
 
 /**
@@ -51,18 +49,6 @@ export class StalledMembers {
     this.#names = names;
     this.#cutOff = cutOff;
     return hasChanged;
-  }
-
-  /** Shows the nodes that are cut off as absent. */
-  show(input: ClusterInformation): ClusterInformation {
-    if (this.#cutOff.length === 0) return input;
-    const { state, facts } = this.#context.replica;
-    const nodes = input.status.nodes.map((node) =>
-      this.#cutOff.includes(node.id) && node.crmd === 'online'
-        ? unattendedState(state, facts, node.id)
-        : node,
-    );
-    return { ...input, status: { ...input.status, nodes } };
   }
 
   nextDeadlineMs(): number {

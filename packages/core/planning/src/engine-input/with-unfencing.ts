@@ -1,5 +1,10 @@
-import { type AttributeBlock, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
-import { mapPrimitives } from './map-primitives.ts';
+import {
+  type AttributeBlock,
+  type Configuration,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+} from '@holdfast/model';
 
 /**
  * Adds `provides=unfencing` to the fence devices whose agent metadata declares `automatic`, unless `provides` is
@@ -26,4 +31,18 @@ function hasProvides({ pairs }: AttributeBlock): boolean {
 function provides({ id }: Primitive): AttributeBlock {
   const pair = { id: `${id}-holdfast-provides`, name: 'provides', value: 'unfencing' };
   return { id: `${id}-holdfast-unfencing`, rules: [], pairs: [pair] };
+}
+
+/** Returns the resource with `change` applied to every primitive in it. Bundles are returned unchanged. */
+function mapPrimitives<T extends Resource>(resource: T, change: (primitive: Primitive) => Primitive): T {
+  switch (resource.kind) {
+    case 'primitive':
+      return change(resource) as T;
+    case 'group':
+      return { ...resource, members: resource.members.map((each) => mapPrimitives(each, change)) };
+    case 'clone':
+      return { ...resource, child: mapPrimitives(resource.child, change) };
+    case 'bundle':
+      return resource;
+  }
 }

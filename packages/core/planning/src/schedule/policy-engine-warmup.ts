@@ -1,7 +1,7 @@
 import { campaignRank, type OwnRecords, type ReadOnlyNode, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import type { ViewedState } from '../engine-input/cluster-view.ts';
+import { assuming, type ViewedState } from '../engine-input/cluster-view.ts';
 import { ownView } from '../engine-input/own-view.ts';
 import type { Prepare } from './failover-preparation.ts';
 
@@ -51,8 +51,7 @@ export class PolicyEngineWarmup implements TimedPart {
     const members = new Map(state.members);
     const leader = members.get(consensus.leader ?? '');
     if (leader && leader.name !== consensus.self) members.set(leader.name, { ...leader, status: 'lost' });
-    const { configuration, holders, ownershipRecords, stopAll, retired, siteTickets } = state;
-    return { configuration, members, holders, ownershipRecords, stopAll, retired, siteTickets };
+    return assuming(state, { members });
   }
 
   nextDeadlineMs(): number {

@@ -2,8 +2,7 @@ import type { Log, ReadOnlyNode } from '@holdfast/cluster-state';
 import { type ClusterInformation, ownershipSubject, parseDurationMs } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
-import { revisedInput } from '../pipeline.ts';
-import { disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
+import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
 
 interface Retry {
   pauseMs: number;
@@ -175,7 +174,7 @@ export class StartRetries {
   #simulateNext(simulation: RetrySimulation): void {
     const { input, resource, nodes } = simulation;
     simulation.token = this.#planner.compute(
-      revisedInput(input, { cleanup: { resource, nodes: nodesToClear(input, resource, nodes[0] ?? '') } }),
+      afterCleanup(input, resource, nodesToClear(input, resource, nodes[0] ?? '')),
     );
   }
 

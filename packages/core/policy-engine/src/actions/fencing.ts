@@ -28,8 +28,12 @@ export function scheduleFencingAndShutdowns(state: ClusterState): void {
         reason: 'node is unclean',
         priorityDelay: false,
       });
-      orderAroundFencing(state, fencing);
-      if (node.isDc) leaderDown = fencing;
+      // What a lost node owns is known, and stays there. No other resource needs to wait.
+      if (!node.lost) orderAroundFencing(state, fencing);
+      if (node.status?.absence?.cause === 'fenced') {
+        fencing.flags |= ActionFlag.pseudo;
+        state.quietFencing.add(fencing);
+      } else if (node.isDc) leaderDown = fencing;
       else {
         const last = fencings.at(-1);
         if (!state.options.concurrentFencing && last) orderActions(last, fencing, OrderFlag.ordered);
@@ -49,8 +53,8 @@ export function scheduleFencingAndShutdowns(state: ClusterState): void {
   for (const fencing of before) orderActions(fencing, leaderDown, OrderFlag.ordered);
 }
 
-function isManagedSomewhere(resource: ResourceInstance): boolean {
-  return resource.managed || resource.children.some(isManagedSomewhere);
+function isManagedSomewhere({ managed, obstacle, children }: ResourceInstance): boolean {
+  return managed || obstacle !== undefined || children.some(isManagedSomewhere);
 }
 
 function createShutdown(state: ClusterState, node: NodeInstance): Action {

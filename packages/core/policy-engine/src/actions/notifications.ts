@@ -195,7 +195,9 @@ function collect(clone: ResourceInstance, withActions: boolean): Lists {
 
 function collectInstance(resource: ResourceInstance, lists: Lists, withActions: boolean): void {
   const here: Entry = { resource, node: resource.runningOn[0] };
-  if (resource.role === Role.stopped) lists.inactive.push({ resource, node: undefined });
+  // Agents wait for the replicas that are listed as active, and a lost one would never answer.
+  const isLostReplica = resource.isLost && resource.role !== Role.promoted;
+  if (resource.role === Role.stopped || isLostReplica) lists.inactive.push({ resource, node: undefined });
   else if (resource.role !== Role.unknown) {
     lists.active.push(here);
     if (resource.role === Role.unpromoted) lists.unpromoted.push(here);

@@ -6,6 +6,7 @@ const UNRUNNABLE = /^unrunnable (\S+) (\S+)$/;
 /** Describes the missing dependency that blocks an assigned resource's start. Undefined for other causes. */
 export function describeBlockedStart(explanation: ResourceExplanation): string | undefined {
   const reason = blockedStartReason(explanation);
+  if (reason === explanation.hold) return reason;
   const [, constraintId] = CLONE_MIN_UNMET.exec(reason) ?? [];
   if (constraintId !== undefined) return `too few clone instances are running (clone-min, ${constraintId})`;
   const [, needed, task = ''] = UNRUNNABLE.exec(reason) ?? [];

@@ -25,6 +25,7 @@ export function explain(state: ClusterState, decisions: readonly Decision[]): Re
       actions: resource.actions
         .filter((action) => !action.is(ActionFlag.optional))
         .map((action) => explainAction(action)),
+      ...(resource.startHold !== undefined && { hold: resource.startHold }),
     }));
 }
 
@@ -34,7 +35,7 @@ const NOT_ALLOWED: readonly ScoreChange[] = [{ source: '#not-allowed', score: -I
 function explainNode(state: ClusterState, resource: ResourceInstance, node: NodeInstance): NodeExplanation {
   const { allowed } = resource;
   const known = allowed.has(node.index);
-  const chosen = resource.assignedTo === node;
+  const chosen = resource.assignedTo === node && !node.lost;
   const contributions = known ? (allowed.journal?.changesAtAssignment(node.index) ?? []) : NOT_ALLOWED;
   const score = sum(contributions);
   const whyNot = chosen ? undefined : reasonAgainst({ state, resource, node, known, score, contributions });
@@ -57,6 +58,7 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   if (!known) return 'no location constraint allows this node';
   const ofMember = describeMemberObstacle(resource, node);
   if (ofMember !== undefined) return ofMember;
+  if (resource.obstacle !== undefined) return resource.obstacle;
   if (score <= -INFINITY_SCORE) {
     const bans = contributions.filter((part) => part.score <= -INFINITY_SCORE).map(({ source }) => source);
     const later =

@@ -1,4 +1,4 @@
-import { DESCRIBED_SOURCE } from '../unpack/restrictions.ts';
+import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 import { TICKET_SOURCES } from '../unpack/tickets.ts';
 
 /** Descriptions of the score sources that are not configured constraints. */

@@ -94,14 +94,10 @@ function mayStay(resource: ResourceInstance, keepsRunning: (each: ResourceInstan
       const { score, dependent, primary, nodeAttribute, dependentRole, primaryRole } = colocation;
       if (Math.abs(score) < INFINITY_SCORE) return true;
       if (nodeAttribute !== undefined || Math.max(dependentRole, primaryRole) > Role.started) return false;
-      const others = primitivesIn(dependent === part ? primary : dependent);
+      const others = (dependent === part ? primary : dependent).primitives();
       const here = others.filter(({ runningOn }) => runningOn.includes(node));
       if (score < 0) return here.length === 0;
       return (here.length > 0 || primary === part) && here.every(keepsRunning);
     }),
   );
-}
-
-function primitivesIn(resource: ResourceInstance): readonly ResourceInstance[] {
-  return resource.isPrimitive ? [resource] : resource.children.flatMap(primitivesIn);
 }

@@ -7,13 +7,18 @@ import { Role } from '../state/role.ts';
 import { orderActions } from '../steps/add-ordering.ts';
 import { createAction, operationKey } from '../steps/create-action.ts';
 import { blockDependents } from './block-dependents.ts';
+import { blockHeldStarts } from './block-held-starts.ts';
 import { blockUnsafeStarts } from './block-unsafe-starts.ts';
+import type { Dependencies } from './dependencies.ts';
 import { effectiveFlags } from './effective-flags.ts';
 import { orderProbes, orderRequiredStops } from './order-probes.ts';
 import { OrderingResolver } from './ordering-resolver.ts';
 
-/** Turns orderings into relations between actions and resolves what they imply. */
-export function applyOrderings(state: ClusterState): void {
+/**
+ * Turns orderings into relations between actions and resolves what they imply.
+ * @param dependencies given if the input has obstacles
+ */
+export function applyOrderings(state: ClusterState, dependencies?: Dependencies): void {
   for (const order of state.orderings) connect(state, order);
   const resolver = new OrderingResolver(state);
   for (let i = state.actions.length - 1; i >= 0; i--)
@@ -22,6 +27,7 @@ export function applyOrderings(state: ClusterState): void {
   // Free the orderings, which have become relations. In a large cluster they take a tenth of the memory.
   state.orderings.length = 0;
   for (let i = state.actions.length - 1; i >= 0; i--) resolver.update(state.actions[i] as Action);
+  if (dependencies) blockHeldStarts(state, resolver, dependencies);
   // Pacemaker treats a failed, unmanaged resource as active and starts its dependents; Holdfast blocks them (S7).
   if (!state.pacemakerCompatible) blockUnsafeStarts(state, resolver);
   updateClonePseudos(state);

@@ -19,7 +19,7 @@ const ACTIVATION_TASKS: ReadonlySet<string> = new Set(['start', 'running', 'prom
 
 /**
  * Blocks starts that depend on a resource whose state is uncertain (S7). Pacemaker treats a failed resource as active,
- * even after a failed probe, and does not recover an unmanaged one (in maintenance, or held by a lost node, rule 17).
+ * even after a failed probe, and does not recover an unmanaged one (as in maintenance).
  * It would start the dependents although the resource may not be running. In Holdfast, healthy dependents keep running
  * and may move, while failed ones are only stopped. A start or restart that depends on a required but unrunnable action
  * is blocked too, so a group behaves like a single resource that cannot start.
@@ -36,12 +36,14 @@ export function blockUnsafeStarts(state: ClusterState, resolver: OrderingResolve
   }
 }
 
-function blockAction(resolver: OrderingResolver, then: Action, because: Action): void {
-  if ((then.flags & runnable) === 0 || (then.flags & optional) !== 0) return;
+/** Makes a required action unrunnable, with all that needs it. Returns false if there was nothing to block. */
+export function blockAction(resolver: OrderingResolver, then: Action, because: Action): boolean {
+  if ((then.flags & runnable) === 0 || (then.flags & optional) !== 0) return false;
   clearBecause(then, runnable, because);
   blockDependents(resolver, then);
   resolver.update(then);
   resolver.updateAfter(then);
+  return true;
 }
 
 /** Returns an unrunnable action that this one depends on, directly or through a parent's pseudo-action. */

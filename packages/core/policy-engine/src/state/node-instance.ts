@@ -38,6 +38,8 @@ export class NodeInstance {
   maintenance = false;
   /** Whether the node is offline while its resources keep running, as on a node in maintenance. */
   unattended = false;
+  /** Whether the node is unattended, and nothing is known of the instances that it owns. */
+  lost = false;
   shutdown = false;
   expectedUp = false;
   isDc = false;

@@ -110,6 +110,14 @@ export class ResourceInstance {
   blocked = false;
   /** Whether it is unmanaged because its agent cannot run. It cannot stop, as if blocked, but its dependents stay. */
   hasBrokenAgent = false;
+  /** Why the cluster leaves this active instance alone, although the operator has not unmanaged it. */
+  obstacle: string | undefined = undefined;
+  /** Whether it is left alone only because its stop would be futile. */
+  isKept = false;
+  /** Why the instance may not start. */
+  startHold: string | undefined = undefined;
+  /** Why the instance may not be promoted. */
+  promoteHold: string | undefined = undefined;
   /** Whether a failure is being ignored (`on-fail=ignore`). */
   ignoreFailure = false;
   /** Whether recovery from a failure requires a stop. */
@@ -219,6 +227,16 @@ export class ResourceInstance {
   /** Whether this is a clone or bundle, that is, a set of instances. */
   get isCollective(): boolean {
     return this.kind === 'clone' || this.kind === 'bundle';
+  }
+
+  /** Whether the instance may be active on a lost node. */
+  get isLost(): boolean {
+    return this.runningOn.some(({ lost }) => lost);
+  }
+
+  /** Returns the primitives in this resource, or the resource itself if it is one. */
+  primitives(): ResourceInstance[] {
+    return this.isPrimitive ? [this] : this.children.flatMap((child) => child.primitives());
   }
 
   /** Returns the outermost ancestor, or this resource. A bundle counts only with `includeBundle`. */

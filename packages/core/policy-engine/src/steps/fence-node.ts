@@ -36,6 +36,11 @@ export function fenceNode(
     return;
   }
   if (node.unclean) return;
+  if (node.online && node.status?.hasFailedFencing) {
+    // The fencing is tried again, but nothing is planned on the assumption that it will succeed.
+    createFencing(state, node, { reason, optional: false, priorityDelay }, failedResource);
+    return;
+  }
   node.unclean = true;
   createFencing(state, node, { reason, optional: true, priorityDelay }, failedResource);
 }

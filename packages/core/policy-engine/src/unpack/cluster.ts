@@ -1,6 +1,7 @@
 import { type ClusterInformation, isTrue, parseTime, ReferenceIndex } from '@holdfast/model';
 import type { ComputeOptions } from '../result.ts';
 import { ClusterState } from '../state/cluster-state.ts';
+import { unpackAbsentNodes } from './absent-nodes.ts';
 import { unpackBundle } from './bundles.ts';
 import { unpackHistories } from './histories.ts';
 import { HistoryIndex } from './history-index.ts';
@@ -16,6 +17,11 @@ import { usableResource } from './usable-resource.ts';
 
 /** Unpacks configuration and status into the working state, without assigning. This suffices for a status display. */
 export function unpackCluster(input: ClusterInformation, options: ComputeOptions = {}): ClusterState {
+  return unpackInput(input, options).state;
+}
+
+/** Like `unpackCluster`, but returns the context with which the instances of lost nodes can be added. */
+export function unpackInput(input: ClusterInformation, options: ComputeOptions): UnpackContext {
   const { configuration } = input;
   const nowSeconds = options.nowSeconds ?? executionTime(input);
   const references = new ReferenceIndex(options.definitions ?? configuration);
@@ -66,7 +72,8 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
   unpackTickets(state);
   unpackNodeStates(context);
   unpackHistories(context);
-  return state;
+  unpackAbsentNodes(context, ['left', 'stalled']);
+  return context;
 }
 
 function executionTime(input: ClusterInformation): number {

@@ -155,8 +155,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
     unpackActiveRecurring(context, resource, node, operations);
     // A broken agent prevents any operation, but does not show that the service has failed.
     const isStuck = reading.onFail === 'block' && isBrokenAgent(state, reading.lastFailure);
-    if (isStuck && node.online && !node.unclean)
-      Object.assign(resource, { managed: false, hasBrokenAgent: true });
+    if (isStuck && node.online && !node.unclean) leaveAlone(resource);
     const onFail = isStuck ? 'ignore' : limitStopFencing(state, resource, node, reading.onFail);
     applyHistoryState(context, resource, node, onFail);
   }
@@ -169,6 +168,12 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
   return (
     isAbsent && !resource.removed && !resource.top(true).isCollective && !agentChanged(resource, history)
   );
+}
+
+function leaveAlone(resource: ResourceInstance): void {
+  if (resource.managed) resource.obstacle = 'it cannot be moved until its agent is repaired';
+  resource.managed = false;
+  resource.hasBrokenAgent = true;
 }
 
 /**

@@ -103,6 +103,8 @@ function applyOnFail(
       return;
     case 'fence':
       fenceNode(context, node, `${resource.id} failed there`, false, resource.id);
+      if (node.status?.hasFailedFencing && !node.unclean)
+        applyOnFail(context, resource, node, 'block', knownActive);
       return;
     case 'standby':
       node.standby = true;

@@ -137,13 +137,15 @@ export class StatusEditor {
     if (node) node.resources = node.resources.filter(({ id }) => id !== resource);
   }
 
-  /** Removes the history and the transient attributes of a node. */
+  /** Removes the history, the transient attributes and all that the leader knows of a node that is down. */
   clearNode(nodeName: string): void {
     const node = this.#nodes.find(({ name }) => name === nodeName);
     if (!node) return;
     node.resources = [];
     node.transientAttributes = [];
     delete node.hasHistory;
+    delete node.absence;
+    delete node.restrictions;
     delete node.transientUtilization;
   }
 

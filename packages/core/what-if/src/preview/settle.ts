@@ -89,6 +89,7 @@ export function activityOf(state: ClusterState): ReadonlyMap<string, Activity> {
     };
     found.set(name, entry);
     for (const node of resource.runningOn) {
+      if (node.lost) continue;
       entry.nodes.add(node.name);
       if (resource.role === Role.promoted) entry.promoted.add(node.name);
     }

@@ -1,6 +1,6 @@
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { OperationRecord } from './operation-record.ts';
-import type { Restriction } from './restrictions.ts';
+import type { Absence, Restriction } from './restrictions.ts';
 
 /**
  * Operation options that stay with a running instance even if the configuration changes, by operation name: `stop` -> {
@@ -45,7 +45,11 @@ export interface NodeState {
   readonly expected?: string;
   readonly remoteNode?: boolean;
   readonly nodeFenced?: string;
-  /** The node's daemon was stopped in maintenance. The resources in its history keep running, unmanaged. */
+  /** Not part of the CIB. */
+  readonly absence?: Absence;
+  /** Set if the last attempt to fence the node has failed. Not part of the CIB. */
+  readonly hasFailedFencing?: true;
+  /** The resources in the node's history keep running without a daemon. Inputs saved before 0.13.0 have this form. */
   readonly unattended?: true;
   /** History ids of the instances that may not be restarted on this node yet. Not part of the CIB. */
   readonly delayedStarts?: readonly string[];

@@ -15,12 +15,57 @@ export type BanReason =
   /** The nodes have chosen another holder (rule 30). */
   | 'held-elsewhere';
 
+/** Why a resource may not start on any node. */
+export type HoldReason =
+  /** The node is lost, and has not probed the resource since it was added, unmanaged or refreshed. */
+  | 'unprobed'
+  /** The node is lost, and its ownership records may be incomplete. */
+  | 'unrecorded'
+  /** The node may run the same service under another name, or in another form. */
+  | 'former-name'
+  /** The node is lost, and holds locks of a cluster filesystem (rule 26). */
+  | 'locks'
+  /** The node is lost, and a failure there may have demanded its fencing. */
+  | 'on-fail-fence';
+
 /** A limit that the state of one node puts on the next transition. */
 export type Restriction =
   /** This node may not run the resource or, without one, any resource. */
-  {
-    readonly kind: 'ban';
-    readonly resource?: string;
-    readonly role?: 'Promoted';
-    readonly reason: BanReason;
-  };
+  | {
+      readonly kind: 'ban';
+      readonly resource?: string;
+      readonly role?: 'Promoted';
+      readonly reason: BanReason;
+    }
+  /** No node may start the primitive or bundle or, with a role, promote it. What runs already continues. */
+  | {
+      readonly kind: 'hold';
+      readonly resource: string;
+      readonly role?: 'Promoted';
+      readonly reason: HoldReason;
+    }
+  /** The primitive stays on this node, because its live migration has failed. */
+  | { readonly kind: 'keep'; readonly resource: string }
+  /** The primitive or, without one, every resource leaves this node by a stop instead of a live migration. */
+  | { readonly kind: 'no-migration'; readonly resource?: string };
+
+/** An instance that the log assigns to a node. */
+export interface OwnedInstance {
+  readonly id: string;
+  readonly class: string;
+  readonly provider?: string;
+  readonly type: string;
+  readonly isPromoted?: true;
+  /** Set if its live migration to the node has not completed. */
+  readonly isArriving?: true;
+}
+
+/** A node that takes no commands, with the instances that it owns. */
+export interface Absence {
+  /**
+   * With `left` and `stalled`, the instances keep running. With `lost`, nothing is known of them. With `fenced`, they
+   * have ended, and the other instances of their clones are yet to be notified.
+   */
+  readonly cause: 'left' | 'stalled' | 'lost' | 'fenced';
+  readonly owns: readonly OwnedInstance[];
+}

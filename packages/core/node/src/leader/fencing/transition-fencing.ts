@@ -65,6 +65,7 @@ export class TransitionFencing {
     }
     if (replica.state.members.get(target)?.status === 'fenced') {
       complete(true);
+      this.#recover(target);
       return;
     }
     const wanted = fenceActionOf(action);
@@ -87,11 +88,17 @@ export class TransitionFencing {
     this.#fencing.order(target, wanted, replica.consensus.self, reason, (ok, why) => {
       if (ok && wanted === 'on') this.#noteUnfenced(target, action);
       complete(ok);
+      if (ok && wanted !== 'on') this.#recover(target);
       if (ok) return;
       if (this.#context.nowMs < retryAtMs)
         this.#schedule.postponed(`fencing of ${target}: ${why}`, retryAtMs);
       else this.#schedule.invalidate(`fencing of ${target}: ${why}`);
     });
+  }
+
+  /** The transition that fences a lost node leaves its resources to the next one. */
+  #recover(target: string): void {
+    this.#schedule.nodeFailed(`${target} was fenced`);
   }
 
   updateFromResult({ fenceBans = {}, fenceReasons = {} }: PolicyAnswer): void {
@@ -146,7 +153,7 @@ export class TransitionFencing {
       if (this.#seen.get(target) !== states.get(target)) this.#schedule.scheduleLookahead();
       else {
         any = true;
-        this.execute(action, (ok) => ok && this.#schedule.nodeFailed(`${target} was fenced`));
+        this.execute(action, () => undefined);
       }
     }
     return any;

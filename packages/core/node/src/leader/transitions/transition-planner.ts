@@ -198,8 +198,7 @@ export class TransitionPlanner implements PlannerView {
     const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
     return instances
       .filter(({ node, managed, blocked }) => node === member && !managed && !blocked)
-      .map(({ resource }) => resource)
-      .filter((resource) => !this.migrations.held.has(resource));
+      .map(({ resource }) => resource);
   }
 
   #proposeStopFencings(): void {

@@ -1,0 +1,164 @@
+import type { Dependencies } from '../orderings/dependencies.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { ResourceInstance } from '../state/resource-instance.ts';
+import { parseRole, Role } from '../state/role.ts';
+import { keepInPlace, leaveUnplaced } from '../steps/obstacles.ts';
+import { isBlockedFrom, requires, willBePromoted, willRun } from './outcome.ts';
+
+/*
+ * Finds where a plan would interrupt a healthy instance for something that an obstacle prevents (L13). An obstacle is
+ * an active instance that cannot be acted on, or one that may not start. The engine then plans again:
+ *
+ * 1. An instance whose start an obstacle blocks gets no node, so that nothing makes room for it.
+ * 2. A healthy instance stays as it is if an instance that cannot stop relies on it.
+ * 3. A healthy instance stays as it is if it relies on an obstacle, and would not come back after its stop.
+ *
+ * A stop goes ahead regardless if it is part of a recovery, of the loss of a ticket or of a shutdown.
+ */
+
+/** The changes for the next plan, as reasons by instance id. */
+export interface FutileStops {
+  readonly unplaced: ReadonlyMap<string, string>;
+  readonly kept: ReadonlyMap<string, string>;
+}
+
+export function hasObstacles({ allResources }: ClusterState): boolean {
+  return allResources.some((each) => isObstacle(each) || each.isLost);
+}
+
+/** Applies the findings of earlier plans. */
+export function avoidFutileStops(state: ClusterState, { unplaced, kept }: FutileStops): void {
+  if (unplaced.size + kept.size === 0) return;
+  for (const instance of state.allResources) {
+    const [hold, obstacle] = [unplaced.get(instance.id), kept.get(instance.id)];
+    if (hold !== undefined) leaveUnplaced(state, instance, hold);
+    if (obstacle === undefined) continue;
+    keepInPlace(instance, obstacle);
+    instance.isKept = true;
+  }
+}
+
+function isObstacle({ obstacle, startHold, promoteHold }: ResourceInstance): boolean {
+  return (obstacle ?? startHold ?? promoteHold) !== undefined;
+}
+
+/** @param earlier the ids of the instances that earlier plans have left without a node */
+export function findFutileStops(
+  state: ClusterState,
+  dependencies: Dependencies,
+  earlier: ReadonlyMap<string, string>,
+): FutileStops {
+  const instances = state.allResources.filter(({ isPrimitive }) => isPrimitive);
+  const interrupted = instances.filter(
+    (each) => isHealthy(each) && (requires(each, 'stop') || requires(each, 'demote')),
+  );
+  const unplaced = new Map<string, string>();
+  const kept = new Map<string, string>();
+  if (interrupted.length === 0) return { unplaced, kept };
+  for (const instance of instances) {
+    if (earlier.has(instance.id) || !waitsInVain(instance)) continue;
+    const cause = [...dependencies.closureOf([instance])].find(({ startHold }) => startHold !== undefined);
+    if (cause) unplaced.set(instance.id, describe(instance, cause));
+  }
+  if (unplaced.size > 0) return { unplaced, kept };
+  const anchors = anchorsOf(instances, dependencies);
+  for (const instance of interrupted) {
+    const chain = [...dependencies.closureOf([instance])];
+    const anchor = anchors.get(instance);
+    const cause = anchor ?? strandedBy(instance, chain, anchors);
+    if (cause === undefined || mustStop(state, instance, chain, cause)) continue;
+    kept.set(instance.id, anchor ? describeAnchor(anchor) : describe(instance, cause));
+  }
+  return { unplaced, kept };
+}
+
+function isHealthy({ managed, failed, runningOn }: ResourceInstance): boolean {
+  return (
+    managed &&
+    !failed &&
+    runningOn.length === 1 &&
+    runningOn.every(({ online, unclean }) => online && !unclean)
+  );
+}
+
+/** Returns whether an instance that does not serve has been given a node on which it cannot start. */
+function waitsInVain(instance: ResourceInstance): boolean {
+  const { managed, assignedTo } = instance;
+  return managed && assignedTo !== undefined && !isHealthy(instance) && !willRun(instance);
+}
+
+/** Maps each instance on which one that cannot stop relies to that instance. */
+function anchorsOf(
+  instances: readonly ResourceInstance[],
+  dependencies: Dependencies,
+): ReadonlyMap<ResourceInstance, ResourceInstance> {
+  const anchors = new Map(instances.flatMap((each) => (each.obstacle ? [[each, each] as const] : [])));
+  for (const [instance, anchor] of anchors)
+    for (const provider of dependencies.providersOf(instance))
+      if (!anchors.has(provider)) anchors.set(provider, anchor);
+  return anchors;
+}
+
+/** Returns the obstacle because of which an instance would not come back, unless the operator wants it stopped. */
+function strandedBy(
+  instance: ResourceInstance,
+  chain: readonly ResourceInstance[],
+  anchors: ReadonlyMap<ResourceInstance, ResourceInstance>,
+): ResourceInstance | undefined {
+  if (comesBack(instance) || chain.some((each) => isDisabled(each) && !anchors.has(each))) return undefined;
+  // A clone instance that merely leaves its node is not replaced, so an obstacle elsewhere changes nothing for it.
+  const justLeaves = instance.top().isClone && instance.role !== Role.promoted && !instance.assignedTo;
+  if (!justLeaves) return chain.find(isObstacle);
+  return chain.find(({ obstacle, runningOn }) => obstacle && runningOn[0] === instance.runningOn[0]);
+}
+
+/** Returns whether the service of an instance will be available again. Any instance can take over the promoted role. */
+function comesBack(instance: ResourceInstance): boolean {
+  if (isBlockedFrom(instance, 'stop')) return false;
+  if (instance.role !== Role.promoted) return willRun(instance);
+  const siblings = instance.top().primitives();
+  return siblings.some((each) => each.configured === instance.configured && willBePromoted(each));
+}
+
+function isDisabled({ meta, role, removed }: ResourceInstance): boolean {
+  const wanted = parseRole(meta.get('target-role'));
+  return removed || wanted === Role.stopped || (wanted === Role.unpromoted && role === Role.promoted);
+}
+
+function mustStop(
+  state: ClusterState,
+  { runningOn: [node] }: ResourceInstance,
+  chain: readonly ResourceInstance[],
+  cause: ResourceInstance,
+): boolean {
+  // A node cannot finish its shutdown while the obstacle is on it.
+  const isShuttingDown = node?.shutdown === true && !(cause.obstacle && cause.runningOn.includes(node));
+  return (
+    state.options.stopAllResources ||
+    isShuttingDown ||
+    chain.some((each) => isRecovered(each) || lacksTicket(each))
+  );
+}
+
+function isRecovered(instance: ResourceInstance): boolean {
+  const { managed, failed, runningOn } = instance;
+  return (
+    managed &&
+    (failed || runningOn.some(({ unclean }) => unclean) || (runningOn.length === 0 && willRun(instance)))
+  );
+}
+
+function lacksTicket(instance: ResourceInstance): boolean {
+  for (let each: ResourceInstance | undefined = instance; each !== undefined; each = each.parent)
+    if (each.tickets.some(({ ticket }) => !ticket.granted || ticket.standby)) return true;
+  return false;
+}
+
+function describe(instance: ResourceInstance, cause: ResourceInstance): string {
+  const reason = cause.obstacle ?? cause.startHold ?? cause.promoteHold ?? '';
+  return cause === instance ? reason : `it depends on ${cause.configured.id}: ${reason}`;
+}
+
+function describeAnchor({ configured, obstacle }: ResourceInstance): string {
+  return `${configured.id} depends on it: ${obstacle}`;
+}
