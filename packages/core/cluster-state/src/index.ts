@@ -30,12 +30,14 @@ export {
 } from './replicated/object-store-reports.ts';
 export {
   ALL_OWNERS_LEVEL,
+  blocksUnprobed,
   instanceLimit,
   isLimited,
   omittedFromRecords,
   possiblyActiveOn,
   type RecordedState,
   unconfirmedNodes,
+  unprobedOn,
 } from './replicated/possibly-active.ts';
 export { attributeChanges, type OwnAttributes } from './replicated/replicated-attributes.ts';
 export { ReplicatedState } from './replicated/replicated-state.ts';
@@ -51,6 +53,7 @@ export { definitionsOf, mayBeOneService, serviceKeys, withAgentOf } from './repl
 export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
 export { MAX_STAGED_TOGETHER_CHARS } from './replicated/staged-changes.ts';
+export { UNPROBED_LEVEL } from './replicated/unprobed-resources.ts';
 export {
   asStopped,
   isBrokenAgentRecord,

@@ -265,6 +265,8 @@ export class LeaderApi {
       clearFailures(this.#context, { resource, operation, node });
       if (request.refresh) orderReprobe(this.#context, leadership.reports, { resource, node });
     }
+    if (request.refresh && (node === undefined || replica.state.members.get(node)?.status === 'lost'))
+      leadership.planner.outdatedProbes.refreshed(targets);
     leadership.fencing.backOff.forget();
     leadership.hosts.health.retryFailed();
     if ((operation ?? 'stop') === 'stop') leadership.planner.stopFencings.cleanUp(targets);

@@ -5,6 +5,7 @@ import {
   possiblyActiveOn,
   type ReplicatedState,
   shutdownLocks,
+  unprobedOn,
   whyUnusable,
 } from '@holdfast/cluster-state';
 import { bundleOfPart, type GraphAction, ownershipSubject, promotedOwnership } from '@holdfast/model';
@@ -33,6 +34,8 @@ export interface ResourceFacts {
   readonly found: InstancesByResource;
   /** Resources that may still be running on a lost node. */
   readonly held: ReadonlySet<string>;
+  /** Per resource, a lost node that has not probed it, and whether that blocks only its promotion. @default none */
+  readonly unprobed?: ReadonlyMap<string, { readonly node: string; readonly promotedRole: boolean }>;
   /** Resources that keep running on a node that left in maintenance. */
   readonly away: ReadonlySet<string>;
   /** Per resource, the nodes on which it may be active although it is not reported as active there. @default none */
@@ -83,10 +86,13 @@ export function resourceReports(
     bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
     found: leadership.reading.latest().instances,
     held: heldBy(replica.state, replica.facts, 'lost'),
+    unprobed: unprobedResources(replica),
     away: heldBy(replica.state, replica.facts, 'left'),
     unreported: unreportedInstances(replica, leadership),
     exited: exitedInstances(replica.state, leadership.reports),
     refused: new Map([
+      ...keptBehindFabric(replica),
+
       ...leadership.current.refused,
       ...[...renamed].map(
         ([id, { node, instance }]) =>
@@ -115,6 +121,25 @@ export function resourceReports(
     uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
     postponed: postponedMoves(replica.state, kept[0]?.answer),
   });
+}
+
+function unprobedResources({ state, facts }: StatusView['replica']): NonNullable<ResourceFacts['unprobed']> {
+  const found = [...state.members.keys()].flatMap((node) =>
+    unprobedOn(state, facts, node).map((name) => ({ node, ...ownershipSubject(name) })),
+  );
+  return new Map(found.toReversed().map((each) => [each.resource, each]));
+}
+
+/** Fabric fencing leaves a node the instances that do not depend on the fabric (rule 18). */
+function keptBehindFabric({ state, facts }: StatusView['replica']): [string, string][] {
+  return [...state.members.values()].flatMap(({ name, status }) =>
+    [...(status === 'fenced' ? state.ownershipRecords.heldAt(name) : [])]
+      .filter((each) => facts.isExclusive(each) && !facts.prefersAvailability(each))
+      .map((instance): [string, string] => [
+        ownershipSubject(instance).resource,
+        `it may still be active on ${name}`,
+      ]),
+  );
 }
 
 function unreportedInstances(
@@ -281,7 +306,11 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   const isRenamed = facts.renamed?.has(id) === true;
   const isAway = away.has(id) && !isRenamed;
   const unusable = role === 'Stopped' ? facts.unusable.get(id) : undefined;
-  const blocked = report.blocked || isHeld || refused.has(id) || unusable !== undefined;
+  const unprobed = facts.unprobed?.get(id) ?? facts.unprobed?.get(bundleOfPart(id) ?? '');
+  const lacksRole = unprobed?.promotedRole ? role !== 'Promoted' : role === 'Stopped' || report.failed;
+  const unknownOn = lacksRole && report.managed && !report.disabled ? unprobed?.node : undefined;
+  const blocked =
+    report.blocked || isHeld || unknownOn !== undefined || refused.has(id) || unusable !== undefined;
   const isAgentBroken = report.blocked && !report.failed && !isHeld && facts.brokenAgents?.has(id);
   const absent = isHeld
     ? 'it may still be running on a lost node that has not been fenced'
@@ -291,6 +320,8 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   const why = (): Reason & Partial<Pick<ResourceReport, 'role'>> => {
     const reason = absent ?? refused.get(id) ?? unusable ?? lockReason(report, facts);
     if (reason !== undefined) return { reason };
+    if (unknownOn !== undefined)
+      return { reason: `it may be running on ${unknownOn}, which is lost and has not probed it` };
     if (isAgentBroken) return { reason: 'it is left alone until its agent is repaired' };
     const waits = facts.waits.get(id);
     if (waits !== undefined) return { reason: waits, reasonParts: { waiting: true } };

@@ -132,6 +132,13 @@ export class GraphWalker {
     return false;
   }
 
+  failedActions(): GraphAction[] {
+    if (this.failedCount === 0) return [];
+    return [...this.#entries.values()].flatMap(({ state, synapse }) =>
+      state === 'failed' ? synapse.action : [],
+    );
+  }
+
   /** Returns the in-flight actions in dispatch order. */
   inFlightActions(): GraphAction[] {
     return [...this.#inFlight].map((entry) => entry.synapse.action);

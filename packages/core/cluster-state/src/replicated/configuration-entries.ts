@@ -13,6 +13,7 @@ import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import { failed } from './command-outcome.ts';
 import { ALL_OWNERS_LEVEL } from './possibly-active.ts';
 import type { StateFields } from './state-fields.ts';
+import { UNPROBED_LEVEL } from './unprobed-resources.ts';
 import { guardUnrecordedInstances } from './unrecorded-instances.ts';
 
 /** Lowest feature level at which the state remembers the services that have lost `guarantee=availability`. */
@@ -81,6 +82,8 @@ function configured(state: StateFields, index: number, next: ReturnType<typeof a
   if (state.featureLevel < ALL_OWNERS_LEVEL) guardUnrecordedInstances(state, index, next.configuration);
   trackUnsafeRecoverySettings(state, index, next.configuration);
   if (state.featureLevel >= WITHDRAWN_LEVEL) trackWithdrawnServices(state, index, next.configuration);
+  if (state.featureLevel >= UNPROBED_LEVEL)
+    state.unprobed.update(index, state.configuration.configuration, next.configuration);
   state.retired.update(state.configuration.configuration, next.configuration, state);
   state.configuration = next;
   state.configIndex = index;

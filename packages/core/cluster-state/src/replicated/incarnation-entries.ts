@@ -20,7 +20,8 @@ export function applyIncarnationEntry(
   if (incarnation !== member.incarnation) return DONE;
   switch (command.kind) {
     case 'probed':
-      if (member.status === 'admitted') state.updateMember(member, { probed: true });
+      if (member.status === 'admitted')
+        state.updateMember(member, { probed: true, ...(command.index && { probedIndex: command.index }) });
       return DONE;
     case 'watchdog':
       noteWatchdog(state, member, command.timeoutMs, command.round ?? member.watchdogRound + 1);

@@ -25,6 +25,8 @@ export interface MemberRecord {
   readonly featureLevel: number;
   /** Whether the probes of this incarnation are recorded (rule 6). */
   readonly probed: boolean;
+  /** The log index up to which any incarnation has made the probes that were due. From level 10. */
+  readonly probedIndex?: number;
   /** The detection timeout of this incarnation, which determines the length of its lease. From level 8. */
   readonly detectionMs?: number;
   /** The newest incarnation that was ordered to let its watchdog reset the host. From level 8. */

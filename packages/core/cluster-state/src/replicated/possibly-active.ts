@@ -9,7 +9,7 @@ export const ALL_OWNERS_LEVEL = 8;
 /** The parts of the replicated state that show what a node may run. */
 export type RecordedState = Pick<
   StateFields,
-  'members' | 'ownershipRecords' | 'recovery' | 'confirmations' | 'featureLevel'
+  'members' | 'ownershipRecords' | 'recovery' | 'confirmations' | 'featureLevel' | 'unprobed'
 >;
 
 /** Returns on how many nodes an instance or promoted role may be active, or Infinity if on all of them. */
@@ -40,7 +40,26 @@ export function isLimited(
  * These are its ownership records. If the records of a lost node may be incomplete, it may run whatever they omit.
  */
 export function possiblyActiveOn(state: RecordedState, facts: ConfigurationFacts, node: string): string[] {
-  return [...state.ownershipRecords.heldAt(node), ...omittedFromRecords(state, facts, node)];
+  return [
+    ...state.ownershipRecords.heldAt(node),
+    ...omittedFromRecords(state, facts, node),
+    ...unprobedOn(state, facts, node),
+  ];
+}
+
+/** Returns the limited instances and roles that a lost node may run because it has not looked for them. */
+export function unprobedOn(state: RecordedState, facts: ConfigurationFacts, node: string): string[] {
+  const member = state.members.get(node);
+  if (member === undefined || !blocksUnprobed(member, facts)) return [];
+  return state.unprobed
+    .of(member)
+    .flatMap((id) => [id, facts.promotedRole(id) ?? []].flat())
+    .filter((each) => isLimited(state, facts, each) && !facts.prefersAvailability(each));
+}
+
+/** Returns whether what a node has not probed must not start elsewhere. */
+export function blocksUnprobed({ status, witness }: MemberRecord, facts: ConfigurationFacts): boolean {
+  return status === 'lost' && !witness && !facts.value('unsafe-recovery');
 }
 
 /** Returns what a node may run without an ownership record, because it was started in a way that leaves none. */

@@ -60,6 +60,7 @@ export class ReplicatedState extends StateFields {
       ...(dlm ? { dlm } : {}),
       ...this.drain.toSnapshot(),
       ...this.retired.toSnapshot(),
+      ...this.unprobed.toSnapshot(),
       configIndex: this.configIndex,
       stopAll: this.stopAll,
       recovery: this.recovery,
@@ -104,6 +105,7 @@ export class ReplicatedState extends StateFields {
     this.drain.restore(data);
     this.configuration = data.configuration;
     this.retired.restore(data.retired);
+    this.unprobed.restore(data);
     this.staged.restore(data.staged);
     this.configIndex = data.configIndex;
     this.stopAll = data.stopAll;
@@ -186,6 +188,12 @@ export class ReplicatedState extends StateFields {
       }
       case 'stopFencingEnd':
         this.stopFencings.delete(command.resource);
+        return DONE;
+      case 'unprobed':
+        this.unprobed.mark(index, command.resources);
+        return DONE;
+      case 'unprobedEnd':
+        this.unprobed.end(command.resources);
         return DONE;
       case 'audit':
         this.audits.add(auditOf(command));

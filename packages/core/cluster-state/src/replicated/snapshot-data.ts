@@ -15,9 +15,10 @@ import type { ReplacedIdentity } from './replaced-identities.ts';
 import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
 import type { StateFields } from './state-fields.ts';
+import type { UnprobedSnapshot } from './unprobed-resources.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
-export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot {
+export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot, UnprobedSnapshot {
   readonly members: readonly MemberRecord[];
   /** Invitations that have not been used yet. */
   readonly tickets: readonly Invitation[];

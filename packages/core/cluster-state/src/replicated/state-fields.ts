@@ -18,6 +18,7 @@ import { RetiredResources } from './retired-resources.ts';
 import { SiteTickets } from './site-tickets.ts';
 import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH } from './state-hash.ts';
+import { UnprobedResources } from './unprobed-resources.ts';
 
 /** The fields of `ReplicatedState`, on which the functions that apply single commands work. */
 export class StateFields {
@@ -43,6 +44,7 @@ export class StateFields {
   readonly retired = new RetiredResources();
   /** The services that have lost `guarantee=availability`, until every node has stored the change at `index`. */
   withdrawn: { readonly index: number; readonly services: readonly WithdrawnService[] } | undefined;
+  readonly unprobed = new UnprobedResources();
   /** Large changes whose parts have not all arrived yet. */
   readonly staged = new StagedChanges();
   /** Log index of the last change of the configuration. */

@@ -1,5 +1,6 @@
 import {
   ALL_OWNERS_LEVEL,
+  blocksUnprobed,
   instanceLimit,
   isAbsent,
   type MemberRecord,
@@ -73,7 +74,7 @@ export function requiredOwnership({ operation, resource }: GraphAction): string 
  * @param source the source node of a live migration, which co-owns the instance with the target
  */
 export function rivalsOf(
-  state: Pick<ReplicatedState, 'ownershipRecords' | 'members' | 'retired' | 'configuration'>,
+  state: Pick<ReplicatedState, 'ownershipRecords' | 'members' | 'retired' | 'configuration' | 'unprobed'>,
   facts: ConfigurationFacts,
   wanted: OwnershipRecord,
   source?: string,
@@ -97,6 +98,12 @@ export function rivalsOf(
     }
   }
   const id = facts.definitionOf(resource)?.id ?? resource;
+  // A lost node that has not looked may run any number of instances.
+  const unknown = [...members.values()].filter(
+    (each) => blocksUnprobed(each, facts) && state.unprobed.isUnprobedBy(each, id),
+  );
+  if (unknown.length > 0 && !facts.prefersAvailability(resource))
+    return unknown.map(({ name: node, incarnation }) => ({ instance: wanted.instance, node, incarnation }));
   for (const [former, held] of retired.held(ownershipRecords)) {
     if (!mayBeRenamedTo(former, id, serviceKeys(state.configuration.configuration, id))) continue;
     // Unpromoted instances under the old name do not block a promotion under the new name.

@@ -1,4 +1,4 @@
-import { isLimited, omittedFromRecords } from '@holdfast/cluster-state';
+import { isLimited, omittedFromRecords, unprobedOn } from '@holdfast/cluster-state';
 import {
   bundleOfPart,
   type Configuration,
@@ -59,6 +59,7 @@ export function absenceHolds(configuration: Configuration, sources: ClusterViewO
     names.filter((each) => isLimited(state, facts, each) && !facts.prefersAvailability(each));
   return [
     ...renamed.flatMap(([resource, { node }]) => holds(node, 'former-name', [resource])),
+    ...lost.flatMap(({ name }) => holds(name, 'unprobed', unprobedOn(state, facts, name))),
     ...lost.flatMap(({ name }) => {
       if (!fencing) return [];
       // Rule 26: a cluster filesystem cannot be mounted anywhere until the locks of the lost node are released.

@@ -12,6 +12,7 @@ function withUnfencedNode(...statements: string[]): InMemoryWorld {
   return world;
 }
 
+const [STOPPED, STARTED] = ['meta target-role=Stopped', 'meta target-role=Started'];
 const dummy = (id: string) => `primitive ${id} ocf:test:Dummy op monitor interval=1s`;
 
 describe('while a lost node cannot be fenced', () => {
@@ -42,10 +43,10 @@ describe('while a lost node cannot be fenced', () => {
     expect(world.where('web')).toHaveLength(1);
   });
 
-  test('a new resource starts, and the instance of a clone that runs everywhere is restarted', () => {
-    const world = withUnfencedNode(dummy('agent'), 'clone agents agent');
+  test('a resource that was stopped starts, and the instance of a clone that runs everywhere is restarted', () => {
+    const world = withUnfencedNode(dummy('agent'), 'clone agents agent', serviceOn('web', 'n1', STOPPED));
     world.host('n2').active.delete('agent');
-    configure(world, serviceOn('web', 'n1'));
+    configure(world, serviceOn('web', 'n1', STARTED));
     expect(
       world.run(10_000, () => world.where('web').length === 1 && world.where('agent').includes('n2')),
     ).toBe(true);
@@ -54,11 +55,11 @@ describe('while a lost node cannot be fenced', () => {
   test.each([
     [
       'is ordered after the stop of a resource there',
-      [serviceOn('next', 'n1'), 'order after Mandatory: db:stop next:start'],
+      [serviceOn('next', 'n1', STARTED), 'order after Mandatory: db:stop next:start'],
     ],
-    ['depends on a resource there', [serviceOn('next', 'n1'), 'order after Mandatory: db next']],
+    ['depends on a resource there', [serviceOn('next', 'n1', STARTED), 'order after Mandatory: db next']],
   ])('a resource that %s waits', (_name, statements) => {
-    const world = withUnfencedNode();
+    const world = withUnfencedNode(serviceOn('next', 'n1', STOPPED));
     configure(world, ...statements);
     world.run(30_000);
     expect(world.where('next')).toEqual([]);
@@ -75,7 +76,7 @@ describe('while a lost node cannot be fenced', () => {
   });
 });
 
-test('during a slow first attempt, a crashed service is restarted, and nothing else starts', () => {
+test('during a slow first attempt, a crashed service is restarted, and a new one waits', () => {
   const world = clusterWith(3, POWER, serviceOn('db', 'n3'), serviceOn('web', 'n2'));
   world.host('n3').active.delete('db');
   world.run(15_000);

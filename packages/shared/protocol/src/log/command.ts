@@ -144,7 +144,17 @@ export type ReplicatedCommand =
   /** Records that all nodes have applied the `unsafe-recovery` change at `index` (rule 17). Void if superseded. */
   | { readonly kind: 'unsafeKnown'; readonly index: number }
   /** Records that the incarnation's probes are complete, so that it may start resources (rule 6). */
-  | { readonly kind: 'probed'; readonly node: string; readonly incarnation: number }
+  | {
+      readonly kind: 'probed';
+      readonly node: string;
+      readonly incarnation: number;
+      /** The probes cover everything that needed one at this log index. From level 10. */
+      readonly index?: number;
+    }
+  /** These primitives and bundles may have been started by hand, so earlier probes no longer count. From level 10. */
+  | { readonly kind: 'unprobed'; readonly resources: readonly string[] }
+  /** A monitor has found these resources running, so their recovery adds no instance. From level 10. */
+  | { readonly kind: 'unprobedEnd'; readonly resources: readonly string[] }
   /** Records the timeout of the incarnation's armed watchdog, or null for none (rule 11). */
   | {
       readonly kind: 'watchdog';

@@ -17,6 +17,7 @@ import { type NodeContext, readOnly } from '../../node-context.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
 import { ShutdownLocks } from '../members/shutdown-locks.ts';
+import { OutdatedProbes } from '../ownership/outdated-probes.ts';
 import { ProbeTracker } from '../ownership/probe-tracker.ts';
 import { clearFailures, sendReprobe } from './resource-cleanup.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
@@ -25,6 +26,7 @@ interface Computing {
   readonly token: number;
   readonly input: ClusterInformation;
   readonly reportsVersion: number;
+  readonly configIndex: number;
   /** Whether this is a lookahead during running transitions, used only for fencing and independent actions. */
   readonly isLookahead: boolean;
 }
@@ -52,6 +54,7 @@ export class TransitionPlanner implements PlannerView {
   readonly migrations: MigrationHolds;
   readonly unannounced: Planning['unannounced'];
   readonly stopFencings: Planning['stopFencings'];
+  readonly outdatedProbes: OutdatedProbes;
   readonly view: PlannerView['view'];
   readonly viewWithout: PlannerView['viewWithout'];
   readonly #context: NodeContext;
@@ -95,6 +98,7 @@ export class TransitionPlanner implements PlannerView {
     this.#probes = new ProbeTracker(context, reports, () =>
       parts.schedule.invalidate('the log does not accept entries'),
     );
+    this.outdatedProbes = new OutdatedProbes(context, reports, parts.schedule);
     this.#locks = new ShutdownLocks(context, parts.schedule);
     this.#awaited = new AwaitedReports(context, reports);
   }
@@ -134,6 +138,7 @@ export class TransitionPlanner implements PlannerView {
       schedule.invalidateAndRetry(`the backoff of ${id} has ended`, 'timer');
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
+    this.outdatedProbes.advance();
     this.#noteProbed();
     this.#noteLocalFailover();
     this.#noteFencedSources();
@@ -171,6 +176,7 @@ export class TransitionPlanner implements PlannerView {
     if (answer.error === undefined) {
       planned.updateFromResult(answer);
       this.crashLoops.update(answer);
+      this.outdatedProbes.update(answer, computing.configIndex);
       this.stopFencings.update(answer);
       // Before the fencing begins, because its target may be this leader.
       this.#proposeStopFencings();
@@ -329,7 +335,7 @@ export class TransitionPlanner implements PlannerView {
 
   #compute(): void {
     this.#parts.schedule.planning();
-    this.#probes.start();
+    this.#probes.start(this.#planning.stalled.cutOff);
     this.#runEngine(false);
   }
 
@@ -346,7 +352,13 @@ export class TransitionPlanner implements PlannerView {
     this.#heldMigrations = sentByLostNodes(replica.state).length;
     this.#keptRemoved = this.#countKeptRemoved();
     this.#isRemoving = this.#keptRemoved === 0 && activeRetired(replica.state, reports).size > 0;
-    this.#computing = { token: this.#emit(input), input, reportsVersion: reports.version, isLookahead };
+    this.#computing = {
+      token: this.#emit(input),
+      input,
+      reportsVersion: reports.version,
+      configIndex: replica.state.configIndex,
+      isLookahead,
+    };
   }
 
   /** Holds still until the next attempt. Changes are still accepted, so that the operator can remove the cause. */
