@@ -45,3 +45,35 @@ test('a dependent of a resource with a broken agent can be stopped, and is resta
   cluster.load(monitored('address', 'meta target-role=Stopped'), 5000);
   expect(cluster.where('address')).toEqual([]);
 });
+
+describe('a resource with a broken agent that loses its ticket', () => {
+  function withoutTicket(prepare: (cluster: StackCluster) => void): StackCluster {
+    const cluster = new StackCluster(`${monitored('db')}\n${monitored('web')}
+location db-home db 100: n3\nlocation web-home web 100: n2\nrsc_ticket site main: db loss-policy=stop`);
+    const expires = String(Math.floor(1_900_000_000 + cluster.nowMs / 1000) + 15);
+    cluster.submit({ kind: 'siteTicket', id: 'main', change: { granted: 'true', expires }, origin: 'test' });
+    cluster.run(2000);
+    cluster.brokenAgents.add('n3 db');
+    prepare(cluster);
+    cluster.run(8000);
+    expect([cluster.where('db'), cluster.fenceRuns]).toEqual([['n3'], []]);
+    cluster.run(15_000);
+    return cluster;
+  }
+
+  test('is ended by fencing', () => {
+    const cluster = withoutTicket(() => undefined);
+    expect([cluster.where('db'), cluster.where('web')]).toEqual([[], ['n2']]);
+  });
+
+  test('delays no other recovery if that fencing fails', () => {
+    const cluster = withoutTicket((each) => Object.assign(each, { fenceWorks: false }));
+    cluster.crash('n2', 'web');
+    expect(cluster.run(8000, () => cluster.where('web').length === 1)).toBe(true);
+  });
+
+  test('is left alone in maintenance', () => {
+    const cluster = withoutTicket((each) => each.maintenance(true));
+    expect([cluster.where('db'), cluster.fenceRuns]).toEqual([['n3'], []]);
+  });
+});
