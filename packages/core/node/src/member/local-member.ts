@@ -53,6 +53,7 @@ export class LocalMember implements MemberFacts {
   /** The configuration index with which the parameters of the instances were last compared. */
   #confirmedIndex = -1;
   #helloAtMs = 0;
+  #firstReportAtMs: number | undefined;
   /** Time at which the request to leave is sent again. */
   #leaveAtMs = 0;
   /** Received commands to be acknowledged in this step, by leader, term and transition. */
@@ -268,8 +269,10 @@ export class LocalMember implements MemberFacts {
       this.#sendHello(leader);
       return;
     }
+    if (this.#firstReportAtMs === undefined) this.#helloAtMs = 0;
     if (this.#mustAnnounce) this.#sendHello(leader);
     this.#reporter.setLeader(leader, term);
+    if (this.#awaitsWatchdog()) return;
     const bootSince = this.#bootSince;
     const basis = {
       incarnation,
@@ -286,6 +289,18 @@ export class LocalMember implements MemberFacts {
       this.#leaveAtMs = timers.after('request to leave', this.#context.timing.repeatMs);
       outbox.send(leader, { kind: 'leave', incarnation, demote: lifecycle.state === 'leaving' });
     }
+  }
+
+  /**
+   * Returns true while the first report waits for the watchdog to be recorded. The leader grants nothing before that
+   * report, so the loss of this node leaves no instance that only the watchdog could release (rule 11). The wait is
+   * bounded, because the leader's transitions need the report too.
+   */
+  #awaitsWatchdog(): boolean {
+    const { timers, timing, nowMs } = this.#context;
+    if (!this.#watchdog.isBeingRecorded) this.#firstReportAtMs = nowMs;
+    this.#firstReportAtMs ??= nowMs + timing.reportWaitMs;
+    return !timers.hasPassed('report', this.#firstReportAtMs);
   }
 
   /** Persists state for later incarnations on this boot, and discards the attributes that fencing has invalidated. */

@@ -96,6 +96,11 @@ export class WatchdogController {
     return (this.#hooks.record()?.watchdogRound ?? 0) < this.#announcement.watchdogRound;
   }
 
+  /** Whether the device is being armed, or the log does not have its timeout yet. */
+  get isBeingRecorded(): boolean {
+    return this.#device === 'arming' || this.mustAnnounce;
+  }
+
   /** Handles the device's response: the timeout in force, or null if it is not armed. */
   deviceResponded(armedTimeoutMs: number | null): void {
     this.#device = armedTimeoutMs === null ? 'idle' : 'armed';
