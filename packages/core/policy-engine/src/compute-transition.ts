@@ -16,12 +16,13 @@ import { deferMovesUntilFenced, healthyInstances } from './graph/defer-moves-unt
 import { loopedMigrations } from './graph/looped-migrations.ts';
 import { createInternalConstraints } from './internal-constraints/internal-constraints.ts';
 import { applyNodeCriteria } from './node-criteria/apply-node-criteria.ts';
-import { banCrashLoops, bansToLift, type CrashLoopBan } from './node-criteria/crash-loop-bans.ts';
+import { banCrashLoops, type CrashLoopBan } from './node-criteria/crash-loop-bans.ts';
 import { delayFailbacks } from './node-criteria/failback-delay.ts';
 import { applyHealth } from './node-criteria/health.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import { Dependencies } from './orderings/dependencies.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
+import { costlyBans } from './review/costly-bans.ts';
 import { avoidFutileStops, type FutileStops, findFutileStops, hasObstacles } from './review/futile-stops.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
@@ -32,29 +33,42 @@ import { unpackRestrictions } from './unpack/restrictions.ts';
 
 /** Computes the next transition (placement and action graph) from configuration and status. It is a pure function. */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
-  const lifted = new Set<string>();
-  const unplaced = new Map<string, string>();
-  const kept = new Map<string, string>();
+  let plan = feasiblePlan(input, options, new Set());
   for (;;) {
-    const { result, bans, dependencies } = computeOnce(input, options, { lifted, unplaced, kept });
-    const harmful = bansToLift(bans);
-    for (const key of harmful) lifted.add(key);
-    if (harmful.length > 0) continue;
-    const futile = dependencies && findFutileStops(result.state, dependencies, unplaced);
-    for (const [id, reason] of futile?.unplaced ?? []) unplaced.set(id, reason);
-    for (const [id, reason] of futile?.kept ?? []) kept.set(id, reason);
-    if (futile && futile.unplaced.size + futile.kept.size > 0) continue;
-    // A resource whose live migration would wait for itself is stopped and started instead.
-    const unmoved = loopedMigrations(result.graph);
-    return unmoved.size === 0
-      ? result
-      : computeOnce(input, options, { lifted, unplaced, kept, unmoved }).result;
+    const { lifted } = plan.corrections;
+    const plans = new Map<string, Plan>();
+    const without = (keys: readonly string[]): Plan => {
+      const known = plans.get(keys.join()) ?? feasiblePlan(input, options, new Set([...lifted, ...keys]));
+      plans.set(keys.join(), known);
+      return known;
+    };
+    const costly = costlyBans(plan, without);
+    if (costly.length === 0) break;
+    plan = without(costly);
+  }
+  // A resource whose live migration would wait for itself is stopped and started instead.
+  const unmoved = loopedMigrations(plan.result.graph);
+  return (unmoved.size === 0 ? plan : computeOnce(input, options, { ...plan.corrections, unmoved })).result;
+}
+
+/** Returns a plan that interrupts no healthy instance in vain. Each round exempts at least one more instance. */
+function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted: ReadonlySet<string>): Plan {
+  let corrections: Corrections = { lifted, unplaced: new Map(), kept: new Map() };
+  for (;;) {
+    const plan = computeOnce(input, options, corrections);
+    const found = plan.dependencies && findFutileStops(plan.state, plan.dependencies, corrections.unplaced);
+    if (!found || found.unplaced.size + found.kept.size === 0) return plan;
+    corrections = {
+      lifted,
+      unplaced: new Map([...corrections.unplaced, ...found.unplaced]),
+      kept: new Map([...corrections.kept, ...found.kept]),
+    };
   }
 }
 
 /** What earlier runs of the engine on the same input have found. */
 interface Corrections extends FutileStops {
-  /** The keys of the crash loop bans that would leave a resource without a node. */
+  /** The keys of the crash loop bans that would cost a service. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of resources that must not live-migrate, regardless of `allow-migrate`. */
   readonly unmoved?: ReadonlySet<string>;
@@ -62,6 +76,8 @@ interface Corrections extends FutileStops {
 
 interface Plan {
   readonly result: PolicyResult;
+  readonly state: ClusterState;
+  readonly corrections: Corrections;
   readonly bans: readonly CrashLoopBan[];
   /** Only if the input has obstacles. */
   readonly dependencies: Dependencies | undefined;
@@ -85,6 +101,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   delayFailbacks(state);
   applyNodeCriteria(state);
   const bans = banCrashLoops(state, lifted);
+  state.avoided = bans.filter(({ instances }) => instances.length > 0);
   createInternalConstraints(state);
   const dependencies = hasObstacles(state) ? new Dependencies(state) : undefined;
   handleConfigurationChanges(state);
@@ -101,7 +118,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   const built = buildGraph(state, (resource, node) => resourceParameters(state, resource, node));
   const graph = healthy ? deferMovesUntilFenced(built, healthy) : built;
   const result = new ComputedTransition({ input, options, state, graph, decisions, instances, nodes });
-  return { result, bans, dependencies };
+  return { result, state, corrections, bans, dependencies };
 }
 
 interface Computed {

@@ -1,6 +1,5 @@
 import { isBrokenAgentRecord, isFailedMigration, type ReportedState } from '@holdfast/cluster-state';
-import { OCF, type OperationRecord, ownershipSubject, type ResourceHistory, scoreOr } from '@holdfast/model';
-import { crashLoopAttribute } from '@holdfast/policy-engine';
+import { OCF, type OperationRecord, type ResourceHistory, scoreOr } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
 import type { LeaderView } from './leader-view.ts';
 import type { StatusView } from './status-view.ts';
@@ -14,7 +13,7 @@ export function failureReports({ replica }: StatusView, { reports, planner }: Le
     if (entry) failures.push(...recorded(name, entry), ...onlyCounted(name, entry));
   }
   return failures.map((failure) => {
-    if (isAvoided(replica, reports, failure)) return { ...failure, isAvoided: true };
+    if (isAvoided(replica, planner, failure)) return { ...failure, isAvoided: true };
     const retry = planner.retries.next(failure.resource);
     const isRetried = retry?.obstacle === undefined && retry?.nodes.includes(failure.node);
     return retry && isRetried ? { ...failure, retryInMs: retry.inMs } : failure;
@@ -23,12 +22,12 @@ export function failureReports({ replica }: StatusView, { reports, planner }: Le
 
 /** Returns true if the resource has left the node after a crash loop, and another node runs it. */
 function isAvoided(
-  { state, facts }: StatusView['replica'],
-  reports: LeaderView['reports'],
+  { state }: StatusView['replica'],
+  { kept }: LeaderView['planner'],
   { resource, node }: FailureReport,
 ): boolean {
-  if (reports.get(node)?.attributes[crashLoopAttribute(resource)] === undefined) return false;
-  if (facts.resolved.meta(ownershipSubject(resource).resource).has('migration-threshold')) return false;
+  if (!kept[0]?.answer.avoided?.some((each) => each.instance === resource && each.node === node))
+    return false;
   const owners = state.holders.get(resource) ?? [];
   return owners.length > 0 && owners.every((each) => each.node !== node);
 }

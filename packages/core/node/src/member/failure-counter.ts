@@ -60,7 +60,7 @@ export class FailureCounter {
   }
 
   #isInCrashLoop({ id, stableAtMs }: ResourceSlot, job: Job): boolean {
-    const isOfService = job.operation === 'start' || isRoleMonitor(job);
+    const isOfService = job.operation === 'start' || job.operation === 'promote' || isRoleMonitor(job);
     return isOfService && stableAtMs !== undefined && this.#attributes.hasFailures(id);
   }
 }

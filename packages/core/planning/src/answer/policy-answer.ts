@@ -49,6 +49,8 @@ export interface PolicyAnswer {
   readonly stopFencings?: readonly Required<StopFencing>[];
   /** Resources that should run but have failed on every eligible node, with those nodes. Default: none. */
   readonly exhausted?: Readonly<Record<string, Exhaustion>>;
+  /** The nodes that a resource avoids after a crash loop. Default: none. */
+  readonly avoided?: readonly { readonly node: string; readonly instance: string }[];
   /** The starts that only wait for the backoff of a crash loop. Default: none. */
   readonly delayedStarts?: readonly { readonly node: string; readonly instance: string }[];
   /** Warnings about configuration that the policy engine limited or ignored. Default: none. */
@@ -107,6 +109,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     fenceBans: fenceBans(result.state),
     fenceReasons: fenced,
     stopFencings: result.state.newStopFencings.filter(({ node }) => Object.hasOwn(fenced, node)),
+    avoided: result.state.avoided.map(({ id, node }) => ({ node: node.name, instance: id })),
     delayedStarts: delayedStarts(result.state),
     exhausted: exhaustedResources(result),
     warnings: result.warnings,

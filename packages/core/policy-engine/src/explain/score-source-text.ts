@@ -22,7 +22,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   'target-role': 'configured to be stopped (target-role)',
   'migration threshold': 'fail count has reached migration-threshold',
   'repeated failures': 'its restart on the node is delayed after repeated failures',
-  'crash loop': 'it kept failing on the node, which is avoided until a cleanup',
+  'crash loop': 'it kept failing on the node, which is avoided until it has been stable',
   'shutdown-lock': 'locked to a node that was shut down (shutdown-lock)',
   'hard-error': 'its agent reported that it cannot run on the node',
   'fatal-error': 'its agent reported a configuration error',

@@ -4,27 +4,36 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { failCount, hasFailures } from '../steps/fail-counts.ts';
-import { adjustScore } from '../steps/locations.ts';
+import { addLocation, adjustScore } from '../steps/locations.ts';
+import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 
 /*
- * A resource leaves a node on which it is in a crash loop, but only for a node that can take it. Whether one can
- * depends on every constraint, so the engine first bans the resource, and runs again without the ban if the resource
- * is then not placed. A resource that fails everywhere thus visits each node once, or twice if its runs are
- * long, and then stays where the ordinary scores put it.
+ * A resource leaves a node on which it is in a crash loop. An instance of a clone may have nowhere to go, so its
+ * promoted role and the resources that are colocated with the clone leave too.
+ *
+ * These bans are only preferences. `review/costly-bans.ts` lifts one if the plan without it runs more. A resource that
+ * fails everywhere thus visits each node once, or twice if its runs are long, and is then restarted in place.
  */
 
-/** The ban of a resource from one node. */
 export interface CrashLoopBan {
-  /** Identifies the ban across runs of the engine. */
   readonly key: string;
-  /** The resource, or all instances of an anonymous clone. */
+  /** What is kept off the node. The bans with one subject are lifted together. */
+  readonly subject: string;
+  /** The instances that the ban keeps off the node. It has none if it concerns a role or a dependent. */
   readonly instances: readonly ResourceInstance[];
-  /** Whether the resource last failed on the node before its present outage, so that the node deserves another try. */
+  /** The history id of the resource that is in the crash loop. */
+  readonly id: string;
+  readonly node: NodeInstance;
+  /** Whether the loop precedes the present outage, so that the node deserves another try. */
   readonly isOld: boolean;
 }
 
 /** Failures on different nodes belong to one outage if less than this lies between them. Seconds. */
 export const SAME_OUTAGE_SECONDS = 10;
+/** How long a ban lasts after the resource's last failure. It doubles with each further failure on the node. Seconds. */
+const BAN_SECONDS = { first: 15 * 60, longest: 24 * 3600 };
+
+const KEEPS_FAILING = `${DESCRIBED_SOURCE}the instance on the node keeps failing`;
 
 /**
  * Returns the name of the transient attribute with which a node reports a crash loop. Its value is the epoch second at
@@ -34,48 +43,85 @@ export function crashLoopAttribute(instance: string): string {
   return `last-failure-${instance}#crash-loop_0`;
 }
 
-/** Bans resources from the nodes on which they are in a crash loop, except for the bans with a key in `lifted`. */
+/** Applies the bans for crash loops, except for those with a key in `lifted`. */
 export function banCrashLoops(state: ClusterState, lifted: ReadonlySet<string>): CrashLoopBan[] {
   const failing = state.nodes.filter(hasFailures);
   if (failing.length === 0) return [];
-  const byHistory = Map.groupBy(state.allResources.filter(mayMove), ({ unique, id, configured }) =>
+  const byHistory = Map.groupBy(state.allResources.filter(isWanted), ({ unique, id, configured }) =>
     unique ? id : configured.id,
   );
-  return [...byHistory].flatMap(([id, instances]) => {
-    const [first] = instances as [ResourceInstance];
-    const loops = failing.flatMap((node) => loopOn(state, first, node, id) ?? []);
-    const outageSeconds = Math.max(...loops.map(({ beganSeconds }) => beganSeconds)) - SAME_OUTAGE_SECONDS;
-    return loops.flatMap(({ node, lastSeconds }) => {
-      const key = `${id} ${node.name}`;
-      if (lifted.has(key) || instances.some((each) => worksOn(each, node))) return [];
-      adjustScore(first.unique ? first : first.top(), node, -INFINITY_SCORE, 'crash loop');
-      return { key, instances, isOld: lastSeconds < outageSeconds };
-    });
+  const bans: CrashLoopBan[] = [];
+  for (const [id, instances] of byHistory)
+    for (const { node, isOld } of loopsOf(state, instances[0] as ResourceInstance, id, failing))
+      for (const { subject, apply, ...ban } of avoidances(state, id, instances, node)) {
+        const key = `${subject} ${node.name}`;
+        if (lifted.has(key)) continue;
+        apply();
+        bans.push({ key, subject, instances: [], id, node, isOld, ...ban });
+      }
+  return bans;
+}
+
+function isWanted({ isPrimitive, managed, removed, nextRole }: ResourceInstance): boolean {
+  return isPrimitive && managed && !removed && nextRole !== Role.stopped;
+}
+
+/** Returns the nodes on which a resource is in a crash loop, unless it has since been stable for long enough. */
+function loopsOf(
+  state: ClusterState,
+  resource: ResourceInstance,
+  id: string,
+  nodes: readonly NodeInstance[],
+) {
+  if (!nodes.some(({ attributes }) => attributes.has(crashLoopAttribute(id)))) return [];
+  const failures = nodes.map((node) => ({ node, ...failCount(state, resource, node, { effective: true }) }));
+  const newestSeconds = Math.max(...failures.map(({ lastFailure }) => lastFailure));
+  const loops = failures.flatMap(({ node, count, lastFailure }) => {
+    const began = node.attributes.get(crashLoopAttribute(id));
+    const endSeconds =
+      newestSeconds + Math.min(BAN_SECONDS.longest, BAN_SECONDS.first * 2 ** Math.max(0, count - 2));
+    if (began === undefined || count === 0 || state.nowSeconds >= endSeconds) return [];
+    state.recheckBy(endSeconds);
+    return { node, beganSeconds: integerOr(began, 0), lastFailure };
   });
+  const outageSeconds = Math.max(...loops.map(({ beganSeconds }) => beganSeconds)) - SAME_OUTAGE_SECONDS;
+  return loops.map(({ node, lastFailure }) => ({ node, isOld: lastFailure < outageSeconds }));
 }
 
-/** Returns the keys of the bans to lift because their resource was not placed: the old ones, or else all. */
-export function bansToLift(bans: readonly CrashLoopBan[]): string[] {
-  const harmful = bans.filter(({ instances }) => instances.some(({ assignedTo }) => !assignedTo));
-  return [...Map.groupBy(harmful, ({ instances }) => instances).values()].flatMap((own) => {
-    const old = own.filter(({ isOld }) => isOld);
-    return (old.length > 0 ? old : own).map(({ key }) => key);
-  });
+interface Avoidance extends Pick<CrashLoopBan, 'subject'>, Partial<Pick<CrashLoopBan, 'instances'>> {
+  readonly apply: () => void;
 }
 
-/** With any `migration-threshold`, the operator has decided when the resource moves. */
-function mayMove({ isPrimitive, managed, removed, nextRole, meta }: ResourceInstance): boolean {
-  return isPrimitive && managed && !removed && nextRole !== Role.stopped && !meta.has('migration-threshold');
+/** Yields what should leave a node. Nothing that works there is interrupted for its past. */
+function* avoidances(
+  state: ClusterState,
+  id: string,
+  instances: readonly ResourceInstance[],
+  node: NodeInstance,
+): Generator<Avoidance> {
+  const [first] = instances as [ResourceInstance];
+  const top = first.top();
+  const working = instances.filter((each) => worksOn(each, node));
+  // With any `migration-threshold`, the operator has decided when the resource moves.
+  const mayMove = !first.meta.has('migration-threshold');
+  const ban = (resource: ResourceInstance, source: string) => () =>
+    adjustScore(resource, node, -INFINITY_SCORE, source);
+  if (mayMove && working.length === 0)
+    yield { subject: id, instances, apply: ban(first.unique ? first : top, 'crash loop') };
+  if (!top.isClone) return;
+  const promoted = (mayMove ? working : instances).filter(({ role }) => role === Role.promoted);
+  if (top.promotable && !promoted.some(({ runningOn }) => runningOn.includes(node))) {
+    const nodes = [{ node, score: -INFINITY_SCORE }];
+    const apply = () => addLocation(state, { id: KEEPS_FAILING, resource: top, nodes, role: Role.promoted });
+    yield { subject: `${id} promoted`, apply };
+  }
+  for (const { dependent, score, primaryRole } of mayMove ? top.colocatedWithThis : []) {
+    const staysPut = working.length > 0 && dependent.primitives().some((each) => worksOn(each, node));
+    if (score > 0 && primaryRole !== Role.promoted && !dependent.top(true).isCollective && !staysPut)
+      yield { subject: `${dependent.id} beside ${id}`, apply: ban(dependent, KEEPS_FAILING) };
+  }
 }
 
-function loopOn(state: ClusterState, resource: ResourceInstance, node: NodeInstance, id: string) {
-  const began = node.attributes.get(crashLoopAttribute(id));
-  if (began === undefined) return undefined;
-  const { count, lastFailure } = failCount(state, resource, node, { effective: true });
-  return count > 0 ? { node, beganSeconds: integerOr(began, 0), lastSeconds: lastFailure } : undefined;
-}
-
-/** An instance is not interrupted for its past. It leaves the node at its next failure. */
 function worksOn({ runningOn, failed, stopByFailure }: ResourceInstance, node: NodeInstance): boolean {
   return runningOn.includes(node) && !(failed && stopByFailure);
 }

@@ -91,6 +91,8 @@ export class ClusterState {
   readonly scoreTables: ScoreTable[] = [];
   /** Failures found in the histories, in the order read. */
   readonly failedOperations: FailedOperation[] = [];
+  /** The nodes that a resource avoids after a crash loop, by history id. */
+  avoided: readonly { readonly id: string; readonly node: NodeInstance }[] = [];
   /** The fencings for failed stops that the input does not list yet. */
   readonly newStopFencings: Required<StopFencing>[] = [];
   /** Recorded operations whose comparison with the configuration is deferred until after assignment. */

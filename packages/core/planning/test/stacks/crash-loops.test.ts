@@ -1,0 +1,87 @@
+// @module-tag system
+
+import { monitored, replicatedDatabase, StackCluster } from '@holdfast/in-memory-cluster';
+import { describe, expect, test } from 'vitest';
+
+const PAIR = ['n1', 'n2'];
+const SHOP = `${monitored('db')}\n${monitored('app')}\ngroup shop db app\nlocation home shop 100: n1`;
+
+function crashTwice(cluster: StackCluster, service: string, apartMs = 4000): void {
+  for (const waitMs of [apartMs, 6000]) {
+    cluster.crash('n1', service);
+    cluster.run(waitMs);
+  }
+}
+
+describe('a group whose first member crashes twice', () => {
+  test.each<[string, string, (cluster: StackCluster) => void]>([
+    ['cannot start', '', ({ faults }) => faults.set('n2 start app', 1)],
+    ['is not installed', '', ({ faults }) => faults.set('n2 start app', 5)],
+    ['is excluded', 'location never app -inf: n2', () => undefined],
+  ])('runs on its own node if its second member %s on the other', (_, text, damage) => {
+    const cluster = new StackCluster(`${SHOP}\n${text}`, PAIR);
+    damage(cluster);
+    crashTwice(cluster, 'db');
+    expect([cluster.where('db'), cluster.where('app')]).toEqual([['n1'], ['n1']]);
+    expect(cluster.status().failures.filter(({ isAvoided }) => isAvoided)).toEqual([]);
+  });
+
+  test('does not evict a healthy service from the other node', () => {
+    const other = `${monitored('mail')}\nlocation only mail -inf: n1\ncolocation apart -inf: mail shop`;
+    const cluster = new StackCluster(`${SHOP}\n${other}\nlocation home shop inf: n1`, PAIR);
+    crashTwice(cluster, 'db');
+    expect(['db', 'app', 'mail'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n2']]);
+    expect(cluster.takeInterruptions()).not.toContain('n2 stop mail');
+  });
+
+  test('may use its node again after it has been stable, which takes longer after each failure there', () => {
+    const cluster = new StackCluster(SHOP.replaceAll('interval=1s', 'interval=2s'), PAIR);
+    const awayMinutes = () => {
+      const sinceMs = cluster.nowMs;
+      expect(cluster.where('app')).toEqual(['n2']);
+      cluster.run(3_600_000, () => cluster.where('app').includes('n1'));
+      return Math.round((cluster.nowMs - sinceMs) / 60_000);
+    };
+    crashTwice(cluster, 'db');
+    expect(awayMinutes()).toBe(15);
+    cluster.crash('n1', 'db');
+    cluster.run(5000);
+    expect(awayMinutes()).toBe(30);
+  });
+});
+
+test('a primary that crashes every 90 s gives up its role, and stays a replica', () => {
+  const cluster = new StackCluster(replicatedDatabase());
+  crashTwice(cluster, 'db', 90_000);
+  expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n2'], ['n2']]);
+  cluster.takeOperations();
+  crashTwice(cluster, 'db', 90_000);
+  expect(cluster.takeInterruptions()).toEqual(['n1 stop db', 'n1 stop db']);
+  expect(cluster.where('db')).toEqual(['n1', 'n2', 'n3']);
+});
+
+test('a primary that keeps crashing keeps its role if no other instance may take it', () => {
+  const cluster = new StackCluster(
+    `${replicatedDatabase()}\nlocation only dbs rule role=Promoted -inf: #uname ne n1`,
+  );
+  crashTwice(cluster, 'db');
+  expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
+});
+
+describe('an address beside a clone instance that crashes every 40 s', () => {
+  const SITE = `${monitored('web')}\nclone webs web\n${monitored('address')}
+colocation together inf: address webs\nlocation home address 100: n1`;
+
+  test('moves to another instance', () => {
+    const cluster = new StackCluster(SITE, PAIR);
+    crashTwice(cluster, 'web', 40_000);
+    cluster.run(60_000);
+    expect([cluster.where('web'), cluster.where('address')]).toEqual([PAIR, ['n2']]);
+  });
+
+  test('stays if it cannot run anywhere else', () => {
+    const cluster = new StackCluster(`${SITE}\nlocation never address -inf: n2`, PAIR);
+    crashTwice(cluster, 'web', 40_000);
+    expect([cluster.where('web'), cluster.where('address')]).toEqual([PAIR, ['n1']]);
+  });
+});

@@ -1,0 +1,52 @@
+import type { CrashLoopBan } from '../node-criteria/crash-loop-bans.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { willBePromoted, willRun } from './outcome.ts';
+
+/** Beyond this number of subjects, the bans are lifted together. Each trial costs a run of the engine. */
+const MAX_TRIALS = 8;
+
+interface Planned {
+  readonly state: ClusterState;
+  readonly bans: readonly CrashLoopBan[];
+}
+
+/**
+ * Returns the keys of the bans that cost a service: those without which more would run, dependents included. The bans
+ * from an earlier outage go first.
+ * @param planWithout plans again with further bans lifted
+ */
+export function costlyBans(
+  { state, bans }: Planned,
+  planWithout: (keys: readonly string[]) => Planned,
+): string[] {
+  const subjects = [...Map.groupBy(bans, ({ subject }) => subject).values()];
+  // A resource without any node needs no trial.
+  const homeless = subjects.filter(([ban]) => ban?.instances.some(({ assignedTo }) => !assignedTo));
+  if (homeless.length > 0) return homeless.flatMap((own) => candidatesOf(own)[0] ?? []);
+  if (bans.length === 0 || runsEverything(state)) return [];
+  const served = servedBy(state);
+  const helps = (keys: readonly string[]) => servedBy(planWithout(keys).state) > served;
+  const trials = subjects.length > MAX_TRIALS ? [] : subjects.flatMap(candidatesOf);
+  return [...trials, ...(subjects.length > 1 ? [bans.map(({ key }) => key)] : [])].find(helps) ?? [];
+}
+
+function candidatesOf(bans: readonly CrashLoopBan[]): string[][] {
+  const old = bans.filter(({ isOld }) => isOld);
+  return (old.length > 0 && old.length < bans.length ? [old, bans] : [bans]).map((some) =>
+    some.map(({ key }) => key),
+  );
+}
+
+function runsEverything({ allResources }: ClusterState): boolean {
+  return allResources.every(
+    (each) =>
+      (!each.isPrimitive || willRun(each)) &&
+      (!each.clone || !each.promotable || each.clone.promotedCount >= each.clone.promotedMax),
+  );
+}
+
+/** Counts the instances and promoted roles that are active once the plan has been executed. */
+function servedBy({ allResources }: ClusterState): number {
+  const instances = allResources.filter(({ isPrimitive }) => isPrimitive);
+  return instances.filter(willRun).length + instances.filter(willBePromoted).length;
+}
