@@ -38,7 +38,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(
         'core/planning/src/engine-input/cluster-view.ts',
-        'unattendedState(state, options.facts, name)',
+        "absentState(options, name, 'left')",
         'offlineState(name)',
       ),
     ],
@@ -187,8 +187,8 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(
         'core/node/src/leader/transitions/transition-planner.ts',
-        'clearFailures(context, { resource, node })',
-        'clearFailures(context, { resource })',
+        'clearFailures(context, { resource, node }, true)',
+        'clearFailures(context, { resource }, true)',
       ),
     ],
     finding: /^L6-stop-cause: .* stop of vip.* without a cause/,

@@ -26,12 +26,13 @@ export {
 export { MigrationHolds } from './migration-holds.ts';
 export type { KeptTransition, PlannerView } from './planner-view.ts';
 export { Planning, type PlanningSources } from './planning.ts';
+export { formatStreak, parseStreak, remainingMs, type Streak, streakAttribute } from './restart-rule.ts';
 export {
   type RunningTransitions,
   type TransitionOutcome,
   TransitionSchedule,
 } from './schedule/computation-schedule.ts';
-export { CrashLoops } from './schedule/crash-loops.ts';
+export type { DelayedRestarts } from './schedule/delayed-restarts.ts';
 export { FailoverPreparation } from './schedule/failover-preparation.ts';
 export { hasSamePlacement, mattersForPlacement } from './schedule/placement-attributes.ts';
 export { PolicyEngineWarmup } from './schedule/policy-engine-warmup.ts';

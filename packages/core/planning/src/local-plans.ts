@@ -12,7 +12,7 @@ import {
   type Rule,
   resourceParts,
 } from '@holdfast/model';
-import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
+import { computeTransition, delayedStarts, type PolicyResult } from '@holdfast/policy-engine';
 import { barredByFailure } from './answer/exhausted-resources.ts';
 import { assuming } from './engine-input/cluster-view.ts';
 import { withRestrictions } from './engine-input/node-restrictions.ts';
@@ -151,11 +151,15 @@ export function planLocally(
   });
   const input = ownView(context, records, alone, {
     fencing: false,
+    delaysRestarts: true,
     drained: isLast ? undefined : state.drain.standbyNode,
   });
   const result = computeTransition(input, { explain: true, scores: false, definitions });
   const barred = barredByFailure(result);
-  const broken = barred.map(({ id }) => id);
+  const broken = [
+    ...barred.map(({ id }) => id),
+    ...delayedStarts(result.state).map(({ instance }) => instance),
+  ];
   const graphs = new Map([['', result.graph]]);
   return {
     services: new Map(family.services.map((each) => [each.id, suitability(each, result, broken)])),

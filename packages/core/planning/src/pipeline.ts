@@ -42,7 +42,6 @@ import { withOriginalTimeouts } from './graph/original-timeouts.ts';
 import { withOwnedProbedFirst } from './graph/owned-probed-first.ts';
 import { withRenamedProbedLast } from './graph/renamed-probed-last.ts';
 import type { MigrationHolds } from './migration-holds.ts';
-import type { CrashLoops } from './schedule/crash-loops.ts';
 
 // Every adjustment of the policy engine's input and output, in the order in which it is applied.
 
@@ -54,7 +53,6 @@ export interface InputSources extends ClusterViewOptions {
   readonly beingProbed?: readonly string[];
   readonly stalled?: Pick<StalledMembers, 'bans'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
-  readonly crashLoops?: Pick<CrashLoops, 'bans' | 'restrict'>;
   readonly stopFencings?: Pick<StopFencings, 'show'>;
 }
 
@@ -116,7 +114,6 @@ const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [
   (input, { state }) => withoutUnsupported(input, state.configuration.configuration),
   withShutdownLocks,
   (input, { stopFencings }) => stopFencings?.show(input) ?? input,
-  (input, { crashLoops }) => crashLoops?.restrict(input) ?? input,
 ];
 
 const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
@@ -151,11 +148,10 @@ export function engineInput(sources: InputSources): ClusterInformation {
 
 /** Returns what the policy engine must know and the CIB cannot say. */
 function restrictionsOf(configuration: Configuration, sources: InputSources): NodeRestriction[] {
-  const { beingProbed = [], stalled, migrations, crashLoops } = sources;
+  const { beingProbed = [], stalled, migrations } = sources;
   return [
     ...absenceHolds(configuration, sources),
     ...coldMoves(sources),
-    ...(crashLoops?.bans() ?? []),
     ...beingProbed.map((node) => ({ node, kind: 'ban', reason: 'being-probed' }) as const),
     ...(stalled?.bans(configuration) ?? []),
     ...(migrations?.bans(configuration) ?? []),

@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from './answer/policy-answer.ts';
 import type { MigrationHolds } from './migration-holds.ts';
 import type { Planning } from './planning.ts';
-import type { CrashLoops } from './schedule/crash-loops.ts';
+import type { DelayedRestarts } from './schedule/delayed-restarts.ts';
 import type { StartRetries } from './schedule/start-retries.ts';
 
 /** A computed transition with its input, retained so that it can be explained. */
@@ -25,6 +25,6 @@ export interface PlannerView extends Pick<Planning, 'view' | 'viewWithout'> {
   /** The last transitions, newest first. */
   readonly kept: readonly KeptTransition[];
   readonly retries: Pick<StartRetries, 'next'>;
-  readonly crashLoops: Pick<CrashLoops, 'waitsOf'>;
+  readonly restarts: Pick<DelayedRestarts, 'waitsOf'>;
   readonly migrations: Pick<MigrationHolds, 'held'>;
 }

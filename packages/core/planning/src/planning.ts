@@ -23,7 +23,7 @@ import { notifyingInstances, UnannouncedLosses } from './engine-input/unannounce
 import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
 import { againstRepeating, MigrationHolds } from './migration-holds.ts';
 import { engineInput, executableGraph, type InputSources } from './pipeline.ts';
-import { CrashLoops } from './schedule/crash-loops.ts';
+import { DelayedRestarts } from './schedule/delayed-restarts.ts';
 
 /** Node records and reports to use instead of the real ones. */
 export interface Hypothetical {
@@ -38,7 +38,7 @@ export type PlanningSources = Pick<ReadOnlyLeader, 'reports' | 'fencing' | 'arri
 export class Planning {
   readonly migrations: MigrationHolds;
   readonly failedProbes: FailedProbes;
-  readonly crashLoops: CrashLoops;
+  readonly restarts: DelayedRestarts;
   readonly stalled: StalledMembers;
   readonly unannounced: UnannouncedLosses;
   readonly stopFencings: StopFencings;
@@ -54,7 +54,7 @@ export class Planning {
     this.#tracked = new TrackedInstances(context);
     this.migrations = new MigrationHolds(context, leader.reports);
     this.failedProbes = new FailedProbes(context, leader.reports, this.#tracked);
-    this.crashLoops = new CrashLoops(context, leader.reports);
+    this.restarts = new DelayedRestarts(context, leader.reports);
     this.stalled = new StalledMembers(context);
     this.unannounced = new UnannouncedLosses(context);
     this.stopFencings = new StopFencings(context, leader.reports);
@@ -64,7 +64,7 @@ export class Planning {
   begin(isLookahead: boolean): ClusterInformation {
     this.#tracked.scan();
     this.failedProbes.scan();
-    this.crashLoops.scan();
+    this.restarts.scan();
     this.beingProbed = nodesBeingProbed(this.#context, this.#leader.reports);
     for (const { name, status, incarnation } of this.#context.replica.state.members.values())
       if (status === 'lost') this.unannounced.remember(name, incarnation);
@@ -136,8 +136,8 @@ export class Planning {
   }
 
   #placementSources(): InputSources {
-    const { beingProbed, stalled, crashLoops } = this;
-    return { ...this.#sources(), beingProbed, stalled, cutOff: stalled.cutOff, crashLoops };
+    const { beingProbed, stalled } = this;
+    return { ...this.#sources(), beingProbed, stalled, cutOff: stalled.cutOff, delaysRestarts: true };
   }
 
   #sources(configuration?: RevisionedConfiguration, hypothetical?: Hypothetical): InputSources {

@@ -94,7 +94,12 @@ export class LocalRequests implements ClientRequests {
   #fail(request: FailRequest): ApiResponse | undefined {
     const { options, wallMs } = this.#context;
     if (request.node !== options.name) return failOrderProblem(this.#context, request);
-    const isKnown = this.#parts.member.operations.declareFailed(request.resource, declarer(request), wallMs);
+    const isKnown = this.#parts.member.operations.declareFailed(
+      request.resource,
+      declarer(request),
+      this.#context.nowMs,
+      wallMs,
+    );
     return isKnown ? { ok: true, value: null } : notRunning(request);
   }
 

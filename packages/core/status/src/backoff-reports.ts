@@ -8,7 +8,7 @@ export function withBackoff(
   { wallMs }: StatusView,
   { planner }: LeaderView,
 ): ResourceReport {
-  const backoff = planner.crashLoops.waitsOf(report.id);
+  const backoff = planner.restarts.waitsOf(report.id);
   if (backoff[0] === undefined) return report;
   if (report.blocked) return { ...report, backoff };
   const { node, failures, untilMs } = backoff[0];

@@ -1,10 +1,13 @@
-import { type GraphAction, parseDurationMs } from '@holdfast/model';
+import type { GraphAction } from '@holdfast/model';
 import {
   type AvailableFamily,
   type FloatingService,
   type LocalPlan,
   type LocalSituation,
+  parseStreak,
   planLocally,
+  remainingMs,
+  streakAttribute,
 } from '@holdfast/planning';
 import { withAgentMeta } from '../member/agent-meta.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
@@ -12,10 +15,8 @@ import { type NodeContext, readOnly } from '../node-context.ts';
 
 /** A plan is computed again at this interval, because failures expire and date rules change. */
 const REPLAN_MS = 2000;
-/** The shortest time between two runs of one operation, so that a service that keeps crashing causes no busy loop. */
+/** The shortest time between two runs of one operation, so that one that is refused or cancelled causes no busy loop. */
 const REPEAT_MS = 1000;
-/** The wait before failures are cleared. It doubles with each retry, and starts over after a quiet minute. */
-const RETRY_MS = { first: 1000, longest: 30_000, forgotten: 60_000 };
 
 /** Plans and runs one family on this node. It cannot operate on a resource that does not prefer availability. */
 export class LocalFamily {
@@ -26,8 +27,6 @@ export class LocalFamily {
   #plannedFor = '';
   /** When each operation was last begun, by its key. */
   readonly #beganMs = new Map<string, number>();
-  #exhaustedSinceMs: number | undefined;
-  #retry = { atMs: Number.NEGATIVE_INFINITY, nextWaitMs: RETRY_MS.first };
 
   constructor(context: NodeContext, operations: OperationExecutor, definition: AvailableFamily) {
     this.#context = context;
@@ -86,21 +85,20 @@ export class LocalFamily {
 
   /** Clears the failures that keep the family from running, because no leader will. */
   retryFailed(isNeeded: boolean): void {
-    const { nowMs, outbox, autonomy, options, replica } = this.#context;
-    const mayRetry = (id: string) =>
-      autonomy.mayRetryStart(id, options.name) &&
-      parseDurationMs(replica.facts.resolved.meta(id).get('start-retry-interval') ?? '1') !== 0;
-    const exhausted = (isNeeded && this.plan?.exhausted.filter(mayRetry)) || [];
-    this.#exhaustedSinceMs = exhausted.length > 0 ? (this.#exhaustedSinceMs ?? nowMs) : undefined;
-    if (this.#exhaustedSinceMs === undefined || this.isBusy) return;
-    const isForgotten = this.#exhaustedSinceMs - this.#retry.atMs > RETRY_MS.forgotten;
-    const waitMs = isForgotten ? RETRY_MS.first : this.#retry.nextWaitMs;
-    if (nowMs < this.#exhaustedSinceMs + waitMs) return;
-    this.#exhaustedSinceMs = undefined;
-    this.#retry = { atMs: nowMs, nextWaitMs: Math.min(2 * waitMs, RETRY_MS.longest) };
-    for (const resource of new Set(exhausted)) {
+    const { wallMs, outbox, autonomy, options, replica } = this.#context;
+    const isDue = (id: string) => {
+      const streak = parseStreak(this.#operations.attributes.get(streakAttribute(id)));
+      // A failed probe begins no streak, but its first retry does.
+      const since = streak ?? { failures: 0, retries: 0, beganMs: 0, lastMs: 0 };
+      return (
+        autonomy.mayRetryStart(id, options.name) &&
+        remainingMs(replica.facts, id, 'retry', since, wallMs) === 0
+      );
+    };
+    if (!isNeeded || this.isBusy) return;
+    for (const resource of new Set(this.plan?.exhausted.filter(isDue))) {
       outbox.log('info', 'local-retry', `trying ${resource} again after its failure`, { resource });
-      this.#operations.slots.cleanupByOperator(resource);
+      this.#operations.retry(resource, wallMs);
     }
   }
 

@@ -122,6 +122,24 @@ export class LocalMember implements MemberFacts {
     return this.#context.replica.facts.prefersAvailability(instance);
   }
 
+  revisionsOf(instance: string): string {
+    const { state, facts } = this.#context.replica;
+    const { resource } = ownershipSubject(instance);
+    const ids = [
+      facts.definitionOf(resource)?.id ?? resource,
+      ...(facts.primitives.get(resource)?.parents ?? []),
+    ];
+    return ids.map((id) => state.configuration.revisions.get(`resource/${id}`)).join();
+  }
+
+  isOwnedElsewhere(instance: string): boolean {
+    const { state, facts } = this.#context.replica;
+    return (
+      facts.isExclusive(instance) &&
+      (state.holders.get(instance) ?? []).some(({ node }) => node !== this.name)
+    );
+  }
+
   isConfigured(instance: string): boolean {
     return this.#context.replica.facts.definitionOf(ownershipSubject(instance).resource) !== undefined;
   }
@@ -193,11 +211,18 @@ export class LocalMember implements MemberFacts {
   records(order: RecordsOrder): void {
     if (order.term < this.#context.replica.consensus.term) return;
     const resource = order.resource ?? undefined;
-    if (order.order === 'cleanup')
+    if (order.order === 'cleanup' && order.name === 'retry' && resource !== undefined)
+      this.operations.retry(resource, this.#context.wallMs);
+    else if (order.order === 'cleanup')
       this.operations.slots.cleanupByOperator(resource, order.operation ?? undefined);
     else if (order.order === 'reprobe') this.operations.slots.forget(resource);
     else if (order.order === 'fail')
-      this.operations.declareFailed(resource ?? '', order.name ?? '', this.#context.wallMs);
+      this.operations.declareFailed(
+        resource ?? '',
+        order.name ?? '',
+        this.#context.nowMs,
+        this.#context.wallMs,
+      );
     else if (order.name !== null) this.setTransientAttribute(order.name, order.value, order.dampenMs);
     if (order.order !== 'attribute') this.operations.changes.unsolicited = true;
   }

@@ -19,6 +19,10 @@ export interface MemberFacts {
   mayRestore(instance: string, nowMs: number): boolean;
   /** Returns true if this node may start an instance without a leader's command (rule 30). */
   prefersAvailability(instance: string): boolean;
+  /** Returns a text that changes when the instance's resource, group or clone is edited. */
+  revisionsOf(instance: string): string;
+  /** Returns true if the log assigns an exclusive instance to another node. */
+  isOwnedElsewhere(instance: string): boolean;
   /** Returns false for an instance of a resource that was deleted or renamed. */
   isConfigured(instance: string): boolean;
   /** Returns true if a failed migration of this instance is followed by a probe. It needs an ownership record. */

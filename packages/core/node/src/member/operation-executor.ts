@@ -89,6 +89,7 @@ export class OperationExecutor {
     for (const command of this.intake.takeReady(nowMs)) this.admit(command, nowMs, wallMs);
     for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#start(slot, job, wallMs);
     this.#broken.advance(nowMs);
+    this.#failures.review();
     for (let ended = this.#instant.shift(); ended; ended = this.#instant.shift())
       this.result(ended, nowMs, wallMs);
   }
@@ -123,11 +124,10 @@ export class OperationExecutor {
       return;
     }
     slot.running = null;
-    const wallSeconds = Math.floor(wallMs / 1000);
-    this.#finish(slot, running, this.#followUps.conclude(ended, nowMs), nowMs, wallSeconds);
+    this.#finish(slot, running, this.#followUps.conclude(ended, nowMs), nowMs, wallMs);
     if (check.isConclusiveCheck(running, result)) {
       const probe = { ...running, job: check.checkJob(running), callId: ++this.lastCallId };
-      this.#finish(slot, { ...probe, attributes: probe.job.action.attributes }, result, nowMs, wallSeconds);
+      this.#finish(slot, { ...probe, attributes: probe.job.action.attributes }, result, nowMs, wallMs);
     }
     this.#startNext(slot, nowMs, wallMs);
     this.#recurring.reschedule(slot, nowMs);
@@ -140,7 +140,7 @@ export class OperationExecutor {
   }
 
   /** Marks a resource as failed on request, so that it is recovered. Returns false if it is not running here. */
-  declareFailed(resource: string, by: string, wallMs: number): boolean {
+  declareFailed(resource: string, by: string, nowMs: number, wallMs: number): boolean {
     const slot = this.slots.get(resource) ?? this.slots.get(ownershipSubject(resource).resource);
     if (!slot || slot.activeSince === 0) return false;
     const wallSeconds = Math.floor(wallMs / 1000);
@@ -149,8 +149,13 @@ export class OperationExecutor {
     slot.history.record(executed, result, wallSeconds);
     this.changes.changed(slot.id);
     this.changes.unsolicited = true;
-    this.#failures.count(slot, job, result, wallSeconds);
+    this.#failures.count(slot, job, result, { nowMs, wallMs });
     return true;
+  }
+
+  /** Clears the failures of an instance, so that it is probed and tried again. */
+  retry(id: string, wallMs: number): void {
+    this.#failures.retry(id, wallMs, () => this.slots.cleanupByOperator(id));
   }
 
   /** Refuses the starts that have not begun, because this node has lost its authority (rule 15). */
@@ -346,8 +351,9 @@ export class OperationExecutor {
     running: NonNullable<ResourceSlot['running']>,
     reported: AgentResult,
     nowMs: number,
-    wallSeconds: number,
+    wallMs: number,
   ): void {
+    const wallSeconds = Math.floor(wallMs / 1000);
     const { job } = running;
     if (job.operation === 'notify') {
       // The failure of a notification says nothing about the resource, as not every agent supports it.
@@ -392,11 +398,11 @@ export class OperationExecutor {
     }
     slot.explainExit(running, result);
     this.#failures.observe(slot, job, result, nowMs);
-    if (this.#stopsRemains(slot, job, result, wallSeconds * 1000)) return;
+    if (this.#stopsRemains(slot, job, result, wallMs)) return;
     if (this.#isGone(slot, job, result) && !slot.isNamedBy(job.action)) {
       // The instance started here is gone, but one with the current configuration may exist, so probe again.
       this.slots.reset(slot, job.action.resource!);
-      this.#start(slot, job, wallSeconds * 1000);
+      this.#start(slot, job, wallMs);
       return;
     }
     const ended = slot.instance;
@@ -428,7 +434,7 @@ export class OperationExecutor {
     logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result });
     this.#broken.recorded(slot, result, nowMs);
     const isHarmless = hasReportedFailure(recurring) || (job.operation === 'stop' && this.#neverRan(slot));
-    if (failed && !isHarmless) this.#failures.count(slot, job, result, wallSeconds);
+    if (failed && !isHarmless) this.#failures.count(slot, job, result, { nowMs, wallMs });
     if (job.token && !recurring?.reported) {
       this.intake.reportJobResult(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
     } else {

@@ -107,13 +107,13 @@ describe('a service that keeps failing soon after its start', () => {
     expect(cluster.resource('web')).not.toHaveProperty('backoff');
   });
 
-  test('is started by a new leader, which counts again', () => {
+  test('keeps its wait under a new leader', () => {
     const cluster = new Looping(WEB).reachLongWait();
     expect(cluster.leader()?.name).toBe('n1');
     cluster.kill('n1', true);
-    expect(cluster.awaitStart(5000)).toBe(true);
-    expect(cluster.run(10_000, () => cluster.resource('web')?.backoff !== undefined)).toBe(true);
-    expect(cluster.resource('web')?.backoff).toMatchObject([{ failures: 4 }]);
+    expect(cluster.awaitStart(10_000)).toBe(false);
+    expect(cluster.resource('web')?.backoff).toMatchObject([{ failures: 8 }]);
+    expect(cluster.awaitStart(7000)).toBe(true);
   });
 
   test('stops only the later members of its group, and holds up nothing else', () => {
@@ -189,7 +189,7 @@ location first top rule role=Promoted 100: #uname eq n3\nlocation second top rul
       cluster.takeOperations();
       expect(cluster.awaitStart(17_000)).toBe(true);
       cluster.isBroken = false;
-      cluster.run(25_000);
+      cluster.run(295_000);
       expect(cluster.takeOperations()).toEqual(['n3 start db']);
       cluster.run(7000);
       expect(cluster.takeOperations()).toEqual(['n2 demote db', 'n3 promote db']);

@@ -5,8 +5,10 @@ import {
   FAILURE_SOURCES,
   failCount,
   type PolicyResult,
+  type ResourceInstance,
   SAME_OUTAGE_SECONDS,
 } from '@holdfast/policy-engine';
+import { parseStreak, streakAttribute } from '../restart-rule.ts';
 
 /** The ban source for a failed stop, which is never retried automatically. */
 const STOP_FAILED = 'stop failed';
@@ -14,7 +16,7 @@ const STOP_FAILED = 'stop failed';
 /** The nodes from which only its failures keep a resource that does not run. */
 export interface Exhaustion {
   readonly nodes: readonly string[];
-  /** The nodes on which it last failed well before its newest failure. Its group may have to move there. */
+  /** The nodes on which it last failed well before its newest streak began. Its group may have to move there. */
   readonly earlier: readonly string[];
 }
 
@@ -31,9 +33,10 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
   if (down.length === 0) return {};
   const instances = new Map(state.allResources.map((each) => [each.id, each]));
   const found: Record<string, Exhaustion> = {};
-  for (const { resource, nodes } of down) {
-    const instance = instances.get(resource);
+  for (const { resource: id, nodes } of down) {
+    const instance = instances.get(id);
     if (!instance?.managed || instance.removed) continue;
+    const resource = instance.unique ? id : instance.configured.id;
     const available = nodes.filter(({ node, chosen }) => {
       const { online, unclean, shutdown, standby, maintenance } = state.nodesByName.get(node) ?? {};
       return !chosen && online && !unclean && !shutdown && !standby && !maintenance;
@@ -42,6 +45,11 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
       node,
       sources: contributions.filter(({ score }) => score <= -INFINITY_SCORE).map(({ source }) => source),
     }));
+    if (!instance.unique) {
+      const failed = bans.filter((each) => isBarredInstance(state, instance, each)).map(({ node }) => node);
+      if (failed.length > 0) found[resource] = { nodes: failed, earlier: [] };
+      continue;
+    }
     const eligible = bans.filter(({ sources }) => sources.every((source) => FAILURE_SOURCES.has(source)));
     // The policy engine lifts the bans for crash loops when they cover every node.
     const hasLooped = (node: string) =>
@@ -57,7 +65,10 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
         failCount(state, instance, node, { effective: true }).lastFailure,
       ]),
     );
-    const outageSeconds = Math.max(...failedAt.values()) - SAME_OUTAGE_SECONDS;
+    const beganMs = state.nodes.map(
+      ({ attributes }) => parseStreak(attributes.get(streakAttribute(id)))?.beganMs ?? 0,
+    );
+    const outageSeconds = Math.max(...beganMs) / 1000 - SAME_OUTAGE_SECONDS;
     // A node without a fail count is banned by a probe, which has found that it lacks the software.
     const earlier = bans.flatMap(({ node, sources }) => {
       const isBarred =
@@ -68,6 +79,26 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
       found[resource] = { nodes: eligible.map(({ node }) => node), earlier };
   }
   return found;
+}
+
+/**
+ * Returns whether only its own failure keeps an anonymous instance off a node. The ban covers the whole clone, so the
+ * node also counts as full, and the other members of a cloned group are banned too.
+ */
+function isBarredInstance(
+  { failedOperations, nodesByName }: PolicyResult['state'],
+  instance: ResourceInstance,
+  { node, sources }: { readonly node: string; readonly sources: readonly string[] },
+): boolean {
+  const own = sources.filter((source) => source !== '#instances' && source !== '#group-members');
+  if (own.length === 0 || own.some((source) => !FAILURE_SOURCES.has(source) || source === STOP_FAILED))
+    return false;
+  const { id } = instance.configured;
+  const counted = [...(nodesByName.get(node)?.attributes.keys() ?? [])];
+  return (
+    counted.some((name) => name.startsWith(`fail-count-${id}#`)) ||
+    failedOperations.some((each) => each.node.name === node && each.resource.configured.id === id)
+  );
 }
 
 /** Returns the instances that are not placed, and that a failure bars from a node. `isFinal` marks a failed stop. */

@@ -21,6 +21,7 @@ import {
   type ResourceHistory,
   TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
+import { restartWaits } from '../restart-rule.ts';
 import { ownedInstances } from './absent-nodes.ts';
 
 /** The parts of the replicated state from which the policy engine's input is built. */
@@ -43,6 +44,8 @@ export interface ClusterViewOptions {
   readonly cutOff?: readonly string[];
   /** Per fenced node, the instances whose end is yet to be announced to their clones. It owns nothing else. */
   readonly unannounced?: ReadonlyMap<string, readonly OwnedInstance[]>;
+  /** Whether restarts wait as `restart-rule.ts` demands. A forecast looks beyond those waits. */
+  readonly delaysRestarts?: boolean;
   /** Returns true if the last attempt to fence a node has failed. */
   readonly hasFailedToFence?: (node: string) => boolean;
   readonly wallMs: number;
@@ -94,6 +97,7 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord, read: Read
     const transient = { ...(entry?.attributes ?? {}) };
     if (member.leaving) transient.shutdown = String(Math.floor(wallMs / 1000));
     if (name === options.drained) transient.standby = 'on';
+    const waits = options.delaysRestarts ? restartWaits(options.facts, transient, wallMs) : [];
     return {
       ...base,
       inCcm: member.sinceMs === undefined ? 'true' : String(Math.floor(member.sinceMs / 1000)),
@@ -104,6 +108,7 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord, read: Read
       ...transientUtilization(name, transient),
       resources: entry ? read(member, entry) : [],
       hasHistory: entry !== undefined,
+      ...(waits.length > 0 && { delayedStarts: waits.map(({ instance }) => instance) }),
       ...(options.hasFailedToFence?.(name) && { hasFailedFencing: true }),
     };
   }

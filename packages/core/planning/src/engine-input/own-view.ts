@@ -20,7 +20,7 @@ export function ownView(
   context: ReadOnlyNode,
   operations: OwnRecords,
   state: ViewedState = context.replica.state,
-  assumed: Partial<Pick<ClusterViewOptions, 'fencing' | 'drained'>> = {},
+  assumed: Partial<Pick<ClusterViewOptions, 'fencing' | 'drained' | 'delaysRestarts'>> = {},
 ): ClusterInformation {
   const { replica, options, incarnation, wallMs } = context;
   const histories = [...operations.slots.all()].map((slot) => slot.toReport());

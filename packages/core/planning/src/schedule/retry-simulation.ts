@@ -5,6 +5,7 @@ import {
   OCF,
   OP_STATUS,
   type ResourceHistory,
+  resourceIdOf,
 } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
 
@@ -68,6 +69,8 @@ export function disruptedBy({ synapses }: ActionGraph): Set<string> {
 export function startsOn({ synapses }: ActionGraph, resource: string, node: string): boolean {
   return synapses.some(
     ({ action }) =>
-      action.operation === 'start' && action.resource?.id === resource && executingNode(action) === node,
+      action.operation === 'start' &&
+      [action.resource?.id, resourceIdOf(action.resource?.id ?? '')].includes(resource) &&
+      executingNode(action) === node,
   );
 }

@@ -1,24 +1,19 @@
-import type { Log, ReadOnlyNode } from '@holdfast/cluster-state';
-import { type ClusterInformation, ownershipSubject, parseDurationMs } from '@holdfast/model';
+import type { Log, ReadOnlyNode, ReportRegistry } from '@holdfast/cluster-state';
+import { type ClusterInformation, ownershipSubject } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
+import { parseStreak, remainingMs, streakAttribute, waitMs } from '../restart-rule.ts';
 import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
 
 interface Retry {
-  pauseMs: number;
-  /** Time of the next attempt; undefined while an attempt is in progress or the resource is running. */
+  /** Time of the next attempt; undefined while an attempt is in progress, or maintenance forbids one. */
   dueAtMs: number | undefined;
-  /** When the present pause ends. It runs on while a resource in a crash loop is restarted. */
-  pausedUntilMs: number;
-  /** When a transition last found the resource failed on every eligible node. */
-  seenAtMs: number;
-  /** Whether a retry was made after the current pause. */
-  tried: boolean;
   /** The nodes from which the resource is banned only because of its failures. */
   nodes: readonly string[];
   /** The nodes that have not been tried in this outage. They get one attempt at once, as in any failover. */
   untried: readonly string[];
-  /** Why the last retry was skipped. */
+  /** How many retries in a row were skipped, and why the last one was. */
+  skips: number;
   obstacle?: string | undefined;
 }
 
@@ -49,23 +44,20 @@ export interface RetryPlanner {
   /** Starts a policy engine run whose transition is not executed, and returns its token. */
   compute(input: ClusterInformation): number;
   clearFailures(resource: string, node: string): void;
+  readonly reports: ReportRegistry;
   readonly log: Log;
 }
 
-const MAX_PAUSE_MS = 15 * 60_000;
-/** How long a resource must run beyond its last pause before the backoff is reset, in milliseconds. */
-const STABLE_MS = 60_000;
-
 /**
- * Implements `start-retry-interval`: retries a resource that has failed on every eligible node, with exponential
- * backoff. The cause is often external and brief, such as a name server or disk outage, and should not need an
+ * Retries a resource that has failed on every eligible node, or a clone instance that has failed on its own, when
+ * `restart-rule.ts` allows it. The cause is often external and brief, such as a name server or disk outage, and should not need an
  * operator. Failures are cleared only on nodes where the policy engine predicts that the start disrupts no other
- * resource, apart from one attempt on each node whose failure precedes the outage. A new leader restarts the backoff.
+ * resource, apart from one attempt on each node whose failure precedes the outage.
  */
 export class StartRetries {
   readonly #context: ReadOnlyNode;
   readonly #planner: RetryPlanner;
-  readonly #retries = new Map<string, Retry>();
+  #retries = new Map<string, Retry>();
   #simulation: RetrySimulation | undefined;
 
   constructor(context: ReadOnlyNode, planner: RetryPlanner) {
@@ -75,34 +67,31 @@ export class StartRetries {
 
   /** Updates the retries from the newest transition's exhausted resources, and drops any simulation as stale. */
   update(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
-    const { nowMs } = this.#context;
-    const now = new Map(Object.entries(exhausted));
+    const before = this.#retries;
     this.#simulation = undefined;
-    for (const [id, retry] of this.#retries) {
-      const nodes = now.get(id)?.nodes;
-      Object.assign(retry, nodes ? { seenAtMs: nowMs, nodes } : { dueAtMs: undefined, obstacle: undefined });
-      if (nowMs > retry.seenAtMs + retry.pauseMs + STABLE_MS) this.#retries.delete(id);
+    this.#retries = new Map();
+    for (const [id, { nodes, earlier }] of Object.entries(exhausted)) {
+      const known = before.get(id);
+      const leftMs = this.#remainingMs(id, nodes);
+      if (leftMs === undefined) continue;
+      const dueAtMs = this.#context.nowMs + (earlier.length > 0 ? 0 : leftMs);
+      const isPending = known?.dueAtMs !== undefined;
+      this.#retries.set(id, isPending ? { ...known, nodes } : { dueAtMs, nodes, untried: earlier, skips: 0 });
     }
-    for (const [id, { nodes, earlier }] of now) {
-      const firstMs = this.#firstPauseMs(id);
-      const known = this.#retries.get(id);
-      if (firstMs <= 0) this.#retries.delete(id);
-      if (known?.dueAtMs !== undefined || firstMs <= 0) continue;
-      const pauseMs = known?.tried ? this.#doubled(id, known) : (known?.pauseMs ?? firstMs);
-      const untried = known?.untried ?? earlier;
-      if (nodes.length + untried.length === 0) continue;
-      const pausedUntilMs = known === undefined || known.tried ? nowMs + pauseMs : known.pausedUntilMs;
-      const dueAtMs = untried.length > 0 ? nowMs : Math.max(nowMs, pausedUntilMs);
-      this.#retries.set(id, {
-        pauseMs,
-        dueAtMs,
-        pausedUntilMs,
-        seenAtMs: nowMs,
-        tried: false,
-        nodes,
-        untried,
-      });
-    }
+  }
+
+  /** A failed probe begins no streak, and neither does a node older than 0.13.0. The wait then begins now. */
+  #remainingMs(id: string, nodes: readonly string[]): number | undefined {
+    const { replica, wallMs } = this.#context;
+    const none = { failures: 0, retries: 0, beganMs: wallMs, lastMs: wallMs };
+    const streaks = nodes.map(
+      (node) => parseStreak(this.#planner.reports.get(node)?.attributes[streakAttribute(id)]) ?? none,
+    );
+    const merged = streaks.reduce(
+      (a, b) => ({ ...a, retries: Math.min(a.retries, b.retries), lastMs: Math.max(a.lastMs, b.lastMs) }),
+      streaks[0] ?? none,
+    );
+    return remainingMs(replica.facts, id, 'retry', merged, wallMs);
   }
 
   /** Returns the next retry of a primitive or of one of its instances, or undefined if none is scheduled. */
@@ -183,9 +172,8 @@ export class StartRetries {
     const retry = this.#retries.get(resource);
     if (retry === undefined) return false;
     retry.untried = [];
-    retry.pausedUntilMs = nowMs + retry.pauseMs;
     if (harmless.length === 0 && isFailover) {
-      retry.dueAtMs = retry.pausedUntilMs;
+      retry.dueAtMs = nowMs + (this.#remainingMs(resource, retry.nodes) ?? NEVER);
       return false;
     }
     if (harmless.length === 0) {
@@ -193,9 +181,8 @@ export class StartRetries {
         disrupted.size > 0
           ? `it would stop or move ${[...disrupted].join(', ')}`
           : 'another condition prevents it from starting';
-      retry.pauseMs = this.#doubled(resource, retry);
-      retry.pausedUntilMs = nowMs + retry.pauseMs;
-      retry.dueAtMs = retry.pausedUntilMs;
+      const skipped = { failures: 0, retries: ++retry.skips };
+      retry.dueAtMs = nowMs + (waitMs(this.#context.replica.facts, resource, 'retry', skipped) ?? NEVER);
       this.#planner.log(
         'info',
         'start-not-retried',
@@ -206,20 +193,11 @@ export class StartRetries {
       );
       return false;
     }
-    Object.assign(retry, { dueAtMs: undefined, tried: !isFailover, obstacle: undefined });
+    Object.assign(retry, { dueAtMs: undefined, obstacle: undefined });
     const text = `${resource} failed on all eligible nodes; retrying on ${harmless.join(', ')}`;
     this.#planner.log('info', 'start-retried', text, { resource });
     for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))
       this.#planner.clearFailures(resource, node);
     return true;
-  }
-
-  #firstPauseMs(id: string): number {
-    const meta = this.#context.replica.facts.resolved.meta(ownershipSubject(id).resource);
-    return parseDurationMs(meta.get('start-retry-interval') ?? '') ?? 0;
-  }
-
-  #doubled(id: string, { pauseMs }: Retry): number {
-    return Math.min(Math.max(MAX_PAUSE_MS, this.#firstPauseMs(id)), 2 * pauseMs);
   }
 }

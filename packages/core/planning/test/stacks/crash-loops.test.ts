@@ -85,3 +85,25 @@ colocation together inf: address webs\nlocation home address 100: n1`;
     expect([cluster.where('web'), cluster.where('address')]).toEqual([PAIR, ['n1']]);
   });
 });
+
+describe('after a power failure whose storage returns late', () => {
+  test.each([
+    ['a clone', 'clone mounts mount'],
+    ['a cloned group', `${monitored('volume')}\ngroup storage volume mount\nclone mounts storage`],
+  ])('%s is retried on each node, and its dependent starts', (_, clone) => {
+    const cluster = new StackCluster(
+      `${monitored('mount')}\n${clone}\n${monitored('app')}\norder first Mandatory: mounts app\ncolocation with inf: app mounts`,
+      PAIR,
+    );
+    for (const node of PAIR) cluster.kill(node, true);
+    for (const node of PAIR) cluster.faults.set(`${node} start mount`, 1);
+    for (const node of PAIR) cluster.boot(node);
+    cluster.run(20_000);
+    cluster.faults.delete('n2 start mount');
+    expect(cluster.run(25_000, () => cluster.where('app').length === 1)).toBe(true);
+    cluster.takeOperations();
+    cluster.faults.clear();
+    expect(cluster.run(90_000, () => cluster.where('mount').length === 2)).toBe(true);
+    expect(cluster.takeInterruptions().filter((line) => line.startsWith('n2'))).toEqual([]);
+  });
+});

@@ -12,7 +12,6 @@ const BANS: Readonly<Record<BanReason, string>> = {
   stalled: 'the node cannot store the log',
   drained: 'the node is drained',
   migrating: 'it is being migrated to another node',
-  probation: 'it has only just been restarted after repeated failures',
   'held-elsewhere': 'another node holds it',
 };
 

@@ -10,8 +10,6 @@ export type BanReason =
   | 'drained'
   /** The instance is being migrated to another node. */
   | 'migrating'
-  /** The instance has only just been restarted in a crash loop. */
-  | 'probation'
   /** The nodes have chosen another holder (rule 30). */
   | 'held-elsewhere';
 

@@ -116,7 +116,8 @@ expires with it, so the resource may move back.`,
     byDefault: '`0` (never)',
     meaning: `How long the cluster waits before it [tries again](failure-handling.md#failed-starts) to start a resource that has
 failed on every node. The wait doubles after each attempt, up to 15 minutes. \`holdfast cluster init\` sets the value \`10s\` in
-\`rsc_defaults\`. Pacemaker has no such attribute.`,
+\`rsc_defaults\`. A resource with \`guarantee=availability\` is retried after 1 to 30 seconds, unless the value is written as
+\`0\`. Pacemaker has no such attribute.`,
     example: `${WEB} meta start-retry-interval=30s`,
   },
   'monitor-retries': {

@@ -95,7 +95,8 @@ export interface RecordsOrder {
   readonly term: number;
   /**
    * `cleanup` clears failures, `reprobe` clears all history, `attribute` sets a transient attribute, and `fail` marks a
-   * resource as failed (from feature level 4), with the requester in `name`.
+   * resource as failed (from feature level 4), with the requester in `name`. A `cleanup` with the name `retry` comes
+   * from the cluster itself, and continues the streak of failures. Nodes older than 0.13.0 ignore that name.
    */
   readonly order: 'cleanup' | 'reprobe' | 'attribute' | 'fail';
   readonly resource: string | null;

@@ -34,14 +34,21 @@ export function historyIdsOf(
   return [...ids];
 }
 
-/** Orders nodes to clear failures, so that the failed resources may be tried there again. */
-export function clearFailures(context: Context, { resource, operation, node }: CleanupScope): void {
+/**
+ * Orders nodes to clear failures, so that the failed resources may be tried there again.
+ * @param isRetry whether the cluster itself tries again, which continues the streak
+ */
+export function clearFailures(
+  context: Context,
+  { resource, operation, node }: CleanupScope,
+  isRetry = false,
+): void {
   const { replica, outbox } = context;
   const { term } = replica.consensus;
   for (const { name, status } of replica.state.members.values()) {
     if (status !== 'admitted' || (node !== undefined && node !== name)) continue;
     const order = { kind: 'records', term, order: 'cleanup', resource, name: null, value: null } as const;
-    outbox.send(name, { ...order, operation: operation ?? null });
+    outbox.send(name, { ...order, operation: operation ?? null, ...(isRetry && { name: 'retry' }) });
   }
 }
 

@@ -2,7 +2,7 @@ import { sentByLostNodes, type TimedPart } from '@holdfast/cluster-state';
 import type { ClusterInformation } from '@holdfast/model';
 import {
   activeRetired,
-  type CrashLoops,
+  type DelayedRestarts,
   type KeptTransition,
   type MigrationHolds,
   type PlannerView,
@@ -50,7 +50,7 @@ export class TransitionPlanner implements PlannerView {
   readonly kept: KeptTransition[] = [];
   problem: string | undefined;
   readonly retries: StartRetries;
-  readonly crashLoops: CrashLoops;
+  readonly restarts: DelayedRestarts;
   readonly migrations: MigrationHolds;
   readonly unannounced: Planning['unannounced'];
   readonly stopFencings: Planning['stopFencings'];
@@ -82,7 +82,7 @@ export class TransitionPlanner implements PlannerView {
     const sources: PlanningSources = { reports, fencing, arrivals: ownership.arrivals };
     const planning = new Planning(readOnly(context), sources);
     this.#planning = planning;
-    this.crashLoops = planning.crashLoops;
+    this.restarts = planning.restarts;
     this.migrations = planning.migrations;
     this.unannounced = planning.unannounced;
     this.stopFencings = planning.stopFencings;
@@ -91,7 +91,8 @@ export class TransitionPlanner implements PlannerView {
     this.retries = new StartRetries(readOnly(context), {
       view: () => planning.placementView(),
       compute: (input) => this.#emit(input),
-      clearFailures: (resource, node) => clearFailures(context, { resource, node }),
+      clearFailures: (resource, node) => clearFailures(context, { resource, node }, true),
+      reports,
       log: context.outbox.log,
     });
     this.#guardedRetries = guarded(context, 'the retry of failed starts', this.retries);
@@ -126,7 +127,7 @@ export class TransitionPlanner implements PlannerView {
     const { stalled, failedProbes } = this.#planning;
     const isIdle = () => this.#walks.length === 0 && !this.#computing;
     const due = { nextDeadlineMs: () => schedule.nextDeadlineMs(isIdle()) };
-    for (const each of [due, stalled, failedProbes, this.retries, this.crashLoops])
+    for (const each of [due, stalled, failedProbes, this.retries, this.restarts])
       timers.follow('transition', each);
     schedule.advance();
     for (const { node, resource } of failedProbes.takeDue()) {
@@ -134,7 +135,7 @@ export class TransitionPlanner implements PlannerView {
       sendReprobe(this.#context, node, resource);
     }
     this.#noteStalls();
-    for (const id of this.crashLoops.takeDue())
+    for (const id of this.restarts.takeDue())
       schedule.invalidateAndRetry(`the backoff of ${id} has ended`, 'timer');
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
@@ -175,7 +176,7 @@ export class TransitionPlanner implements PlannerView {
     const { schedule, planned } = this.#parts;
     if (answer.error === undefined) {
       planned.updateFromResult(answer);
-      this.crashLoops.update(answer);
+      this.restarts.update(answer);
       this.outdatedProbes.update(answer, computing.configIndex);
       this.stopFencings.update(answer);
       // Before the fencing begins, because its target may be this leader.
