@@ -56,7 +56,7 @@ describe('the expected failures', () => {
     const patterns = Object.values(causesFor(driver)).flatMap(({ cells }) =>
       cells.map((line) => line.split(' ')[0] ?? ''),
     );
-    expect(patterns.filter((pattern) => !CELLS.some((cell) => matches(pattern, cell)))).toEqual([]);
+    expect(patterns.filter((pattern) => !CELLS.some((cell) => matches(pattern, nameOf(cell))))).toEqual([]);
   });
 
   it('of one driver do not hold for the other', () => {
@@ -68,7 +68,7 @@ describe('the expected failures', () => {
   it('excuse neither another symptom nor a cell that passes', () => {
     const causes = { example: { description: '', cells: ['five/off/*/reboot,pause down twice?'] } };
     const surprises = (name: string, ...symptoms: ('down' | 'twice' | 'reset')[]) =>
-      surprisesOf(cellNamed(name), new Map(symptoms.map((each) => [each, 'seen'])), causes);
+      surprisesOf(name, new Map(symptoms.map((each) => [each, 'seen'])), causes);
     expect(surprises('five/off/idle/pause', 'down')).toEqual([]);
     expect(surprises('five/off/idle/pause', 'down', 'twice', 'reset')).toEqual(['reset: seen']);
     expect(surprises('five/off/idle/pause')).toEqual([expect.stringContaining('did not occur')]);

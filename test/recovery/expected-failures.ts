@@ -1,5 +1,4 @@
 import type { Symptom } from './cell-run.ts';
-import { type Cell, nameOf } from './table.ts';
 
 export type Driver = 'simulated' | 'real';
 
@@ -39,16 +38,16 @@ export function causesFor(driver: Driver, causes = CAUSES): Record<string, Cause
   return Object.fromEntries(entries);
 }
 
-export function matches(pattern: string, cell: Cell): boolean {
-  const values = nameOf(cell).split('/');
+export function matches(pattern: string, cellName: string): boolean {
+  const values = cellName.split('/');
   return pattern.split('/').every((part, at) => part === '*' || part.split(',').includes(values[at] ?? ''));
 }
 
-export function expectedSymptomsOf(cell: Cell, causes: typeof CAUSES): ExpectedSymptom[] {
+export function expectedSymptomsOf(cellName: string, causes: typeof CAUSES): ExpectedSymptom[] {
   return Object.entries(causes).flatMap(([cause, { cells }]) =>
     cells.flatMap((line) => {
       const [pattern = '', ...words] = line.split(' ');
-      if (!matches(pattern, cell)) return [];
+      if (!matches(pattern, cellName)) return [];
       return words.map((word) => ({
         cause,
         symptom: word.replace('?', '') as Symptom,
@@ -60,11 +59,11 @@ export function expectedSymptomsOf(cell: Cell, causes: typeof CAUSES): ExpectedS
 
 /** Returns the differences between the symptoms of a cell and the expected ones, in either direction. */
 export function surprisesOf(
-  cell: Cell,
+  cellName: string,
   symptoms: ReadonlyMap<Symptom, string>,
   causes: typeof CAUSES,
 ): string[] {
-  const expected = expectedSymptomsOf(cell, causes);
+  const expected = expectedSymptomsOf(cellName, causes);
   const added = [...symptoms].filter(([symptom]) => !expected.some((each) => each.symptom === symptom));
   const gone = expected.filter(({ symptom, isRace }) => !isRace && !symptoms.has(symptom));
   return [

@@ -23,7 +23,7 @@ const { values, positionals } = parseArgs({
 });
 
 const [pattern = '*'] = positionals;
-const cells = (values.sample ? coveringSample() : CELLS).filter((cell) => matches(pattern, cell));
+const cells = (values.sample ? coveringSample() : CELLS).filter((cell) => matches(pattern, nameOf(cell)));
 if (cells.length === 0) throw new Error(`no cell matches ${pattern}`);
 
 const causes = causesFor('simulated');
@@ -37,12 +37,12 @@ for (const cell of cells) {
     traceLines: Number(values.trace),
   });
   const { symptoms, neededOperator, longestRecoveryMs } = await runCell(cell, cluster);
-  const surprises = surprisesOf(cell, symptoms, causes);
+  const surprises = surprisesOf(nameOf(cell), symptoms, causes);
   const passed = neededOperator ? 'explained' : 'recovered';
   const outcome = surprises.length > 0 ? 'surprising' : symptoms.size > 0 ? 'expected' : passed;
   counts[outcome]++;
   if (symptoms.size === 0) longestMs = Math.max(longestMs, longestRecoveryMs);
-  const shown = expectedSymptomsOf(cell, causes).flatMap(({ cause, symptom }) =>
+  const shown = expectedSymptomsOf(nameOf(cell), causes).flatMap(({ cause, symptom }) =>
     symptoms.has(symptom) ? cause : [],
   );
   for (const cause of new Set(shown)) cellsByCause.set(cause, (cellsByCause.get(cause) ?? 0) + 1);

@@ -1,23 +1,14 @@
-import { ConfigurationDraft, parseStatements, readConfiguration, setNodeSwitch } from '@holdfast/formats';
-import { changeToJson, diffConfigurations, HoldfastError, StreamableConfiguration } from '@holdfast/model';
-import type {
-  ApiRequest,
-  ApiResponse,
-  DrainAnswer,
-  RemoveMemberAnswer,
-  StatusReport,
-} from '@holdfast/protocol';
-import { type ClusterDesign, configuredWith, Scenario } from '@holdfast/simulator';
+import { parseStatements, setNodeSwitch } from '@holdfast/formats';
+import { HoldfastError } from '@holdfast/model';
+import type { ApiRequest, DrainAnswer, RemoveMemberAnswer, StatusReport } from '@holdfast/protocol';
+import type { Scenario } from '@holdfast/simulator';
 import { refuseNeedlessRecovery } from '../../packages/programs/daemon/src/lifecycle/recovery.ts';
 import type { Command, Fault, Happening, TableCluster } from '../recovery/cluster.ts';
 import { primitiveOf, statementsOf } from '../recovery/statements.ts';
-import { type Cell, type Layout, layoutOf, SETUPS, type Service, type Setup } from '../recovery/table.ts';
-import { computePolicy } from './compute-policy.ts';
+import { type Cell, layoutOf, SETUPS, type Service } from '../recovery/table.ts';
+import { deviceAddressOf, scenarioOf } from './setup-scenario.ts';
+import { ORIGIN as origin, SimulatedOperator } from './simulated-operator.ts';
 
-const origin = 'operator';
-const WATCHDOG_MS = 5000;
-/** Slightly longer than a daemon's request timeout. */
-const RESPONSE_MS = 21_000;
 /** The daemon's default `stopTimeoutMs`. */
 const STOP_TIMEOUT_MS = 60_000;
 /** The shortest interval at which a daemon without a leader asks whether it has been removed. */
@@ -27,32 +18,10 @@ const ADDRESS = '192.0.2.10';
 const HOUR_MS = 3_600_000;
 const [OCF_SUCCESS, OCF_NOT_RUNNING] = [0, 7];
 
-const deviceAddressOf = (node: string) => `192.0.2.10${node.slice(1)}`;
-
-function designOf(drawn: ClusterDesign, setup: Setup, { nodes, witness, services }: Layout): ClusterDesign {
-  const device = (node: string) =>
-    `primitive power-${node} stonith:fence_sim params pcmk_host_list=${node} ip=${deviceAddressOf(node)} op monitor interval=60s`;
-  const statements = [
-    `property fencing-enabled=${setup.fencing !== 'none'}`,
-    ...(setup.fencing === 'watchdogs' ? [`property fencing-watchdog-timeout=${WATCHDOG_MS}ms`] : []),
-    ...(setup.hasObjectStore ? ['property witness-object=store'] : []),
-    ...(setup.fencing === 'devices' ? nodes.filter((node) => node !== witness).map(device) : []),
-    'rsc_defaults resource-stickiness=1000',
-  ];
-  const idsOf = (guarantee: Service['guarantee']) =>
-    services.filter((each) => each.guarantee === guarantee).map(({ id }) => id);
-  return {
-    ...drawn,
-    ...configuredWith(readConfiguration(statements.join('\n'))),
-    exclusive: idsOf('exclusivity'),
-    available: new Set(idsOf('availability')),
-    dependencies: new Map(),
-  };
-}
-
 /** Runs the cluster of a cell of the recovery table in the simulator. */
 export class SimulatedTableCluster implements TableCluster {
   readonly world: Scenario['world'];
+  readonly #operator: SimulatedOperator;
   /** Hosts that are cut off from every network. */
   readonly #isolated = new Set<string>();
   readonly #removed = new Set<string>();
@@ -62,28 +31,18 @@ export class SimulatedTableCluster implements TableCluster {
   #reportedFindings = 0;
 
   constructor(cell: Cell, { seed = 1, traceLines = 0 } = {}) {
-    const setup = SETUPS[cell.setup];
-    const pairShape = setup.hasWitness ? 'witness' : setup.hasObjectStore ? 'object' : 'pair';
-    const { world } = new Scenario({
+    const idsOf = (guarantee: Service['guarantee']) =>
+      layoutOf(cell).services.flatMap((each) => (each.guarantee === guarantee ? each.id : []));
+    const { world } = scenarioOf(SETUPS[cell.setup], {
       seed,
-      computePolicy,
       traceLines,
-      design: {
-        shape: setup.dataNodes === 2 ? pairShape : 'plain',
-        hosts: setup.dataNodes,
-        fencing: setup.fencing !== 'none',
-        linkCount: 1,
+      services: {
+        exclusive: idsOf('exclusivity'),
+        available: new Set(idsOf('availability')),
+        dependencies: new Map(),
       },
-      extras: {
-        slow: 0,
-        lifelike: true,
-        database: false,
-        watchdogMs: setup.fencing === 'watchdogs' ? WATCHDOG_MS : 0,
-      },
-      reshape: (drawn) => designOf(drawn, setup, layoutOf(cell)),
-      computeForecast: () => [],
-      isCalm: true,
     });
+    this.#operator = new SimulatedOperator(world, (isDone, forMs) => this.#runUntil(isDone, forMs));
     this.world = world;
     for (const [host, services] of world.services)
       services.behavior = {
@@ -247,17 +206,17 @@ export class SimulatedTableCluster implements TableCluster {
   }
 
   #execute(via: string, command: Command): unknown {
-    const load = (text: string) => this.#edit(via, (draft) => draft.update(parseStatements(text)));
+    const load = (text: string) => this.#operator.edit(via, (draft) => draft.update(parseStatements(text)));
     switch (command.kind) {
       case 'add':
         return load(statementsOf(command.services, ADDRESS));
       case 'make-exclusive':
         return load(primitiveOf({ id: command.service, guarantee: 'exclusivity' }, ADDRESS));
       case 'delete':
-        return this.#edit(via, (draft) => draft.delete([`${command.service}-at`, command.service]));
+        return this.#operator.edit(via, (draft) => draft.delete([`${command.service}-at`, command.service]));
       case 'standby':
       case 'online':
-        return this.#edit(via, (draft) =>
+        return this.#operator.edit(via, (draft) =>
           setNodeSwitch(draft, command.node, 'standby', command.kind === 'standby'),
         );
       case 'drain': {
@@ -266,9 +225,9 @@ export class SimulatedTableCluster implements TableCluster {
         return this.#pollDrain(command.node);
       }
       case 'clear-drain':
-        return this.#request(via, { kind: 'drain', step: 'clear', id: 'clear', origin });
+        return this.#operator.request(via, { kind: 'drain', step: 'clear', id: 'clear', origin });
       case 'confirm':
-        return this.#request(via, {
+        return this.#operator.request(via, {
           kind: 'confirmFenced',
           node: command.node,
           operator: origin,
@@ -282,7 +241,7 @@ export class SimulatedTableCluster implements TableCluster {
         );
         return this.#removed.add(command.node);
       case 'cleanup':
-        return this.#request(via, { kind: 'cleanup', origin });
+        return this.#operator.request(via, { kind: 'cleanup', origin });
       case 'recover':
         return refuseNeedlessRecovery(via, via, { ok: true, value: this.world.host(via).node?.status() });
     }
@@ -294,36 +253,12 @@ export class SimulatedTableCluster implements TableCluster {
       this.world.queue.after(DRAIN_POLL_MS, () => this.#pollDrain(node));
   }
 
-  #edit(via: string, change: (draft: ConfigurationDraft) => void): void {
-    const reading = this.#request(via, { kind: 'configuration' });
-    if (!(reading instanceof StreamableConfiguration)) throw new Error('the configuration cannot be read');
-    const { configuration, revisions } = reading.state;
-    const draft = new ConfigurationDraft(configuration);
-    change(draft);
-    const difference = diffConfigurations(
-      configuration,
-      draft.configuration(),
-      (key) => revisions.get(key) ?? 0,
-    );
-    this.#request(via, { kind: 'change', change: changeToJson(difference), origin });
-  }
-
   #repeat<Answer extends { state: string }>(via: string, request: ApiRequest, wanted: Answer['state']): void {
     for (let attempt = 0; attempt < 60; attempt++) {
-      if ((this.#request(via, request) as Answer).state === wanted) return;
+      if ((this.#operator.request(via, request) as Answer).state === wanted) return;
       this.#runUntil(() => false, 500);
     }
     throw new Error(`the request does not reach the state "${wanted}"`);
-  }
-
-  /** @throws Error if the request is refused or gets no response */
-  #request(via: string, request: ApiRequest): unknown {
-    const responses: ApiResponse[] = [];
-    if (this.world.request(via, request, (response) => responses.push(response)))
-      this.#runUntil(() => responses.length > 0, RESPONSE_MS);
-    const [response] = responses;
-    if (!response?.ok) throw new Error(response?.error.message ?? 'no response');
-    return response.value;
   }
 
   #runUntil(isDone: () => boolean, forMs: number): void {

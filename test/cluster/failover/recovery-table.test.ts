@@ -16,7 +16,7 @@ const SEED = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
 const PATTERNS = process.env.HOLDFAST_CELLS?.match(/\S+/g);
 
 function cellsMatching(pattern: string): Cell[] {
-  const cells = CELLS.filter((cell) => matches(pattern, cell));
+  const cells = CELLS.filter((cell) => matches(pattern, nameOf(cell)));
   if (cells.length === 0) throw new Error(`no cell matches ${pattern}`);
   return cells;
 }
@@ -45,7 +45,7 @@ async function surprisesIn(cell: Cell): Promise<string[]> {
     const { symptoms, longestRecoveryMs } = await runCell(cell, cluster);
     const shown = [...symptoms.keys()].sort().join() || 'no symptom';
     console.log(`${nameOf(cell)}: ${shown}, longest recovery ${Math.ceil(longestRecoveryMs / 1000)} s`);
-    surprises = [...surprisesOf(cell, symptoms, causesFor('real')), ...cluster.failedAssertions()];
+    surprises = [...surprisesOf(nameOf(cell), symptoms, causesFor('real')), ...cluster.failedAssertions()];
     return surprises;
   } finally {
     const hint = keeps
