@@ -14,6 +14,7 @@ export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario } from './scenario.ts';
 export { runSilences } from './silences.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';
+export { DATABASE, PROMOTED_DATABASE } from './workload/extras.ts';
 export { drawFeatures } from './workload/features.ts';
 export { SimulatedDisk } from './world/disk.ts';
 export { SWITCHING_AGENT } from './world/fence-device.ts';

@@ -30,7 +30,7 @@ export class FenceBeforeRecoverChecker {
     holders.set(host, { host, generation });
   }
 
-  /** Called when a stop succeeded or a probe found the resource not running. */
+  /** Called when a stop succeeded, a probe found the resource not running, or its agent could not even begin a start. */
   foundStopped(host: string, resource: string): void {
     this.#owners.get(resource)?.delete(host);
   }

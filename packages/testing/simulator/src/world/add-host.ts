@@ -69,6 +69,7 @@ function observerOf(world: WorldContext): ServiceObserver {
       world.note(`${host}: ${resource} is found active`);
       world.checkers.found(host, resource);
     },
+    neverStarted: (host, resource) => world.checkers.recovery.foundStopped(host, resource),
     wrongParameters: (host, problem) => world.checkers.report('S20-changes', `on ${host}: ${problem}`),
     commanded: (host, run) => {
       world.note(`${host}: ${run.operation} ${run.resource}`);

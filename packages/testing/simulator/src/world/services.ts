@@ -33,6 +33,7 @@ export const HEALTHY_AGENTS: AgentFaults = {
   meanDelayMs: 30,
 };
 
+const SHELL_SYNTAX_ERROR = 2;
 const OCF_NOT_INSTALLED = 5;
 const OCF_NOT_RUNNING = 7;
 const OCF_PROMOTED = 8;
@@ -76,6 +77,8 @@ export interface ServiceObserver {
   commanded(host: string, run: AgentRun): void;
   /** Called when a monitor finds an instance that an agent had falsely reported as stopped. */
   found(host: string, resource: string): void;
+  /** Called when the start of a stopped service fails before its agent has done anything. */
+  neverStarted(host: string, resource: string): void;
   /** Called when an agent gets other parameters than those that its instance was started with. */
   wrongParameters(host: string, problem: string): void;
   /** Called when an agent's result reaches the executor. */
@@ -109,6 +112,8 @@ export class HostServices {
   faults: AgentFaults;
   /** Resources whose agent is not installed. */
   readonly uninstalled = new Set<string>();
+  /** The types of the agents that have a syntax error. They end every action alike, `meta-data` included. */
+  readonly brokenAgents = new Set<string>();
   behavior: AgentBehavior | undefined;
   /** Runs the actions of the DLM controller's resource, to which `faults` do not apply. */
   dlm: DlmAgent | undefined;
@@ -179,11 +184,11 @@ export class HostServices {
         ...more,
       });
     };
-    if (this.uninstalled.has(run.resource)) {
-      // The executor reports a missing agent in this way.
-      const isJudged = run.operation !== 'meta-data' && run.operation !== 'notify';
-      const fault = { notExecuted: true, ...(isJudged && { agentFault: 'missing' as const }) };
-      this.#later(generation, 1, () => finish(OCF_NOT_INSTALLED, STATUS_NOT_INSTALLED, fault));
+    const unusable = this.#resultOfUnusableAgent(run);
+    if (unusable) {
+      if (run.operation === 'start' && !this.isActive(run.resource))
+        observer.neverStarted(host, run.resource);
+      this.#later(generation, 1, () => finish(unusable.rcCode, unusable.opStatus, unusable));
       return;
     }
     if (run.operation === 'meta-data') {
@@ -250,6 +255,18 @@ export class HostServices {
     if (!this.#active.has(resource)) return false;
     this.#deactivate(resource);
     return true;
+  }
+
+  /** Returns what the executor reports if the agent of a run is missing or broken. */
+  #resultOfUnusableAgent({ resource, type, operation }: AgentRun) {
+    const isJudged = operation !== 'meta-data' && operation !== 'notify';
+    if (this.uninstalled.has(resource)) {
+      const fault = { notExecuted: true, ...(isJudged && { agentFault: 'missing' as const }) };
+      return { rcCode: OCF_NOT_INSTALLED, opStatus: STATUS_NOT_INSTALLED, ...fault };
+    }
+    if (!this.brokenAgents.has(type)) return undefined;
+    const fault = { notExecuted: true, agentFault: 'broken' as const, exitReason: `${type}: Syntax error` };
+    return { rcCode: SHELL_SYNTAX_ERROR, opStatus: STATUS_DONE, ...(isJudged && fault) };
   }
 
   #later(generation: number, delayMs: number, action: () => void): void {
