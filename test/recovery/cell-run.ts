@@ -4,7 +4,7 @@ import { Situation } from './situation.ts';
 import { type Cell, isAbsent, type Service } from './table.ts';
 
 /** The time that L12 allows for a recovery. docs/safety.md states it. */
-const RECOVERY_MS = 120_000;
+export const RECOVERY_MS = 120_000;
 /** Longer than the tolerance and a watchdog's timeout together, so that every consequence of a step has shown. */
 const AFTERMATH_MS = 15_000;
 /** Within the default tolerance. */
@@ -23,6 +23,10 @@ export type Symptom =
   | 'address-down'
   | 'address-stopped'
   | 'address-twice'
+  | 'sacrificed'
+  | 'disordered'
+  | 'misplaced'
+  | 'ticketless'
   | 'reset'
   | 'unexplained'
   | 'bad-advice'

@@ -8,6 +8,7 @@ import {
 } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 import { operatorSeed } from './operator-seed.ts';
+import { stackSeed } from './stack-seed.ts';
 
 /** A campaign and a seed determine a run completely. The simulator's README describes each campaign. */
 export const CAMPAIGNS = {
@@ -16,6 +17,7 @@ export const CAMPAIGNS = {
   failovers: (seed, traceLines) => runPlainFailures({ seed, traceLines, computePolicy }),
   silences: (seed, traceLines) => runSilences({ seed, traceLines, computePolicy }),
   outages: (seed, traceLines) => runOutages({ seed, traceLines, computePolicy }),
+  stacks: stackSeed,
 } satisfies Record<string, (seed: number, traceLines: number) => SeedResult>;
 
 export type Campaign = keyof typeof CAMPAIGNS;

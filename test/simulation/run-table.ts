@@ -3,14 +3,12 @@
  *
  *   node --conditions=source test/simulation/run-table.ts [PATTERN] [--sample] [--list] [--seed N] [--trace LINES]
  *
- * PATTERN selects cells, as in `two-s3/slow-store` or `five/off,removed/idle/reboot`. `--sample` selects the covering
+ * PATTERN selects cells, as in `stack/postgres` or `five/off,removed/idle/reboot`. `--sample` selects the covering
  * sample, and `--list` prints a line for every cell. Exits with 1 if a cell differs from expected-failures.ts.
  */
 import { parseArgs } from 'node:util';
-import { runCell } from '../recovery/cell-run.ts';
 import { causesFor, expectedSymptomsOf, matches, surprisesOf } from '../recovery/expected-failures.ts';
-import { CELLS, coveringSample, nameOf } from '../recovery/table.ts';
-import { SimulatedTableCluster } from './table-cluster.ts';
+import { ALL_RUNS, sampleRuns } from './table-runs.ts';
 
 const { values, positionals } = parseArgs({
   options: {
@@ -23,7 +21,7 @@ const { values, positionals } = parseArgs({
 });
 
 const [pattern = '*'] = positionals;
-const cells = (values.sample ? coveringSample() : CELLS).filter((cell) => matches(pattern, nameOf(cell)));
+const cells = (values.sample ? sampleRuns() : ALL_RUNS).filter((cell) => matches(pattern, cell.name));
 if (cells.length === 0) throw new Error(`no cell matches ${pattern}`);
 
 const causes = causesFor('simulated');
@@ -32,27 +30,26 @@ const cellsByCause = new Map(Object.keys(causes).map((cause) => [cause, 0]));
 let longestMs = 0;
 
 for (const cell of cells) {
-  const cluster = new SimulatedTableCluster(cell, {
+  const { symptoms, neededOperator, longestRecoveryMs, world } = await cell.run({
     seed: Number(values.seed),
     traceLines: Number(values.trace),
   });
-  const { symptoms, neededOperator, longestRecoveryMs } = await runCell(cell, cluster);
-  const surprises = surprisesOf(nameOf(cell), symptoms, causes);
+  const surprises = surprisesOf(cell.name, symptoms, causes);
   const passed = neededOperator ? 'explained' : 'recovered';
   const outcome = surprises.length > 0 ? 'surprising' : symptoms.size > 0 ? 'expected' : passed;
   counts[outcome]++;
   if (symptoms.size === 0) longestMs = Math.max(longestMs, longestRecoveryMs);
-  const shown = expectedSymptomsOf(nameOf(cell), causes).flatMap(({ cause, symptom }) =>
+  const shown = expectedSymptomsOf(cell.name, causes).flatMap(({ cause, symptom }) =>
     symptoms.has(symptom) ? cause : [],
   );
   for (const cause of new Set(shown)) cellsByCause.set(cause, (cellsByCause.get(cause) ?? 0) + 1);
-  if (values.trace !== '0') console.log(cluster.world.trace.lines().join('\n'));
+  if (values.trace !== '0') console.log(world.trace.lines().join('\n'));
   if (values.list || surprises.length > 0)
-    console.log(`${nameOf(cell)} ${outcome} ${[...symptoms.keys()].sort().join()}`);
+    console.log(`${cell.name} ${outcome} ${[...symptoms.keys()].sort().join()}`);
   if (surprises.length === 0) continue;
   for (const surprise of surprises) console.log(`  ${surprise}`);
   const script = 'node_modules/.bin/node --conditions=source test/simulation/run-table.ts';
-  console.log(`  to replay it: ${script} ${nameOf(cell)} --seed ${values.seed} --trace 2000`);
+  console.log(`  to replay it: ${script} ${cell.name} --seed ${values.seed} --trace 2000`);
 }
 
 const row = (count: number, text: string) => console.log(`${String(count).padStart(5)}  ${text}`);
@@ -66,6 +63,6 @@ for (const [cause, count] of cellsByCause)
   if (count > 0) row(count, `${cause}: ${causes[cause]?.description}`);
 
 // A cause whose symptoms are all races would otherwise outlast its defect.
-const unseen = cells.length < CELLS.length ? [] : [...cellsByCause].filter(([, count]) => count === 0);
+const unseen = cells.length < ALL_RUNS.length ? [] : [...cellsByCause].filter(([, count]) => count === 0);
 for (const [cause] of unseen) console.log(`No cell fails because of "${cause}" any more.`);
 if (counts.surprising > 0 || unseen.length > 0) process.exitCode = 1;

@@ -12,10 +12,11 @@ const SCRIPT = fileURLToPath(new URL('./run-seeds.ts', import.meta.url));
 const SEEDS = Number(process.env['HOLDFAST_SEEDS'] ?? '10');
 const FRESH = process.env['HOLDFAST_FIRST_SEED'];
 
-/** A seed with an operator takes about a fifth of the time of one with random faults. */
+/** A seed of `operator` or `stacks` takes at most about a fifth of the time of one with random faults. */
 const COUNTS: Partial<Record<Campaign, number>> = {
   faults: SEEDS - 1,
   operator: SEEDS * 2,
+  stacks: SEEDS * 2,
   // Only `npm run test:soak` names a first seed. The fixed seeds of these campaigns have files of their own.
   ...(FRESH !== undefined && { failovers: SEEDS / 5, silences: SEEDS / 2, outages: SEEDS / 2 }),
 };
