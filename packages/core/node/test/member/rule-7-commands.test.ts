@@ -44,6 +44,8 @@ class ExecutorHarness {
       currentMeta: () => undefined,
       mayRestore: () => false,
       isConfigured: () => true,
+      revisionsOf: () => '',
+      isOwnedElsewhere: () => false,
       prefersAvailability: () => false,
       ownStopTimeoutMs: () => undefined,
       mayHold: () => false,

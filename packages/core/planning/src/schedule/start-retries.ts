@@ -6,7 +6,7 @@ import { parseStreak, remainingMs, streakAttribute, waitMs } from '../restart-ru
 import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
 
 interface Retry {
-  /** Time of the next attempt; undefined while an attempt is in progress, or maintenance forbids one. */
+  /** Time of the next attempt; undefined while maintenance forbids one. */
   dueAtMs: number | undefined;
   /** The nodes from which the resource is banned only because of its failures. */
   nodes: readonly string[];
@@ -67,23 +67,25 @@ export class StartRetries {
 
   /** Updates the retries from the newest transition's exhausted resources, and drops any simulation as stale. */
   update(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
+    const { nowMs } = this.#context;
     const before = this.#retries;
     this.#simulation = undefined;
     this.#retries = new Map();
     for (const [id, { nodes, earlier }] of Object.entries(exhausted)) {
       const known = before.get(id);
-      const leftMs = this.#remainingMs(id, nodes);
-      if (leftMs === undefined) continue;
-      const dueAtMs = this.#context.nowMs + (earlier.length > 0 ? 0 : leftMs);
       const isPending = known?.dueAtMs !== undefined;
-      this.#retries.set(id, isPending ? { ...known, nodes } : { dueAtMs, nodes, untried: earlier, skips: 0 });
+      const leftMs = this.#remainingMs(id, nodes, isPending);
+      if (leftMs === undefined) continue;
+      const untried = isPending ? known.untried : earlier;
+      const dueAtMs = untried.length > 0 ? nowMs : Math.max(nowMs + leftMs, known?.dueAtMs ?? 0);
+      this.#retries.set(id, { skips: 0, ...known, dueAtMs, nodes, untried });
     }
   }
 
-  /** A failed probe begins no streak, and neither does a node older than 0.13.0. The wait then begins now. */
-  #remainingMs(id: string, nodes: readonly string[]): number | undefined {
+  /** A failed probe begins no streak, and neither does a node older than 0.13.0. The wait then begins when it is seen. */
+  #remainingMs(id: string, nodes: readonly string[], hasBegun = false): number | undefined {
     const { replica, wallMs } = this.#context;
-    const none = { failures: 0, retries: 0, beganMs: wallMs, lastMs: wallMs };
+    const none = { failures: 0, retries: 0, beganMs: 0, lastMs: hasBegun ? 0 : wallMs };
     const streaks = nodes.map(
       (node) => parseStreak(this.#planner.reports.get(node)?.attributes[streakAttribute(id)]) ?? none,
     );
@@ -193,7 +195,9 @@ export class StartRetries {
       );
       return false;
     }
-    Object.assign(retry, { dueAtMs: undefined, obstacle: undefined });
+    // The next transition may still see the failures, and must not cause a second retry.
+    const dueAtMs = nowMs + (this.#remainingMs(resource, []) ?? NEVER);
+    Object.assign(retry, { dueAtMs, skips: 0, obstacle: undefined });
     const text = `${resource} failed on all eligible nodes; retrying on ${harmless.join(', ')}`;
     this.#planner.log('info', 'start-retried', text, { resource });
     for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))

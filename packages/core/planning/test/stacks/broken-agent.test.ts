@@ -77,3 +77,27 @@ location db-home db 100: n3\nlocation web-home web 100: n2\nrsc_ticket site main
     expect([cluster.where('db'), cluster.fenceRuns]).toEqual([['n3'], []]);
   });
 });
+
+test('a service is not stopped for the restart of a provider that a broken agent prevents', () => {
+  const orders = ['a b', 'b c', 'b d'].map((pair, at) => `order o${at} Mandatory: ${pair}`).join('\n');
+  const cluster = withBroken(
+    `${['a', 'b', 'c', 'd'].map((id) => monitored(id)).join('\n')}\n${orders}\nlocation home c 100: n1`,
+    'c',
+  );
+  cluster.crash(cluster.where('a')[0] ?? '', 'a');
+  cluster.run(8000);
+  expect(['a', 'b', 'c', 'd'].map((id) => cluster.where(id).length)).toEqual([1, 1, 1, 1]);
+});
+
+test('a resource with a broken agent keeps its capacity from one with a higher priority', () => {
+  const cluster = withBroken(
+    `${['n1', 'n2', 'n3'].map((node) => `node ${node} utilization memory=${node === 'n2' ? 0 : 1}`).join('\n')}
+property placement-strategy=utilization
+${monitored('big', 'utilization memory=1 meta priority=10')}\nlocation a big 100: n3
+${monitored('small', 'utilization memory=1')}`,
+    'small',
+  );
+  cluster.kill('n3', true);
+  cluster.run(8000);
+  expect([cluster.where('big'), cluster.where('small')]).toEqual([[], ['n1']]);
+});

@@ -28,25 +28,27 @@ describe('a group whose first member crashes twice', () => {
 
   test('does not evict a healthy service from the other node', () => {
     const other = `${monitored('mail')}\nlocation only mail -inf: n1\ncolocation apart -inf: mail shop`;
-    const cluster = new StackCluster(`${SHOP}\n${other}\nlocation home shop inf: n1`, PAIR);
+    const cluster = new StackCluster(`${SHOP}\n${other}`, PAIR);
     crashTwice(cluster, 'db');
     expect(['db', 'app', 'mail'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n2']]);
     expect(cluster.takeInterruptions()).not.toContain('n2 stop mail');
   });
 
   test('may use its node again after it has been stable, which takes longer after each failure there', () => {
-    const cluster = new StackCluster(SHOP.replaceAll('interval=1s', 'interval=2s'), PAIR);
-    const awayMinutes = () => {
-      const sinceMs = cluster.nowMs;
-      expect(cluster.where('app')).toEqual(['n2']);
-      cluster.run(3_600_000, () => cluster.where('app').includes('n1'));
-      return Math.round((cluster.nowMs - sinceMs) / 60_000);
+    const cluster = new StackCluster(SHOP, PAIR);
+    let offsetMs = 0;
+    const placeAfter = (minutes: number) => {
+      offsetMs += minutes * 60_000;
+      for (const node of PAIR) cluster.wallOffsets.set(node, offsetMs);
+      cluster.run(3000);
+      cluster.load(`property passed=${offsetMs}`);
+      return cluster.where('app').join();
     };
     crashTwice(cluster, 'db');
-    expect(awayMinutes()).toBe(15);
+    expect([placeAfter(14), placeAfter(1)]).toEqual(['n2', 'n1']);
     cluster.crash('n1', 'db');
-    cluster.run(5000);
-    expect(awayMinutes()).toBe(30);
+    cluster.run(3000);
+    expect([placeAfter(29), placeAfter(1)]).toEqual(['n2', 'n1']);
   });
 });
 

@@ -142,6 +142,16 @@ location storage-home storage 100: n1\norder storage-first Mandatory: storage db
   });
 });
 
+test('a service leaves a clone instance that cannot be restarted before a lost node is fenced', () => {
+  const cluster =
+    new StackCluster(`${on('db', 'n3')}\n${monitored('web')}\nclone webs web\norder first Mandatory: db webs
+${on('address', 'n1')}\ncolocation with inf: address webs`);
+  cluster.loseUnfenced('n3');
+  cluster.crash('n1', 'web');
+  cluster.run(8000);
+  expect(cluster.where('address')).toEqual(['n2']);
+});
+
 test('a crashed service is restarted beside a failed stop whose node cannot be fenced', () => {
   const cluster = new StackCluster(`${on('db', 'n3')}\n${on('mail', 'n3')}\n${on('web', 'n1')}`);
   cluster.fenceWorks = false;

@@ -28,7 +28,11 @@ export function sortForPlacement(state: ClusterState): void {
     tables.set(resource, merged ?? resource.allowed);
   }
   nodes.sort((a, b) => compareEmptyNodes(state, a, b));
-  state.resources.sort((a, b) => compare(a, b, tables, nodes));
+  // An instance that cannot move takes its capacity whatever its priority, so the others must see it taken.
+  const fixed = new Set(
+    state.allResources.flatMap((each) => (each.obstacle === undefined ? [] : each.top(true))),
+  );
+  state.resources.sort((a, b) => Number(fixed.has(b)) - Number(fixed.has(a)) || compare(a, b, tables, nodes));
 }
 
 function compareEmptyNodes(state: ClusterState, a: NodeInstance, b: NodeInstance): number {

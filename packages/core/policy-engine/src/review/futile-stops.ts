@@ -49,25 +49,28 @@ export function findFutileStops(
   earlier: ReadonlyMap<string, string>,
 ): FutileStops {
   const instances = state.allResources.filter(({ isPrimitive }) => isPrimitive);
-  const interrupted = instances.filter(
-    (each) => isHealthy(each) && (requires(each, 'stop') || requires(each, 'demote')),
-  );
   const unplaced = new Map<string, string>();
   const kept = new Map<string, string>();
-  if (interrupted.length === 0) return { unplaced, kept };
-  for (const instance of instances) {
-    if (earlier.has(instance.id) || !waitsInVain(instance)) continue;
+  for (const instance of instances.filter((each) => !earlier.has(each.id) && waitsInVain(each))) {
     const cause = [...dependencies.closureOf([instance])].find(({ startHold }) => startHold !== undefined);
     if (cause) unplaced.set(instance.id, describe(instance, cause));
   }
-  if (unplaced.size > 0) return { unplaced, kept };
+  const interrupted = instances.filter(
+    (each) => isHealthy(each) && (requires(each, 'stop') || requires(each, 'demote')),
+  );
+  if (unplaced.size > 0 || interrupted.length === 0) return { unplaced, kept };
   const anchors = anchorsOf(instances, dependencies);
   for (const instance of interrupted) {
     const chain = [...dependencies.closureOf([instance])];
     const anchor = anchors.get(instance);
-    const cause = anchor ?? strandedBy(instance, chain, anchors);
+    // A recovery ends at a provider that cannot stop, so it gives no reason to stop what lies behind that.
+    const barrier = chain
+      .slice(1)
+      .find((each) => anchors.has(each) && isHealthy(each) && isBlockedFrom(each, 'stop'));
+    const cause = anchor ?? strandedBy(instance, chain, anchors, barrier);
     if (cause === undefined || mustStop(state, instance, chain, cause)) continue;
-    kept.set(instance.id, anchor ? describeAnchor(anchor) : describe(instance, cause));
+    if ((anchor || !barrier) && chain.some(isRecovered)) continue;
+    kept.set(instance.id, anchor ? describeAnchor(anchor) : describe(instance, cause, barrier));
   }
   return { unplaced, kept };
 }
@@ -81,10 +84,19 @@ function isHealthy({ managed, failed, runningOn }: ResourceInstance): boolean {
   );
 }
 
-/** Returns whether an instance that does not serve has been given a node on which it cannot start. */
+/** Returns whether an instance that does not serve may not start, or has been given a node on which it cannot. */
 function waitsInVain(instance: ResourceInstance): boolean {
-  const { managed, assignedTo } = instance;
-  return managed && assignedTo !== undefined && !isHealthy(instance) && !willRun(instance);
+  const { managed, assignedTo, startHold, runningOn } = instance;
+  if (!managed || isHealthy(instance) || willRun(instance)) return false;
+  // The other instances of a clone would take the node next.
+  const isSpare =
+    startHold !== undefined &&
+    runningOn.length === 0 &&
+    instance
+      .top()
+      .primitives()
+      .some((each) => each.assignedTo && !willRun(each));
+  return assignedTo !== undefined || isSpare;
 }
 
 /** Maps each instance on which one that cannot stop relies to that instance. */
@@ -104,20 +116,22 @@ function strandedBy(
   instance: ResourceInstance,
   chain: readonly ResourceInstance[],
   anchors: ReadonlyMap<ResourceInstance, ResourceInstance>,
+  barrier: ResourceInstance | undefined,
 ): ResourceInstance | undefined {
   if (comesBack(instance) || chain.some((each) => isDisabled(each) && !anchors.has(each))) return undefined;
-  // A clone instance that merely leaves its node is not replaced, so an obstacle elsewhere changes nothing for it.
-  const justLeaves = instance.top().isClone && instance.role !== Role.promoted && !instance.assignedTo;
-  if (!justLeaves) return chain.find(isObstacle);
-  return chain.find(({ obstacle, runningOn }) => obstacle && runningOn[0] === instance.runningOn[0]);
+  return chain.find(isObstacle) ?? (barrier && anchors.get(barrier));
 }
 
-/** Returns whether the service of an instance will be available again. Any instance can take over the promoted role. */
+/** Returns whether the service of an instance will be available again. In a clone, another instance may provide it. */
 function comesBack(instance: ResourceInstance): boolean {
   if (isBlockedFrom(instance, 'stop')) return false;
-  if (instance.role !== Role.promoted) return willRun(instance);
-  const siblings = instance.top().primitives();
-  return siblings.some((each) => each.configured === instance.configured && willBePromoted(each));
+  const { role, unique, assignedTo, configured } = instance;
+  if (role !== Role.promoted && (unique || assignedTo !== undefined)) return willRun(instance);
+  const siblings = instance
+    .top()
+    .primitives()
+    .filter((each) => each.configured === configured && !each.isLost);
+  return siblings.some(role === Role.promoted ? willBePromoted : willRun);
 }
 
 function isDisabled({ meta, role, removed }: ResourceInstance): boolean {
@@ -133,11 +147,7 @@ function mustStop(
 ): boolean {
   // A node cannot finish its shutdown while the obstacle is on it.
   const isShuttingDown = node?.shutdown === true && !(cause.obstacle && cause.runningOn.includes(node));
-  return (
-    state.options.stopAllResources ||
-    isShuttingDown ||
-    chain.some((each) => isRecovered(each) || lacksTicket(each))
-  );
+  return state.options.stopAllResources || isShuttingDown || chain.some(lacksTicket);
 }
 
 function isRecovered(instance: ResourceInstance): boolean {
@@ -154,7 +164,9 @@ function lacksTicket(instance: ResourceInstance): boolean {
   return false;
 }
 
-function describe(instance: ResourceInstance, cause: ResourceInstance): string {
+function describe(instance: ResourceInstance, cause: ResourceInstance, barrier?: ResourceInstance): string {
+  if (barrier && cause.obstacle)
+    return `it depends on ${barrier.configured.id}, and ${describeAnchor(cause)}`;
   const reason = cause.obstacle ?? cause.startHold ?? cause.promoteHold ?? '';
   return cause === instance ? reason : `it depends on ${cause.configured.id}: ${reason}`;
 }
