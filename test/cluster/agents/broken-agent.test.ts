@@ -61,6 +61,8 @@ property incident-delay=1s`);
     );
     expect(JSON.stringify(incident)).toMatch(/The agent of app cannot run on m3: .*Syntax error/);
     await expect(holdfast('status --wait well --within 1s')).rejects.toThrow('app is in an unknown state');
+    await expect(holdfast('node standby m3')).rejects.toThrow(/until\s+its\s+agent\s+is\s+repaired/);
+    await holdfast('node online m3');
     install('app', AGENT);
     await until('the end of the failure', 20_000, async () => (await cluster.status()).failures.length === 0);
     await holdfast('status --wait app=running');

@@ -229,15 +229,15 @@ describe('a node without contact', () => {
     expect(cluster.timeUntil('vip', ['n2'])).toBeLessThan(5000);
   });
 
-  test('restarts a service that keeps crashing at most once a second', () => {
+  test('restarts a service that keeps crashing at growing intervals', () => {
     const cluster = new FloatingCluster(FLOATING);
     cluster.kill('n2', true);
     cluster.onActive = (id) => id === 'web' && cluster.host('n1').active.delete(id);
     cluster.host('n1').active.delete('web');
     cluster.run(20_000);
     const starts = cluster.takeChanges().filter((line) => line === 'n1 start web');
-    expect(starts.length).toBeGreaterThan(10);
-    expect(starts.length).toBeLessThanOrEqual(20);
+    // Three restarts do not wait, and the next ones wait for 1, 2 and 4 seconds, as they do with a leader.
+    expect(starts).toHaveLength(6);
   });
 
   test('reports its own failing check', () => {

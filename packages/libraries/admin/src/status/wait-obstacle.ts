@@ -5,7 +5,7 @@ import {
   type StatusReport,
   warningsOf,
 } from '@holdfast/client';
-import { resourceIdOf } from '@holdfast/model';
+import { HoldfastError, resourceIdOf } from '@holdfast/model';
 import { explainState, mayStillRun } from './resource-state.ts';
 
 /** Why an awaited result cannot come without an operator. */
@@ -55,6 +55,21 @@ export function failureOnTarget(
     ({ node, operation, resource }) => node === target && operation === 'start' && isConcerned(resource),
   );
   return failure && { problem: `${failure.resource}: ${describeFailed(failure)}`, patienceMs: CERTAIN_MS };
+}
+
+/** Checks that nothing which the cluster cannot stop runs on some nodes. @throws HoldfastError WAIT_FAILED */
+export function checkCanEmpty(status: StatusReport, nodes: readonly string[]): void {
+  const online = nodes.filter((node) =>
+    status.nodes.some(({ name, state }) => name === node && state === 'online'),
+  );
+  const blocked = status.resources.filter(
+    (each) => each.blocked && !each.maintenance && each.nodes.some((node) => online.includes(node)),
+  );
+  if (blocked.length === 0) return;
+  throw new HoldfastError('WAIT_FAILED', {
+    operation: `moving the resources from ${online.join(' ')}`,
+    problem: blocked.map(({ id }) => explainState(status, id)).join('; '),
+  });
 }
 
 /** Describes a lost node that stays unconfirmed, because there is no fencing or its fencing has failed. */

@@ -1,4 +1,10 @@
-import { type EditResult, fetchConfiguration, pullImagesFor, waitForGuests } from '@holdfast/admin';
+import {
+  checkCanEmpty,
+  type EditResult,
+  fetchConfiguration,
+  pullImagesFor,
+  waitForGuests,
+} from '@holdfast/admin';
 import { ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
 import { Flags } from '@oclif/core';
@@ -12,7 +18,8 @@ export class NodeStandby extends NodeEditCommand {
   static override summary = 'Put a node in standby and move its resources away.';
   static override description =
     'Without --wait, the command waits only for live migrations, for 30 minutes, and shows their progress. It ' +
-    'exits with 1 if one of them stays on the node because its migration failed. The node remains in standby.';
+    'exits with 1 if one of them stays on the node because its migration failed. It also exits with 1 if ' +
+    'a resource on the node is blocked, for example because its agent cannot run. The node remains in standby.';
   static override examples = ['<%= config.bin %> node standby n2 --wait'];
   static override args = NODE_ARGS;
   static override strict = false;
@@ -36,7 +43,10 @@ export class NodeStandby extends NodeEditCommand {
       const before = timeoutMs > 0 ? await this.client(flags).status() : undefined;
       const result = await this.#putInStandby(flags, nodes);
       const print = (line: string): void => this.printLines(line);
-      if (before) await waitForGuests(this.client(flags), { nodes, before, timeoutMs, print });
+      if (before) {
+        await waitForGuests(this.client(flags), { nodes, before, timeoutMs, print });
+        checkCanEmpty(before, nodes);
+      }
       return result;
     };
     return this.carryOut(flags, request, { emptied: nodes });
