@@ -34,6 +34,25 @@ describe('a group whose first member crashes twice', () => {
     expect(cluster.takeInterruptions()).not.toContain('n2 stop mail');
   });
 
+  test.each([
+    [
+      'capacity',
+      'node n1 utilization cpu=1\nnode n2 utilization cpu=1\nproperty placement-strategy=utilization',
+    ],
+    ['anti-colocation', 'colocation apart -inf: mail shop'],
+  ])('returns if the service with which it swapped places for %s cannot start', (_, limit) => {
+    const load = 'utilization cpu=1';
+    const cluster = new StackCluster(
+      `${monitored('db')} ${load}\n${monitored('app')}\ngroup shop db app meta priority=10
+${monitored('mail')} ${load}\nlocation home shop 100: n1\nrsc_defaults resource-stickiness=1000\n${limit}`,
+      PAIR,
+    );
+    cluster.faults.set('n1 start mail', 1);
+    crashTwice(cluster, 'db');
+    cluster.run(30_000);
+    expect(['db', 'app', 'mail'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n2']]);
+  });
+
   test('may use its node again after it has been stable, which takes longer after each failure there', () => {
     const cluster = new StackCluster(SHOP, PAIR);
     let offsetMs = 0;

@@ -34,6 +34,7 @@ export const SAME_OUTAGE_SECONDS = 10;
 const BAN_SECONDS = { first: 15 * 60, longest: 24 * 3600 };
 
 const KEEPS_FAILING = `${DESCRIBED_SOURCE}the instance on the node keeps failing`;
+const NEEDED_HERE = `${DESCRIBED_SOURCE}more resources can run if it returns to the node`;
 
 /**
  * Returns the name of the transient attribute with which a node reports a crash loop. Its value is the epoch second at
@@ -41,6 +42,11 @@ const KEEPS_FAILING = `${DESCRIBED_SOURCE}the instance on the node keeps failing
  */
 export function crashLoopAttribute(instance: string): string {
   return `last-failure-${instance}#crash-loop_0`;
+}
+
+/** Returns the key that, among the lifted ones, sends a resource back to the node of its ban. */
+export function returnKey(key: string): string {
+  return `${key} return`;
 }
 
 /** Applies the bans for crash loops, except for those with a key in `lifted`. */
@@ -55,6 +61,8 @@ export function banCrashLoops(state: ClusterState, lifted: ReadonlySet<string>):
     for (const { node, isOld } of loopsOf(state, instances[0] as ResourceInstance, id, failing))
       for (const { subject, apply, ...ban } of avoidances(state, id, instances, node)) {
         const key = `${subject} ${node.name}`;
+        if (lifted.has(returnKey(key)))
+          for (const each of instances) adjustScore(each, node, INFINITY_SCORE, NEEDED_HERE);
         if (lifted.has(key)) continue;
         apply();
         bans.push({ key, subject, instances: [], id, node, isOld, ...ban });

@@ -1,4 +1,4 @@
-import type { CrashLoopBan } from '../node-criteria/crash-loop-bans.ts';
+import { type CrashLoopBan, returnKey } from '../node-criteria/crash-loop-bans.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { willBePromoted, willRun } from './outcome.ts';
 
@@ -27,7 +27,18 @@ export function costlyBans(
   const served = servedBy(state);
   const helps = (keys: readonly string[]) => servedBy(planWithout(keys).state) > served;
   const trials = subjects.length > MAX_TRIALS ? [] : subjects.flatMap(candidatesOf);
-  return [...trials, ...(subjects.length > 1 ? [bans.map(({ key }) => key)] : [])].find(helps) ?? [];
+  const together = subjects.length > 1 ? [bans.map(({ key }) => key)] : [];
+  return [...trials, ...together, ...returns(bans).slice(0, MAX_TRIALS)].find(helps) ?? [];
+}
+
+/**
+ * Returns the trials that undo a move. A resource may have swapped places with another one, which then failed to start.
+ * Its stickiness would keep it there even without the ban.
+ */
+function returns(bans: readonly CrashLoopBan[]): string[][] {
+  return bans
+    .filter(({ instances: [first] }) => first !== undefined && !first.top().isCollective)
+    .map(({ key }) => [key, returnKey(key)]);
 }
 
 function candidatesOf(bans: readonly CrashLoopBan[]): string[][] {
