@@ -25,9 +25,10 @@ export interface FailedMigration {
  * Restricts the policy engine where it would restart a healthy instance or repeat a failed migration.
  *
  * An instance that is being migrated stays assigned to its target until its source has stopped it. After a failed
- * migration, a transition that would repeat it is computed again with that instance kept in place. Every computation starts
- * without this restriction, so it never prevents a stop or a recovery. It ends once the migration is no longer wanted,
- * and on cleanup.
+ * migration, a transition that would repeat it is computed again with that instance kept in place. Every computation
+ * starts without this restriction, so it never prevents a stop or a recovery.
+ *
+ * The restriction ends once the migration is no longer wanted, and on cleanup.
  */
 export class MigrationHolds {
   /** The instances that the newest transition leaves on their source. */

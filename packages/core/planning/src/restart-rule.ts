@@ -86,7 +86,7 @@ export function parseStreak(text: string | undefined): Streak | undefined {
 }
 
 /** Returns the streaks in a node's attributes, by history id. */
-export function streaksIn(attributes: Readonly<Record<string, string>>): Map<string, Streak> {
+function streaksIn(attributes: Readonly<Record<string, string>>): Map<string, Streak> {
   const streaks = new Map<string, Streak>();
   for (const [name, value] of Object.entries(attributes)) {
     const [, instance] = STREAK.exec(name) ?? [];

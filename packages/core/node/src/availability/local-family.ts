@@ -15,7 +15,7 @@ import { type NodeContext, readOnly } from '../node-context.ts';
 
 /** A plan is computed again at this interval, because failures expire and date rules change. */
 const REPLAN_MS = 2000;
-/** The shortest time between two runs of one operation, so that one that is refused or cancelled causes no busy loop. */
+/** The shortest time between two runs of one operation, so that a refused or cancelled one causes no busy loop. */
 const REPEAT_MS = 1000;
 
 /** Plans and runs one family on this node. It cannot operate on a resource that does not prefer availability. */

@@ -89,7 +89,7 @@ export class FailureCounter {
     return parseStreak(this.#attributes.get(streakAttribute(id)));
   }
 
-  /** Ends the wait of an instance that an operator has edited, or whose return from another node would be a failover. */
+  /** Ends the wait of an instance that was edited, or whose return from another node would be a failover. */
   review(): void {
     if (this.#failedWith.size === 0 || this.#reviewedIndex === this.#facts.appliedIndex) return;
     this.#reviewedIndex = this.#facts.appliedIndex;

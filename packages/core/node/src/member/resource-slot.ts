@@ -103,7 +103,7 @@ export class ResourceSlot {
   hasUnmonitoredExit = false;
   /** From when the latest start counts as stable. Undefined once the instance was seen to work after that time. */
   stableAtMs: number | undefined;
-  /** From when a failure begins a new streak. Undefined until this incarnation has activated the instance or seen it fail. */
+  /** From when a failure begins a new streak. Undefined until this incarnation has run it or seen it fail. */
   settledAtMs: number | undefined;
   /** Timeout of the most recent monitor or probe, in milliseconds. */
   monitorTimeoutMs = 0;

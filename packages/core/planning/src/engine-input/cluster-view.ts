@@ -22,7 +22,7 @@ import {
   TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
 import { restartWaits } from '../restart-rule.ts';
-import { ownedInstances } from './absent-nodes.ts';
+import { ownedInstances } from './owned-instances.ts';
 
 /** The parts of the replicated state from which the policy engine's input is built. */
 export type ViewedState = RecordedState &

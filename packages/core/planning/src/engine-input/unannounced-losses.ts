@@ -1,7 +1,7 @@
 import type { ReadOnlyNode } from '@holdfast/cluster-state';
 import { type ActionGraph, isTrue, type OwnedInstance, ownershipSubject } from '@holdfast/model';
 import type { GraphWalker } from '@holdfast/transition';
-import { ownedInstances } from './absent-nodes.ts';
+import { ownedInstances } from './owned-instances.ts';
 
 interface Walk {
   readonly graph: ActionGraph;

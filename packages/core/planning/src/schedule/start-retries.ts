@@ -82,7 +82,7 @@ export class StartRetries {
     }
   }
 
-  /** A failed probe begins no streak, and neither does a node older than 0.13.0. The wait then begins when it is seen. */
+  /** A failed probe and a node older than 0.13.0 begin no streak. The wait then begins when the failure is seen. */
   #remainingMs(id: string, nodes: readonly string[], hasBegun = false): number | undefined {
     const { replica, wallMs } = this.#context;
     const none = { failures: 0, retries: 0, beganMs: 0, lastMs: hasBegun ? 0 : wallMs };

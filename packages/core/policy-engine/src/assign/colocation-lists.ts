@@ -122,8 +122,8 @@ function inheritsBundleConstraints(
 
 /**
  * Returns whether the dependent's preferences may affect the primary: if `influence` is true or the primary is
- * inactive. A healthy active container is never moved because of its connection. A dependent on a lost node has no choice,
- * and therefore no preferences.
+ * inactive. A healthy active container is never moved because of its connection. A dependent on a lost node has no
+ * choice, and therefore no preferences.
  */
 export function hasInfluence(
   colocation: Colocation,
