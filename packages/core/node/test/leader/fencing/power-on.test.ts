@@ -199,7 +199,9 @@ describe('with a slow device', () => {
   });
 
   test('only the last of two power supplies is switched on without a confirmation', () => {
-    const cluster = slowCluster(`${powerDevice('', 'a')}\n${powerDevice('', 'b')}\nfencing_topology n2: a,b`);
+    // n1 is the executor for both, because it monitors them.
+    const devices = ['a', 'b'].map((id) => `${powerDevice('', id)}\nlocation ${id}-home ${id} inf: n1`);
+    const cluster = slowCluster(`${devices.join('\n')}\nfencing_topology n2: a,b`);
     const switchedOn = recordPowerOns(cluster);
     cluster.hang('n2');
     cluster.run(60_000, () => cluster.orders.length === 2);
