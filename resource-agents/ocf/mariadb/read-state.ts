@@ -1,6 +1,7 @@
 import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import {
   commonState,
+  isOn,
   SEMI_SYNC_TIMEOUT_MS,
   upstreamOf,
 } from '../../shared/mysql-family/replication-state.ts';
@@ -70,10 +71,10 @@ export async function readState(sql: SqlClient, before = ''): Promise<MariadbSta
     filters: [...names(row.filters), ...common.filters],
     fallbacks: names(row.fallbacks),
     unsynced: names(row.unsynced),
-    waits: row.waits === '1',
+    waits: isOn(row.waits),
     acknowledging: Number(row.acknowledging ?? 0),
     waiting: Number(row.waiting ?? 0),
-    acknowledges: row.acknowledges === '1',
+    acknowledges: isOn(row.acknowledges),
     upstream,
   };
 }

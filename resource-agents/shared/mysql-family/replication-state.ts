@@ -15,6 +15,13 @@ const DAMAGED_LOG = /truncated|bogus data|crc check|checksum verification|exceed
 export const INCIDENT_ERROR = 1590;
 /** Seconds between checks of the SQL thread while waiting for it, since it may stop with an error. */
 const POLL_SECONDS = 1;
+/** The values that `read_only` can have beside `ON` and `OFF` since MariaDB 12.0. */
+const STRICTLY_READ_ONLY = ['NO_LOCK', 'NO_LOCK_NO_ADMIN'];
+
+/** Whether a server variable is on. A query returns a number for a boolean, and a name for an enumeration. */
+export function isOn(value: string | undefined): boolean {
+  return value === '1' || value === 'ON';
+}
 
 /** Queries a server's replication state. @throws AgentError if the server does not respond */
 export async function readReplicationState(sql: SqlClient): Promise<ReplicationState> {
@@ -25,12 +32,14 @@ export async function readReplicationState(sql: SqlClient): Promise<ReplicationS
 export function commonState(
   row: Readonly<Record<string, string>>,
 ): Pick<ReplicationState, 'isWritable' | 'filters' | 'hasEvents' | 'threads'> {
-  if (row.is_read_only !== '0' && row.is_read_only !== '1')
+  const { is_read_only: readOnly = '' } = row;
+  const isReadOnly = isOn(readOnly) || STRICTLY_READ_ONLY.includes(readOnly);
+  if (!isReadOnly && readOnly !== '0' && readOnly !== 'OFF')
     throw new AgentError('the server did not report whether it is read-only');
   const filters = Object.keys(row).filter((name) => name.startsWith('Replicate_') && row[name]);
   const { io_thread: io = 'NULL', sql_thread: sql = 'NULL' } = row;
   return {
-    isWritable: row.is_read_only === '0',
+    isWritable: !isReadOnly,
     filters: filters.map((name) => name.toLowerCase()),
     hasEvents: row.has_events === '1',
     threads: { ...(io === 'NULL' ? {} : { io }), ...(sql === 'NULL' ? {} : { sql }) },

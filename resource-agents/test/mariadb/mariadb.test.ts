@@ -180,6 +180,18 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     rmSync(directory, { recursive: true });
   });
 
+  /** Returns a client for which the server's variables that match have this value. */
+  function sqlWith(variables: RegExp, value: string): Sql {
+    const parameters = { socket, admin_user: 'root', admin_password: '' } as Context['parameters'];
+    const environment = { PATH: process.env.PATH };
+    const context = new AgentContext({ parameters, operation: 'monitor', environment, log: () => undefined });
+    return new (class extends Sql {
+      override rows(statements: string) {
+        return super.rows(statements.replace(variables, quoted(value)));
+      }
+    })(withFlavor(context, MARIADB));
+  }
+
   test('are not passed as command-line arguments, which every local user can see', async () => {
     const seen = join(directory, 'arguments');
     const client = sh('command -v mariadb').trim();
@@ -199,6 +211,26 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     expect(await new Sql(context).query(statements)).toEqual({ word: "it's a \\secret", two: '2' });
     expect(readFileSync(seen, 'utf8')).not.toContain('secret');
     await expect(new Sql(context).query('select 1; nonsense; select 3')).rejects.toThrow('syntax');
+  });
+
+  // Since MariaDB 12.0, read_only is an enumeration, and a query returns the name of its value.
+  test.each([
+    ['OFF', true],
+    ['ON', false],
+    ['NO_LOCK', false],
+    ['NO_LOCK_NO_ADMIN', false],
+  ])('show whether it is writable if read_only is %s', async (value, isWritable) => {
+    const state = await readState(sqlWith(/@@global\.read_only/g, value));
+    expect(state.isWritable).toBe(isWritable);
+  });
+
+  test('do not guess the meaning of another value of read_only', async () => {
+    await expect(readState(sqlWith(/@@global\.read_only/g, 'SOMETIMES'))).rejects.toThrow('read-only');
+  });
+
+  test('show that semi-synchronous replication is enabled if its variables are ON', async () => {
+    const state = await readState(sqlWith(/@@global\.rpl_semi_sync_\w+_enabled/g, 'ON'));
+    expect(state).toMatchObject({ waits: true, acknowledges: true });
   });
 
   test('reach a remote server that has no certificate', async () => {
