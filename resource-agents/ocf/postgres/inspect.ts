@@ -3,6 +3,7 @@ import { unitHazards } from '../../shared/database/enabled-units.ts';
 import { directoryState } from '../../shared/database/new-database.ts';
 import { configurationFile } from '../../shared/database/server-paths.ts';
 import { runAsServerUser } from '../../shared/database/server-programs.ts';
+import { versionNotes } from '../../shared/database/tested-versions.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
@@ -20,7 +21,9 @@ export async function inspect(context: Context): Promise<Omit<replication.CopyRe
   const facts = answer instanceof Error ? undefined : answer;
   const hazards = await hazardsOf(context, facts);
   if (answer instanceof Error) hazards.push(`the settings of roles are unknown: ${answer.message}`);
-  const common = { atMs: Date.now(), hazards, ...(await inspectedFacts(context, facts)) };
+  const inspected = await inspectedFacts(context, facts);
+  const notes = versionNotes('PostgreSQL', inspected.series);
+  const common = { atMs: Date.now(), hazards, notes, ...inspected };
   let isWritable = facts?.recovery === false;
   try {
     if (directoryState(pgdata) === 'empty') return { ...common, role: 'empty' };

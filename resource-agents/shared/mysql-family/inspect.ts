@@ -8,7 +8,7 @@ import { dataEntries } from '../database/set-aside.ts';
 import { isEmpty } from './data-directory.ts';
 import { configuredFilters } from './filters.ts';
 import type { Context } from './flavor.ts';
-import { hostFacts, serverFacts } from './rehearsal.ts';
+import { hostFacts, serverFacts, serverNotes } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
 import { optionValue, readVerbatimOptions, serverOn } from './server.ts';
 import { Sql } from './sql.ts';
@@ -21,12 +21,13 @@ export async function inspect(context: Context): Promise<Report> {
   const { datadir } = context.parameters;
   context.flavor.rejectForeignData(context);
   const options = await readVerbatimOptions(context);
+  const notes = await serverNotes(context);
   const describe = async (data: Partial<Report>, filters: readonly string[] = []): Promise<Report> => {
     const hazards = await findHazards(context, options, filters);
     const facts = data.obstacles ? data : { ...(await hostFacts(context)), ...data };
     const full = obstaclesTo('promotion', diskFullReason(...volumesOf(context)));
     const obstacles = [...(facts.obstacles ?? []), ...full];
-    return { role: 'replica', unit: 'transactions', atMs: Date.now(), ...facts, hazards, obstacles };
+    return { role: 'replica', unit: 'transactions', atMs: Date.now(), ...facts, hazards, notes, obstacles };
   };
   if (dataEntries(datadir).length === 0 || isEmpty(context)) return describe({ role: 'empty' });
   if (!existsSync(join(datadir, 'mysql')))

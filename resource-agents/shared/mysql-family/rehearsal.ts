@@ -1,6 +1,7 @@
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
 import { directoryFacts, obstaclesTo, type RehearsalFacts, rebuildProblem } from '../database/rehearsal.ts';
+import { versionNotes } from '../database/tested-versions.ts';
 import { findProgram } from './data-directory.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { userProblem } from './replication-user.ts';
@@ -83,6 +84,13 @@ export async function findRebuildProblem(
     rebuildProblem(context.nodeName ?? '', await hostFacts(context), reports) ??
     context.flavor.seeding.copyProblem?.(new Sql(context, source)).catch((error: Error) => error.message)
   );
+}
+
+/** Says so if the installed server has an untested version. A missing server is an obstacle of `hostFacts`. */
+export async function serverNotes(context: Context): Promise<string[]> {
+  const { name, server } = context.flavor;
+  if (!isInstalled(context, server)) return [];
+  return versionNotes(name === 'mysql' ? 'MySQL' : 'MariaDB', await installedVersion(context));
 }
 
 async function installedVersion(context: Context): Promise<string> {

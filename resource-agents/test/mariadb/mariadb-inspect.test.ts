@@ -62,6 +62,15 @@ describe.skipIf(isMissing(needs, 'inspection of MariaDB'))('a MariaDB server out
     expect(crashed?.trouble).toContain('not shut down cleanly');
   }, 90_000);
 
+  test('gets a note if its version is newer than the tested ones', async () => {
+    expect((await inspect())?.notes).toBeUndefined();
+    const server = join(directory, 'mariadbd');
+    const newer = `/usr/sbin/mariadbd "$@" | sed 's/ Ver [0-9.]*/ Ver 99.3.2/'`;
+    writeFileSync(server, `#!/bin/sh\n${newer}\n`, { mode: 0o755 });
+    onTestFinished(() => rmSync(server));
+    expect((await inspect())?.notes).toEqual([expect.stringContaining('MariaDB 99.3 is untested')]);
+  });
+
   test('is not replaced by a new database if the resource names no data directory', async () => {
     const empty = await inspect(join(directory, 'other'));
     expect(empty?.role).toBe('empty');

@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -66,6 +66,20 @@ describe.skipIf(isMissing(needs, 'inspecting PostgreSQL'))('the inspection of Po
     ]);
     expect([await withCommit('remote_write', 'off'), await withCommit('remote_apply')]).toEqual([[], []]);
     n1.parameters = {};
+  });
+
+  test('notes a version that is newer than the tested ones', async () => {
+    const notes = async () => {
+      expect(await n2.run('inspect')).toBe('0');
+      return replicaReportFromText('', n2.output.trim())?.notes;
+    };
+    expect(await notes()).toBeUndefined();
+    const bindir = join(directory, 'newer');
+    mkdirSync(bindir);
+    writeFileSync(join(bindir, 'pg_ctl'), '#!/bin/sh\necho "pg_ctl (PostgreSQL) 99.1"\n', { mode: 0o755 });
+    n2.parameters = { bindir };
+    expect(await notes()).toEqual([expect.stringContaining('PostgreSQL 99 is untested')]);
+    n2.parameters = {};
   });
 
   test('names a systemctl that fails', async () => {

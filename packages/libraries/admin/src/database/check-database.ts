@@ -25,6 +25,8 @@ export interface NodeData {
   /** How the data compares with that of each other node that has some. */
   readonly relations: Readonly<Record<string, ReturnType<typeof compareData> | 'unrelated'>>;
   readonly problems: readonly string[];
+  /** Remarks that do not fail the check, such as an untested version of the server. */
+  readonly notes: readonly string[];
 }
 
 /** The data of a database on all nodes, and what a promotion would do with it. */
@@ -113,7 +115,7 @@ function nodeData(
   all: readonly CopyReport[],
   record: ReplicationRecord | undefined,
 ): NodeData {
-  const { node, role, position, shown = null, trouble, hazards = [] } = report;
+  const { node, role, position, shown = null, trouble, hazards = [], notes = [] } = report;
   const relations = all.flatMap((other) => {
     if (other === report || !position || !other.position) return [];
     return [
@@ -147,7 +149,7 @@ function nodeData(
         : role === 'primary'
           ? 'writable'
           : 'present';
-  return { node, data, position: shown, relations: Object.fromEntries(relations), problems };
+  return { node, data, position: shown, relations: Object.fromEntries(relations), problems, notes };
 }
 
 export function formatDatabaseCheck({ id, nodes, primary, refusal }: DatabaseCheck): string[] {
@@ -163,6 +165,7 @@ export function formatDatabaseCheck({ id, nodes, primary, refusal }: DatabaseChe
     `${id}:`,
     ...formatTable(rows).map((line) => `  ${line}`),
     ...nodes.flatMap(({ node, problems }) => problems.map((problem) => `  ! ${node}: ${problem}`)),
+    ...nodes.flatMap(({ node, notes }) => notes.map((note) => `  note: ${node}: ${note}`)),
     primary === null ? `  ! no instance would be promoted: ${refusal}` : `  the primary's data: ${primary}`,
   ];
 }

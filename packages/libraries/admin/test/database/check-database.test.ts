@@ -38,6 +38,12 @@ test('shows the relations and hazards, and whose data would be promoted', () => 
   expect([result.ok, check(EMPTY, data('replica', '7/100/1@0'), EMPTY).ok]).toEqual([false, true]);
 });
 
+test('shows a note without failing the check', () => {
+  const result = check(data('replica', '7/100/1@0', 'notes=version%2099%20is%20untested'), EMPTY, EMPTY);
+  expect(formatDatabaseCheck(result)).toContain('  note: n1: version 99 is untested');
+  expect(result.ok).toBe(true);
+});
+
 test('a node that does not respond is unknown, and prevents the first promotion', () => {
   const result = check(undefined, data('replica', '7/100/1@0'), EMPTY);
   expect(result).toMatchObject({

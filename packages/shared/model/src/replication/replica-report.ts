@@ -71,6 +71,8 @@ export interface CopyReport {
    * repeats its `trouble` here if that is only such a setting, and does not keep the instance from replicating.
    */
   readonly hazards?: readonly string[];
+  /** What an inspection has found that is worth knowing but no problem, such as an untested version of the server. */
+  readonly notes?: readonly string[];
   /** What the agent has found on its own node. `rehearse` adds what only a comparison of the nodes shows. */
   readonly obstacles?: readonly Obstacle[];
   /** The release series of the server, if data can be copied only within one. */
@@ -118,6 +120,7 @@ export function replicaReportToText(report: CopyReport): string {
     verified: report.verified && '1',
     hasLostCommits: report.hasLostCommits && '1',
     hazards: report.hazards?.join('\n') || undefined,
+    notes: report.notes?.join('\n') || undefined,
     obstacles: report.obstacles?.map(obstacleToText).join('\n') || undefined,
     series: report.series,
     dataBytes: report.dataBytes?.toString(),
@@ -161,6 +164,7 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(fields.verified === '1' ? { verified: true } : {}),
     ...(fields.hasLostCommits === '1' ? { hasLostCommits: true } : {}),
     ...(fields.hazards ? { hazards: fields.hazards.split('\n') } : {}),
+    ...(fields.notes ? { notes: fields.notes.split('\n') } : {}),
     ...(fields.obstacles ? { obstacles: fields.obstacles.split('\n').map(obstacleFromText) } : {}),
     ...(fields.series === undefined ? {} : { series: fields.series }),
     ...(isCount(fields.dataBytes) ? { dataBytes: Number(fields.dataBytes) } : {}),
