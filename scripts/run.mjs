@@ -33,6 +33,7 @@ const COMMANDS = {
   'test:soak': (rest) => test('soak', rest),
   'test:kernel': (rest) => test('kernel', rest),
   'test:seeds': seeds,
+  'test:versions': versions,
   'test:record': writeTestRecord,
   vt,
   build,
@@ -115,6 +116,12 @@ async function seeds() {
     });
     if (status !== 0) process.exitCode = 1;
   }
+}
+
+/** @param {string[]} selection the names of systems and subjects */
+async function versions(selection) {
+  await build();
+  runOrExit(PINNED_NODE, [join(ROOT, 'test/versions/run.ts'), ...selection]);
 }
 
 /**

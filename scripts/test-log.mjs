@@ -9,14 +9,16 @@ import { ROOT, say } from './setup.mjs';
  * @typedef {{ path: string, passed: number, failures: string[], skips: string[] }} FileRun
  * @typedef {{ tier: import('./test-tiers.mjs').Tier, seed: number, isBroken: boolean, files: FileRun[] }} TierRun
  * @typedef {{ campaign: string, first: number, count: number, failed: number[], simulatedMs: number }} SeedRun
- * @typedef {Origin & (TierRun | SeedRun)} LoggedRun
+ * @typedef {{ system: string, subject: string, platform: string, versions: string[], passed: number,
+ *   hasPassed: boolean }} VersionRun
+ * @typedef {Origin & (TierRun | SeedRun | VersionRun)} LoggedRun
  */
 
 export const LOG = process.env.HOLDFAST_TEST_LOG ?? join(ROOT, '.holdfast/test-runs.jsonl');
 
 /**
  * Notes which code is about to be tested. The checkout may change while a long run lasts.
- * @returns {(run: TierRun | SeedRun) => void} appends the outcome to the log, unless this is no git checkout
+ * @returns {(run: TierRun | SeedRun | VersionRun) => void} appends the outcome to the log, unless this is no git checkout
  */
 export function beginRun() {
   /** @type {(...args: string[]) => string} */

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { PINNED_NODE, ROOT, say } from './setup.mjs';
 import { LOG, loggedRuns } from './test-log.mjs';
 import { isAllowedSkip } from './test-results.mjs';
+import { SYSTEMS } from './test-systems.mjs';
 import { listTestFiles, phasesOf, SEEDS, TIERS } from './test-tiers.mjs';
 
 /**
@@ -41,7 +42,7 @@ const table = (header, rows) =>
     .map((cells) => `| ${cells.map((cell) => cell.toLocaleString('en')).join(' | ')} |`)
     .join('\n');
 
-/** Exits with 1 unless every test file and the full number of seeds have passed on the present product code. */
+/** Exits with 1 unless every test file, every system and the full number of seeds have passed on the present product code. */
 export function writeTestRecord() {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const logged = loggedRuns().filter(({ isModified }) => !isModified);
@@ -62,12 +63,14 @@ export function writeTestRecord() {
   const tiers = Object.fromEntries(
     TIERS.map((tier) => [tier, phasesOf(tier, files).flatMap(({ paths }) => paths)]),
   );
-  const { text, isComplete } = recordOf(runs, tiers);
+  const [record, systems] = [recordOf(runs, tiers), systemsOf(runs)];
+  const isComplete = record.isComplete && systems.isComplete;
   const commit = outputOf('git', 'log', '-1', '--format=%h', '--', ...PRODUCT);
   const parts = [
     `This is the record of Holdfast ${version}, whose product code was last changed by commit ${commit}.`,
-    text,
-    systems(),
+    record.text,
+    systems.text,
+    host(),
   ];
   const page = readFileSync(join(ROOT, PAGE), 'utf8');
   writeFileSync(
@@ -75,7 +78,7 @@ export function writeTestRecord() {
     page.replace(/(?<=<!-- Written by .* -->\n)[\s\S]*(?=<!-- End)/, () => `\n${parts.join('\n\n')}\n\n`),
   );
   say(
-    `wrote ${PAGE}${isComplete ? '' : '; some tiers or `npm run test:seeds` have not passed on the present product code'}`,
+    `wrote ${PAGE}${isComplete ? '' : '; some tiers, systems or seeds have not passed on the present product code'}`,
   );
   process.exitCode = isComplete ? 0 : 1;
 }
@@ -198,7 +201,40 @@ function rangesOf(seeds) {
   return firsts.map((first, at) => (first === lasts[at] ? first : `${first} to ${lasts[at]}`)).join(', ');
 }
 
-function systems() {
+/**
+ * Returns the last result of each subject on each system of `npm run test:versions`.
+ * @param {Run[]} runs
+ * @param {Record<string, { subjects: string[] }>} systems
+ */
+export function systemsOf(runs, systems = SYSTEMS) {
+  const results = Object.entries(systems).flatMap(([name, { subjects }]) =>
+    subjects.map((subject) => {
+      const own = runs.flatMap((run) =>
+        'system' in run && run.system === name && run.subject === subject ? run : [],
+      );
+      const last = own.findLast(({ isFinal }) => isFinal) ?? own.at(-1);
+      if (!last) return { cells: [name, subject, '', 'not run', ''], isComplete: false };
+      const { platform, versions, passed, hasPassed, commit, isFinal } = last;
+      const isRepeated = own.some((each) => !each.hasPassed && each.commit === commit);
+      const result = hasPassed ? `${passed} passed${isRepeated ? ' after a failure' : ''}` : 'failed';
+      return {
+        cells: [platform, subject, versions.join(', '), result, commit.slice(0, 9)],
+        isComplete: hasPassed && isFinal,
+      };
+    }),
+  );
+  const rows = results.map(({ cells }) => cells);
+  return {
+    text: `## Systems and versions
+
+[Contributing](../CONTRIBUTING.md#test-other-versions) describes the subjects. All systems ran on the kernel of the host.
+
+${table(['system', 'subject', 'versions', 'tests', 'commit'], rows)}`,
+    isComplete: results.every(({ isComplete }) => isComplete),
+  };
+}
+
+function host() {
   const [, system = 'Linux'] = /^PRETTY_NAME="(.*)"/m.exec(readFileSync('/etc/os-release', 'utf8')) ?? [];
   const installed = outputOf('dpkg-query', '--show', ...PROGRAMS.split(/\s+/))
     .split('\n')
@@ -217,12 +253,7 @@ function systems() {
     ]),
     ...installed,
   ];
-  return `## Systems and versions
-
-The host had ${system}, Linux ${release().replace(/-.*/, '')} and ${cpus().length} cores (${cpus()[0]?.model}).
-
-${table(
-  ['program', 'version'],
-  versions.filter(([, version]) => version),
-)}`;
+  const programs = versions.flatMap(([name, version]) => (version ? `${name} ${version}` : []));
+  return `The host of the tiers had ${system}, Linux ${release().replace(/-.*/, '')} and ${cpus().length} cores (${cpus()[0]?.model}).
+Its programs were ${programs.join(', ')}.`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { recordOf } from '../../scripts/test-record.mjs';
+import { recordOf, systemsOf } from '../../scripts/test-record.mjs';
 
 const ORIGIN = { commit: 'new', isModified: false, startedAt: '', isFinal: true };
 const EARLIER = { commit: 'old', isFinal: false };
@@ -46,3 +46,20 @@ test.each<Record<string, number>>([{ faults: 7 }, { faults: 6, operator: 1 }])(
     expect(recordOf([run(), SEEDS], TIERS, wanted).isComplete).toBe(false);
   },
 );
+
+const SUBJECT = { system: 'old', subject: 'db', platform: 'Debian', versions: ['db 1.2'], passed: 4 };
+const PASS = { ...ORIGIN, ...SUBJECT, hasPassed: true };
+const FAILURE = { ...PASS, hasPassed: false };
+
+test.each([
+  ['has passed', [PASS], 'Debian | db | db 1.2 | 4 passed | new', true],
+  ['has passed on earlier code', [{ ...PASS, ...EARLIER }], 'Debian | db | db 1.2 | 4 passed | old', false],
+  ['has failed', [PASS, FAILURE], 'Debian | db | db 1.2 | failed | new', false],
+  ['was repeated', [FAILURE, PASS], 'Debian | db | db 1.2 | 4 passed after a failure | new', true],
+  ['ran only on another system', [{ ...PASS, system: 'new' }], 'old | db |  | not run | ', false],
+])('the record of a subject that %s', (_, runs, cells, isComplete) => {
+  expect(systemsOf(runs, { old: { subjects: ['db'] } })).toEqual({
+    text: expect.stringContaining(`| ${cells} |`),
+    isComplete,
+  });
+});

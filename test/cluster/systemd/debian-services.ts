@@ -1,3 +1,5 @@
+import { POSTGRES_VERSION } from '../../harness/postgres-version.ts';
+
 /** One of Debian's services with its unchanged unit. All scripts are for a shell. */
 export interface DebianService {
   /** The unit that the cluster manages. */
@@ -26,12 +28,12 @@ export const COMMON_SERVICES: readonly DebianService[] = [
   {
     unit: 'postgresql',
     type: 'oneshot',
-    server: 'postgresql@15-main',
-    setUp: `cd /etc/postgresql/15/main; echo "listen_addresses = '*'" >> postgresql.conf
+    server: `postgresql@${POSTGRES_VERSION}-main`,
+    setUp: `cd /etc/postgresql/${POSTGRES_VERSION}/main; echo "listen_addresses = '*'" >> postgresql.conf
       echo 'host all all all trust' > pg_hba.conf; echo 'local all all peer' >> pg_hba.conf`,
-    file: '/etc/postgresql/15/main/postgresql.conf',
+    file: `/etc/postgresql/${POSTGRES_VERSION}/main/postgresql.conf`,
     damage: 'echo "shared_buffers = plenty" >> $file',
-    client: `/usr/lib/postgresql/15/bin/psql "host=$ip user=postgres connect_timeout=2" -c 'select 1'`,
+    client: `/usr/lib/postgresql/${POSTGRES_VERSION}/bin/psql "host=$ip user=postgres connect_timeout=2" -c 'select 1'`,
   },
   { unit: 'nginx', type: 'forking', file: '/etc/nginx/nginx.conf', damage: GARBAGE, client: curl('/') },
 ];

@@ -5,18 +5,18 @@ import { ROOT } from '../paths.ts';
 import { downloadCommand } from '../private-network.ts';
 
 /** What the package recommends, and the programs that the tests of an installed package call. */
-const PACKAGES =
+export const PACKAGES =
   'systemd,systemd-sysv,iproute2,iputils-arping,resource-agents,python3,procps,util-linux,passwd,rpm,' +
   'prometheus-hacluster-exporter';
 
-/** Returns the directory in which `buildDebianRoot` keeps the root file system of a release. */
-export function debianRoot(release: string): string {
-  return join(ROOT, '.holdfast', `debian-${release}`);
+/** Returns the directory in which `buildDebianRoot` keeps the root file system of this name. */
+export function debianRoot(name: string): string {
+  return join(ROOT, '.holdfast', `debian-${name}`);
 }
 
 /** Builds a minimal root file system of a release from this host's Debian mirror, unless it exists. */
-export function buildDebianRoot(release: string, packages = PACKAGES): void {
-  const root = debianRoot(release);
+export function buildDebianRoot(release: string, packages = PACKAGES, name = release): void {
+  const root = debianRoot(name);
   if (existsSync(root)) return;
   if (spawnSync('mmdebstrap', ['--version']).error)
     throw new Error('mmdebstrap is missing; install it with "apt install mmdebstrap"');
