@@ -200,6 +200,8 @@ export function whyNoContainers(): string | undefined {
   if (process.getuid?.() !== 0) return 'root privileges are required';
   for (const program of ['/lib/systemd/systemd', '/usr/bin/nsenter'])
     if (!existsSync(program)) return `${program} is missing`;
+  if (!LOGIN_PATH.split(':').some((directory) => existsSync(join(directory, 'pivot_root'))))
+    return 'pivot_root is missing, which Debian has in the package util-linux-extra';
   if (ownCgroup() === undefined) return 'no writable cgroup v2 hierarchy was found';
   return spawnSync('unshare', ['-n', '-m', '-p', '-u', '-i', '-C', '--fork', 'true']).status === 0
     ? undefined
