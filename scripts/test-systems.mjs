@@ -71,6 +71,10 @@ export const SYSTEMS = {
     subjects: ['MySQL'],
     conda: { packages: ['mysql-server=8.0.28', 'mysql-client=8.0.28'], variable: 'HOLDFAST_MYSQL' },
   },
+  'mysql-8.4': {
+    subjects: ['MySQL'],
+    conda: { packages: ['mysql-server=8.4', 'mysql-client=8.4'], variable: 'HOLDFAST_MYSQL' },
+  },
   // Debian's packages of MySQL and MariaDB exclude each other.
   'mysql-9': {
     subjects: ['MySQL'],

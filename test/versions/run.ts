@@ -10,7 +10,7 @@ import { buildDebianRoot, debianRoot, PACKAGES } from '../harness/containers/deb
 import { ROOT } from '../harness/paths.ts';
 
 /** What the harness and the build of the package need in a root file system. */
-const TOOLS = `${PACKAGES},git,curl,ca-certificates,iputils-ping,iptables,nftables,libatomic1`;
+const TOOLS = `${PACKAGES},git,curl,ca-certificates,iputils-ping,iptables,nftables,libatomic1,util-linux-extra`;
 
 /**
  * Runs a command in a root file system that shares the checkout and /tmp with this host. It is to run in a mount
