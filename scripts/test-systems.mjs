@@ -44,7 +44,7 @@ export const SUBJECTS = {
   },
   MySQL: {
     tests: [`${DATABASES}/replicated-databases-mysql.test.ts`],
-    programs: { MySQL: '$HOLDFAST_MYSQL/mysqld --version' },
+    programs: { MySQL: "$HOLDFAST_MYSQL/mysqld --version | sed 's/.* Ver //'" },
   },
   MongoDB: {
     tests: [`${DATABASES}/mongodb.test.ts`, '-t', 'is initiated with|steps down|the primary loses power'],
@@ -70,6 +70,8 @@ export const SYSTEMS = {
   'mysql-8.0': {
     subjects: ['MySQL'],
     conda: { packages: ['mysql-server=8.0.28', 'mysql-client=8.0.28'], variable: 'HOLDFAST_MYSQL' },
+    // This build does not find its plugins by itself.
+    environment: { HOLDFAST_MYSQL_SETTING: 'plugin_dir = lib/plugin' },
   },
   'mysql-8.4': {
     subjects: ['MySQL'],
