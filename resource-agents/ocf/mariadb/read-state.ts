@@ -1,7 +1,7 @@
 import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import {
   commonState,
-  isOn,
+  isVariableOn,
   SEMI_SYNC_TIMEOUT_MS,
   upstreamOf,
 } from '../../shared/mysql-family/replication-state.ts';
@@ -71,10 +71,10 @@ export async function readState(sql: SqlClient, before = ''): Promise<MariadbSta
     filters: [...names(row.filters), ...common.filters],
     fallbacks: names(row.fallbacks),
     unsynced: names(row.unsynced),
-    waits: isOn(row.waits),
+    waits: isVariableOn(row.waits),
     acknowledging: Number(row.acknowledging ?? 0),
     waiting: Number(row.waiting ?? 0),
-    acknowledges: isOn(row.acknowledges),
+    acknowledges: isVariableOn(row.acknowledges),
     upstream,
   };
 }

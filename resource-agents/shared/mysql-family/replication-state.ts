@@ -19,7 +19,7 @@ const POLL_SECONDS = 1;
 const STRICTLY_READ_ONLY = ['NO_LOCK', 'NO_LOCK_NO_ADMIN'];
 
 /** Whether a server variable is on. A query returns a number for a boolean, and a name for an enumeration. */
-export function isOn(value: string | undefined): boolean {
+export function isVariableOn(value: string | undefined): boolean {
   return value === '1' || value === 'ON';
 }
 
@@ -33,7 +33,7 @@ export function commonState(
   row: Readonly<Record<string, string>>,
 ): Pick<ReplicationState, 'isWritable' | 'filters' | 'hasEvents' | 'threads'> {
   const { is_read_only: readOnly = '' } = row;
-  const isReadOnly = isOn(readOnly) || STRICTLY_READ_ONLY.includes(readOnly);
+  const isReadOnly = isVariableOn(readOnly) || STRICTLY_READ_ONLY.includes(readOnly);
   if (!isReadOnly && readOnly !== '0' && readOnly !== 'OFF')
     throw new AgentError('the server did not report whether it is read-only');
   const filters = Object.keys(row).filter((name) => name.startsWith('Replicate_') && row[name]);
