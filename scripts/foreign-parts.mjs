@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ROOT, runOrExit, say } from './setup.mjs';
 
 /**
- * Maps each installed package, which fixes the version, to the name of its platform-specific package.
+ * The name of each part's package on a platform. The lock file has them all, but npm installs only those for this host.
  * @type {Record<'node' | 'koffi', (platform: string) => string>}
  */
 const PARTS = {
@@ -21,8 +21,9 @@ const PARTS = {
 export function foreignParts(platform) {
   /** @type {Record<string, string>} */
   const directories = {};
+  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
   for (const [name, foreignName] of Object.entries(PARTS)) {
-    const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8'));
+    const { version, integrity } = packages[`node_modules/${foreignName(platform)}`];
     const directory = join(ROOT, `dist/parts-${platform}`, `${name}-${version}`);
     directories[name] = directory;
     const archive = join(directory, 'part.tgz');
@@ -45,7 +46,7 @@ export function foreignParts(platform) {
       directory,
       archive,
     ]);
-    if (name !== 'node') verifyLocked(archive, foreignName(platform));
+    verifyLocked(archive, foreignName(platform), integrity);
     rmSync(archive);
   }
   return /** @type {Record<keyof typeof PARTS, string>} */ (directories);
@@ -55,11 +56,11 @@ export function foreignParts(platform) {
  * Exits unless an archive is the one in the lock file, which `npm pack` does not read.
  * @param {string} archive
  * @param {string} name
+ * @param {string} integrity
  */
-function verifyLocked(archive, name) {
-  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
+function verifyLocked(archive, name, integrity) {
   const found = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
-  if (found === packages[`node_modules/${name}`]?.integrity) return;
+  if (found === integrity) return;
   say(`the download of ${name} does not have the checksum in package-lock.json`);
   process.exit(1);
 }

@@ -1,13 +1,11 @@
 // Collects the licence texts of the third-party code in the release archive, as the licences require.
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ROOT } from './setup.mjs';
+import { NODE_PACKAGE, ROOT } from './setup.mjs';
 
 /** @import { Dependency } from './dependencies.mjs' */
 
 const LICENCE = /^(un)?licen[cs]e|^copying|^notice|^copyright/i;
-/** Directory in which npm installs the pinned Node.js. */
-const NODE = join(ROOT, `node_modules/node/node_modules/node-${process.platform}-${process.arch}`);
 
 /**
  * Writes a directory of licence texts for Node.js and for each package, and the index `packages.txt`.
@@ -17,8 +15,8 @@ const NODE = join(ROOT, `node_modules/node/node_modules/node-${process.platform}
  */
 export function writeLicences(directory, packages) {
   const lines = [];
-  const { version } = JSON.parse(readFileSync(join(NODE, 'package.json'), 'utf8'));
-  copyTexts(NODE, join(directory, 'node'), ['LICENSE']);
+  const { version } = JSON.parse(readFileSync(join(NODE_PACKAGE, 'package.json'), 'utf8'));
+  copyTexts(NODE_PACKAGE, join(directory, 'node'), ['LICENSE']);
   lines.push(`node ${version}: MIT, plus the licences of its components\n`);
   for (const entry of packages) {
     const to = join(directory, directoryNameOf(entry));

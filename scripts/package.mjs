@@ -24,7 +24,7 @@ import { writeLicences } from './licences.mjs';
 import { writeManual } from './manual.mjs';
 import { PACKAGES } from './packages.mjs';
 import { hasRpmTools, packRpm } from './rpm.mjs';
-import { PINNED_NODE, ROOT, runOrExit, say, verifyNode } from './setup.mjs';
+import { NODE_PACKAGE, ROOT, runOrExit, say, verifyNode } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
 import { linkUnversioned, moveToOwnDirectory } from './versions.mjs';
@@ -123,7 +123,7 @@ export function packageAll(arch = process.arch) {
 
 /** @param {string} platform */
 function nodeOf(platform) {
-  return platform === HERE ? PINNED_NODE : join(foreignParts(platform).node, 'bin/node');
+  return join(platform === HERE ? NODE_PACKAGE : foreignParts(platform).node, 'bin/node');
 }
 
 /**

@@ -17,7 +17,10 @@ import { fileURLToPath } from 'node:url';
 import { PACKAGES } from './packages.mjs';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
-/** The Node.js binary, pinned in package.json, on which everything but these scripts runs. */
+const PLATFORM = `${process.platform}-${process.arch}`;
+/** The package with this platform's Node.js. npm selects it from the optional dependencies. */
+export const NODE_PACKAGE = join(ROOT, `node_modules/node-${PLATFORM}`);
+/** That package's binary, on which everything but these scripts runs. Its path is the same on every platform. */
 export const PINNED_NODE = join(ROOT, 'node_modules/node/bin/node');
 /** @type {Record<string, string>} the SHA-256 of that binary on each platform */
 export const NODE_CHECKSUMS = JSON.parse(readFileSync(join(ROOT, 'scripts/node-checksums.json'), 'utf8'));
@@ -38,19 +41,22 @@ const COMMANDS = [
 /** Names excluded from the build hash because they are generated or are not inputs of the build. */
 const SKIPPED = new Set(['node_modules', 'dist', 'test', 'testdata']);
 
-/** Environment variable that disables the `prepare` script during an installation started from here. */
-const IN_SETUP = 'HOLDFAST_SETUP';
-
 /** Runs `npm ci` unless the installed dependencies already match package-lock.json. */
 export async function ensureInstalled() {
   if (existsSync(PINNED_NODE) && stampOf(INSTALL_STAMP) === installationWanted()) return;
-  say('installing dependencies (npm ci)');
-  await npmCi(ROOT);
-  if (!existsSync(PINNED_NODE)) {
-    say(`the pinned Node.js is missing at ${PINNED_NODE}: the package "node" could not install its binary`);
+  if (!(PLATFORM in NODE_CHECKSUMS)) {
+    say(`this is ${PLATFORM}, but Holdfast runs only on ${Object.keys(NODE_CHECKSUMS).join(' and ')}`);
     process.exit(1);
   }
-  markInstalled();
+  say('installing dependencies (npm ci)');
+  await npmCi(ROOT);
+  if (!existsSync(NODE_PACKAGE)) {
+    say(
+      `npm did not install the pinned Node.js, node-${PLATFORM}: run this command again to repeat the download`,
+    );
+    process.exit(1);
+  }
+  finishInstallation();
 }
 
 /** Installs the generator of the site, unless it already matches its lock file. */
@@ -62,25 +68,29 @@ export async function ensureSiteInstalled() {
   writeFileSync(SITE_STAMP, wanted);
 }
 
-/** @param {string} cwd */
+/**
+ * Installs without install scripts, so that every version of npm behaves like npm 12. The native code of the
+ * dependencies is prebuilt, and most of it comes in optional packages.
+ * @param {string} cwd
+ */
 async function npmCi(cwd) {
   const npm = process.env.npm_execpath;
   const [command, first] = npm?.endsWith('.js') ? [process.execPath, [npm]] : ['npm', []];
-  await runInterruptible(command, [...first, 'ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+  const flags = ['--ignore-scripts', '--include=optional', '--no-audit', '--no-fund', '--loglevel=error'];
+  await runInterruptible(command, [...first, 'ci', ...flags], {
     cwd,
     // The daemons' Node.js flags must not reach npm, and NODE_ENV=production would omit the build tools.
-    env: { ...process.env, NODE_ENV: 'development', NODE_OPTIONS: '', [IN_SETUP]: '1' },
+    env: { ...process.env, NODE_ENV: 'development', NODE_OPTIONS: '' },
   });
 }
 
 /** Builds after `npm install` in a checkout or from a git URL, unless the development dependencies were omitted. */
 export function prepareInstalled() {
-  if (process.env[IN_SETUP]) return;
-  if (!existsSync(PINNED_NODE) || !existsSync(join(ROOT, 'node_modules/esbuild'))) {
-    say('build skipped: it requires the development dependencies and their install scripts (npm ci)');
+  if (!existsSync(NODE_PACKAGE) || !existsSync(join(ROOT, 'node_modules/esbuild'))) {
+    say('build skipped: it requires the development and optional dependencies (npm ci)');
     return;
   }
-  markInstalled();
+  finishInstallation();
   ensureBundled();
   buildLibraries();
 }
@@ -96,7 +106,7 @@ export function buildLibraries() {
 }
 
 /**
- * Exits unless a Node.js binary is the pinned one. The lock file does not cover it, because an install script fetches it.
+ * Exits unless a Node.js binary is the one from nodejs.org. Its npm package is published by a third party.
  * @param {string} path
  * @param {string} platform for example `linux-x64`
  */
@@ -109,10 +119,12 @@ export function verifyNode(path, platform) {
   process.exit(1);
 }
 
-function markInstalled() {
-  // Only the platforms that get a package are pinned.
-  const platform = `${process.platform}-${process.arch}`;
-  if (platform in NODE_CHECKSUMS) verifyNode(PINNED_NODE, platform);
+function finishInstallation() {
+  const binary = join(NODE_PACKAGE, 'bin/node');
+  verifyNode(binary, PLATFORM);
+  rmSync(PINNED_NODE, { force: true });
+  mkdirSync(dirname(PINNED_NODE), { recursive: true });
+  symlinkSync(relative(dirname(PINNED_NODE), binary), PINNED_NODE);
   writeFileSync(INSTALL_STAMP, installationWanted());
 }
 

@@ -22,7 +22,7 @@ jobs:
         with:
           persist-credentials: false
       - run: apt-get update && apt-get install -y gnupg apt-utils rpm createrepo-c
-      # The install scripts of the dependencies run before the key is there.
+      # The dependencies are installed and first run before the key is there.
       - run: npm run build && npm run docs
       - run: printenv SIGNING_KEY | gpg --batch --import
         env:

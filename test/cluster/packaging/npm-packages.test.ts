@@ -81,7 +81,15 @@ describe('the npm packages', () => {
     writeFileSync(join(project, 'package.json'), '{ "name": "shop", "type": "module" }');
     const paths = archives.map((name) => join(directory, name));
     execFileSync(
-      ...downloadCommand('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...paths),
+      ...downloadCommand(
+        'npm',
+        'install',
+        '--ignore-scripts',
+        '--prefer-offline',
+        '--no-audit',
+        '--no-fund',
+        ...paths,
+      ),
       {
         cwd: project,
         env: environment,

@@ -25,7 +25,9 @@ export function buildReleased(commit: string): string {
   mkdirSync(root, { recursive: true });
   const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, maxBuffer: 256 * 1024 * 1024 });
   execFileSync('tar', ['-x', '-C', root], { input: archive });
-  const options = { cwd: root, env: { ...process.env, NODE_OPTIONS: '' }, timeout: scaled(280_000) };
+  // Releases up to 0.12.0 get their Node.js from an install script, which npm 12 does not run by default.
+  const env = { ...process.env, NODE_OPTIONS: '', npm_config_dangerously_allow_all_scripts: 'true' };
+  const options = { cwd: root, env, timeout: scaled(280_000) };
   execFileSync(...downloadCommand('npm', 'ci', '--prefer-offline', '--prefix', root), options);
   // The first release does not build itself when it is installed.
   if (!existsSync(join(root, 'packages/daemon/dist/bundle/holdfastd')))
