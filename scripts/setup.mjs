@@ -122,9 +122,9 @@ export function verifyNode(path, platform) {
 function finishInstallation() {
   const binary = join(NODE_PACKAGE, 'bin/node');
   verifyNode(binary, PLATFORM);
-  rmSync(PINNED_NODE, { force: true });
-  mkdirSync(dirname(PINNED_NODE), { recursive: true });
-  symlinkSync(relative(dirname(PINNED_NODE), binary), PINNED_NODE);
+  link(binary, PINNED_NODE);
+  // npm 10 deletes this link when it discards the package of the other platform, which has the same command.
+  link(binary, join(ROOT, 'node_modules/.bin/node'));
   writeFileSync(INSTALL_STAMP, installationWanted());
 }
 
@@ -145,11 +145,19 @@ export function ensureBundled() {
 
 /** Links the commands. npm does not, because they are built only after it has installed the workspaces. */
 function linkCommands() {
-  for (const command of COMMANDS) {
-    const link = join(ROOT, 'node_modules/.bin', basename(command));
-    rmSync(link, { force: true });
-    symlinkSync(join('../..', command), link);
-  }
+  for (const command of COMMANDS)
+    link(join(ROOT, command), join(ROOT, 'node_modules/.bin', basename(command)));
+}
+
+/**
+ * Creates or replaces a symlink. It is relative, so that the checkout can be moved.
+ * @param {string} target
+ * @param {string} path
+ */
+function link(target, path) {
+  rmSync(path, { force: true });
+  mkdirSync(dirname(path), { recursive: true });
+  symlinkSync(relative(dirname(path), target), path);
 }
 
 /** @param {string} text */
