@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
@@ -45,6 +45,13 @@ function virtualIps(host: string): string[] {
 }
 const routesOf = (host: string) =>
   sh(`for f in 4 6; do ip -n ${host} -$f route show protocol 199; done`).match(/^\S+/gm) ?? [];
+
+/** Runs JavaScript on a host until the test finishes, and returns the lines that it prints. */
+function node(host: string, code: string) {
+  const child = spawn('ip', ['netns', 'exec', host, process.execPath, '--eval', code]);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  return createInterface(child.stdout);
+}
 
 describe.skipIf(skipped)('a set of addresses with two servers and a client on two networks', () => {
   beforeAll(async () => {
@@ -223,11 +230,6 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
   test('resets the clients of its addresses at a stop, and no others', async () => {
     const values = { addresses: '10.0.1.1; fd00::1:1' };
     await run(one, 'start', values, 0);
-    const node = (host: string, code: string) => {
-      const child = spawn('ip', ['netns', 'exec', host, process.execPath, '--eval', code]);
-      onTestFinished(() => void child.kill('SIGKILL'));
-      return createInterface(child.stdout);
-    };
     const accept = "(each) => each.on('error', () => {}).write('hello')";
     await once(node(one, `net.createServer(${accept}).listen(80, console.log)`), 'line');
     const lines: string[] = [];
@@ -240,6 +242,27 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
     await run(one, 'stop', values, 0);
     await expect.poll(() => lines.slice(4).sort()).toEqual(['10.0.1.1 ECONNRESET', 'fd00::1:1 ECONNRESET']);
     expect(inside(one, 'ss -Htan').match(/^\S+/gm)).toEqual(['LISTEN', 'ESTAB', 'ESTAB']);
+  });
+
+  test('warns if the kernel leaves a connection open, although ss reports success', async () => {
+    const bin = join(agents.directory, 'no-destroy');
+    mkdirSync(bin);
+    const ss = `#!/bin/sh\ncase "$*" in *--kill*) exit 0 ;; esac\nexec ${sh('command -v ss').trim()} "$@"\n`;
+    writeFileSync(join(bin, 'ss'), ss, { mode: 0o755 });
+    agents.wrap('no-destroy', 'addresses', `ip netns exec ${one} env PATH=${bin}:/usr/sbin:/usr/bin`);
+    const values = { addresses: '10.0.1.7' };
+    const stop = async () => {
+      const result = await agents.run('no-destroy:addresses', 'stop', values, { resource: one });
+      expect(result.rcCode).toBe(0);
+      return result.errorOutput ?? '';
+    };
+    await run(one, 'start', values, 0);
+    expect(await stop()).not.toContain('cannot reset');
+
+    await run(one, 'start', values, 0);
+    await once(node(one, 'net.createServer().listen(81, console.log)'), 'line');
+    await once(node(client, "net.connect(81, '10.0.1.7', console.log)"), 'line');
+    expect(await stop()).toMatch(/cannot reset the connections.*CONFIG_INET_DIAG_DESTROY/);
   });
 
   test('leaves alone the same address on another interface', async () => {

@@ -14,15 +14,34 @@ export async function resetConnections({ context }: AddressSet, addresses: reado
   if (!context.parameters.reset_connections) return;
   const batches = Map.groupBy(addresses, (_, at) => Math.floor(at / ADDRESSES_PER_CALL));
   const calls = [...batches.values()].map(async (batch) => {
-    const filter = batch
-      .map((address) => `src ${address.includes(':') ? `[${address}]` : address}`)
-      .join(' or ');
-    const args = ['--kill', '--tcp', '--numeric', ...STATES, `( ${filter} )`];
-    const { code, stderr } = await context.run('ss', args, {
-      timeoutMs: Math.min(TIMEOUT_MS, context.remainingMs / 4),
-    });
-    if (code !== 0)
-      context.log('warn', `cannot reset the connections: ss exited with code ${code} ${stderr.trim()}`);
+    const problem = await resetBatch(context, batch);
+    if (problem) context.log('warn', `cannot reset the connections: ${problem}`);
   });
   await Promise.all(calls);
+}
+
+/** Returns why connections remain, or undefined if none does. */
+async function resetBatch(
+  context: AddressSet['context'],
+  addresses: readonly string[],
+): Promise<string | undefined> {
+  const filter = addresses.map((each) => `src ${each.includes(':') ? `[${each}]` : each}`).join(' or ');
+  const ss = (...flags: string[]) =>
+    context.run('ss', [...flags, '--no-header', '--tcp', '--numeric', ...STATES, `( ${filter} )`], {
+      timeoutMs: Math.min(TIMEOUT_MS, context.remainingMs / 4),
+    });
+  const before = await ss();
+  if (before.code === 0 && before.stdout === '') return undefined;
+  const { code, stdout, stderr } = await ss('--kill');
+  if (code !== 0 || stderr !== '') return `ss exited with code ${code} ${stderr.trim()}`;
+  // ss lists what it has closed. If the kernel cannot close sockets, it lists nothing, and reports no error.
+  if (stdout !== '') return undefined;
+  const remaining = new Set(endpointsIn((await ss()).stdout));
+  if (!endpointsIn(before.stdout).some((each) => remaining.has(each))) return undefined;
+  return 'the kernel has left them open; it needs CONFIG_INET_DIAG_DESTROY';
+}
+
+/** Returns the local and remote address of each connection, which follow its state and the lengths of its queues. */
+function endpointsIn(listing: string): string[] {
+  return [...listing.matchAll(/^\S+ +\d+ +\d+ +(\S+) +(\S+)/gm)].map(([, local, peer]) => `${local} ${peer}`);
 }
