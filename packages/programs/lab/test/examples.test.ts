@@ -185,6 +185,15 @@ test('the virtual IP does not return to a node until its failed health check pas
   ]);
 });
 
+test('a node that has no address in dns-name neither probes the record nor runs the service', async () => {
+  const both = newCluster(await configurationOf(loadExample('dns-name'), ['n1', 'n2']), ['n1', 'n2']);
+  const now = Number(both.header['execution-date']);
+  const { information } = injectEvents(both, { nodesUp: ['n3'], nodesDown: ['n1', 'n2'] }, now);
+  const onThird = simulate(information).playback.executed.filter(({ node }) => node === 'n3');
+  const tasksOf = (id: string) => onThird.filter(({ resource }) => resource === id).map(({ task }) => task);
+  expect([tasksOf('record'), tasksOf('named-server')]).toEqual([[], ['monitor']]);
+});
+
 const described = new Map<string, Promise<DescribedAgent | undefined>>();
 
 /** Queries each agent only once, because some take half a second. */
