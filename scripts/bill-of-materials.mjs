@@ -117,7 +117,8 @@ function nodeComponent(platform) {
   );
   const libraries = Object.entries(versions).filter(([name, version]) => version && !NOT_LIBRARIES.has(name));
   return {
-    type: 'platform',
+    // Syft and Grype ignore a component of the type `platform`.
+    type: 'application',
     'bom-ref': 'node',
     name: 'node',
     version: versions.node,

@@ -104,6 +104,7 @@ describe('the archive built by npm run package', () => {
     expect(
       bill.dependencies.flatMap((each) => each.dependsOn).filter((each) => !refs.includes(each)),
     ).toEqual([]);
+    expect(bill.components[0]).toMatchObject({ name: 'node', type: 'application' });
     expect(bill.components[0]?.components?.map(({ name }) => name)).toContain('openssl');
     const node = readFileSync(join(own(), 'node_modules/node/bin/node'));
     expect(bill.components[0]?.hashes).toEqual([{ alg: 'SHA-256', content: hash('sha256', node) }]);
