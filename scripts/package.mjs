@@ -66,6 +66,7 @@ const LINKS = {
 /** Files in scripts/packaging, each with its installed path. */
 const SYSTEM_FILES = {
   'keep-versions': `${HOME}/bin/keep-versions`,
+  'holdfast.cil': `${HOME}/selinux/holdfast.cil`,
   'tmpfiles.conf': 'usr/lib/tmpfiles.d/holdfast.conf',
   'firewalld.xml': 'usr/lib/firewalld/services/holdfast.xml',
 };

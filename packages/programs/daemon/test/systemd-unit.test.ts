@@ -29,6 +29,10 @@ describe("the daemon's systemd unit", () => {
     expect(unit).not.toMatch(/https?:/);
   });
 
+  test('runs no program in /usr/lib directly, which SELinux would leave in the domain of systemd', () => {
+    expect(unit.match(/(?<=^Exec\w+=-?)\/\S+/gm)).toEqual(['/usr/bin/env', '/usr/bin/env', '/bin/kill']);
+  });
+
   test.skipIf(!existsSync('/usr/bin/systemd-analyze'))('passes systemd-analyze verify', () => {
     const directory = mkdtempSync(join(tmpdir(), 'unit-'));
     const file = join(directory, 'holdfastd.service');
