@@ -8,7 +8,7 @@ import { bundleCli } from './bundle-cli.mjs';
 import { bundleDashboard } from './bundle-dashboard.mjs';
 import { CACHED_BUNDLE_OPTIONS, sourceOf, writeCachedProgram } from './code-cache.mjs';
 import { lazyBuiltins } from './lazy-builtins.mjs';
-import { FIND_NODE } from './node-launcher.mjs';
+import { FIND_NODE, REQUIRE_EXECUTABLE_MEMORY } from './node-launcher.mjs';
 import { ROOT } from './setup.mjs';
 
 /** The bundles to build, each with its entry point. `cacheFlags` are the V8 flags in force when a cached one loads. */
@@ -101,7 +101,7 @@ case $here in */usr/lib/holdfast/*) [ ! -d "$kept" ] || here=$kept ;; esac
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-2}"
 export UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE:-16}"
 export NODE_USE_SYSTEM_CA="\${NODE_USE_SYSTEM_CA:-1}"
-${FIND_NODE}exec "$node" "$here/${file}.mjs" "$@"
+${FIND_NODE}${REQUIRE_EXECUTABLE_MEMORY}exec "$node" "$here/${file}.mjs" "$@"
 `;
   writeFileSync(launcher, text);
   chmodSync(launcher, 0o755);
