@@ -182,6 +182,8 @@ export interface MachineFacts {
   readonly watchdog: { readonly device: string; readonly present: boolean } | null;
   /** The host's firewall manager; null if no known one is in use. */
   readonly firewall: 'firewalld' | 'ufw' | null;
+  /** The daemon's SELinux domain, such as `init_t`; absent without SELinux, and up to version 0.12.0. */
+  readonly selinux?: { readonly domain: string; readonly isEnforcing: boolean };
   /** The cloud or hypervisor that the host's firmware names, and the tolerance that its pauses need in milliseconds. */
   readonly platform?: { readonly name: string; readonly toleranceMs: number };
   /** `host:port` of the node's dashboard; absent if it has none or runs an older version. */

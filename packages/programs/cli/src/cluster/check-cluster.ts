@@ -14,6 +14,7 @@ import { checkAgentFiles } from './check-agent-files.ts';
 import { checkLossyLinks } from './check-lossy-links.ts';
 import { checkRedis } from './check-redis.ts';
 import { checkSecrets } from './check-secrets.ts';
+import { checkSelinux } from './check-selinux.ts';
 import { checkFailoverTime, checkTiming, checkTolerance } from './check-timing.ts';
 import type { CheckInput, Finding } from './finding.ts';
 
@@ -35,6 +36,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkTiming,
     checkTolerance,
     checkFailoverTime,
+    checkSelinux,
     checkAgents,
     checkUnits,
     checkRedis,

@@ -189,6 +189,15 @@ describe('cluster check', () => {
     expect(link?.action).toContain('on b: ufw allow 7420');
   });
 
+  test.each([
+    ['init_t', true, /^problem: the daemon of b is confined to the domain init_t/],
+    ['initrc_t', false, /^advice: the daemon of b .* once SELinux is enforcing$/],
+    ['unconfined_service_t', true, /^good: the daemon is unconfined on b$/],
+  ])('judges a daemon in the SELinux domain %s', (domain, isEnforcing, expected) => {
+    const findings = found([machine('a'), machine('b', { selinux: { domain, isEnforcing } })]);
+    expect(textsOf(findings, 'selinux')).toEqual([expect.stringMatching(expected)]);
+  });
+
   test('names a node that receives no datagrams', () => {
     const findings = found([machine('a'), machine('b', { noDatagramsFrom: ['a'] })], [LINK, LINK]);
     expect(textsOf(findings, 'links').at(-1)).toMatch(/^advice: b receives no datagrams from a:/);

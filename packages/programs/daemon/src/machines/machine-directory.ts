@@ -115,6 +115,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...timingIn(timing),
     ...platformNamed((more.platform as MachineFacts['platform'])?.name),
     ...uptimeIn(more.uptime),
+    ...selinuxIn(more.selinux),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
     ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
     ...(isStringArray(more.unrecordedAddresses) &&
@@ -131,6 +132,11 @@ function readFacts(bytes: Uint8Array): MachineFacts {
 function uptimeIn(value: unknown): Pick<MachineFacts, 'uptime'> {
   const { hostMs, daemonMs } = (value ?? {}) as Record<string, unknown>;
   return typeof hostMs === 'number' && typeof daemonMs === 'number' ? { uptime: { hostMs, daemonMs } } : {};
+}
+
+function selinuxIn(value: unknown): Pick<MachineFacts, 'selinux'> {
+  const { domain, isEnforcing } = (value ?? {}) as Record<string, unknown>;
+  return typeof domain === 'string' ? { selinux: { domain, isEnforcing: isEnforcing === true } } : {};
 }
 
 function unitRiskIn(value: unknown): UnitRisk[] {

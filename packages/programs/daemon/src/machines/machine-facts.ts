@@ -6,6 +6,7 @@ import type { LocalConfiguration } from '../configuration/local-configuration.ts
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { hostAddresses } from './arp.ts';
 import { findPlatform } from './platform.ts';
+import { findSelinux } from './selinux.ts';
 
 /** Returns current information about this host. */
 export function machineFacts({
@@ -24,6 +25,7 @@ export function machineFacts({
     watchdog: watchdog === null ? null : { device: watchdog, present: existsSync(watchdog) },
     firewall: firewallHere(),
     ...findPlatform(),
+    ...findSelinux(),
     timing: { heartbeatIntervalMs, detectionTimeoutMs },
     addresses: hostAddresses().map(({ address, cidr }) => ({
       cidr,

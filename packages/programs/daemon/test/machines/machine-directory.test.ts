@@ -12,6 +12,7 @@ const factsOf =
       missing: agents,
       watchdog: { device: '/dev/watchdog', present: false },
       firewall: 'ufw',
+      selinux: { domain: `${node}_t`, isEnforcing: true },
       ...(node === 'c' ? { timing: { heartbeatIntervalMs: 200, detectionTimeoutMs: 5000 } } : {}),
     }) satisfies MachineFacts;
 
@@ -41,6 +42,7 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
     ['b', ['ocf:x:y'], 'ufw'],
     ['c', ['ocf:x:y'], 'ufw'],
   ]);
+  expect(machines[1]?.selinux).toEqual({ domain: 'c_t', isEnforcing: true });
   expect(machines.map(({ timing }) => timing?.detectionTimeoutMs)).toEqual([undefined, 5000]);
   expect(Math.abs((machines[1]?.clockAheadMs ?? 0) - 5000)).toBeLessThan(1000);
   await expect(there.handleRequest(old)).rejects.toThrow(/expected a list of agent names/);
