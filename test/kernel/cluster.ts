@@ -42,21 +42,31 @@ export function runOnNodes(script: string): Promise<string[]> {
 export function unfencedCluster(): Promise<void> {
   return snapshot('unfenced', async () => {
     await bootedGuests();
-    await Promise.all(NODES.map(startDaemon));
-    await run('node1', CREATE_CLUSTER);
-    await joinCluster('node2');
+    await formCluster();
   });
+}
+
+/** Forms a cluster of node1 and node2, which must have booted. */
+export async function formCluster(): Promise<void> {
+  await Promise.all(NODES.map(startDaemon));
+  await run('node1', CREATE_CLUSTER);
+  await joinCluster('node2');
 }
 
 /** Provides the cluster of `unfencedCluster` with a `fence_lab` device for each node. */
 export function fencedCluster(): Promise<void> {
   return snapshot('fenced', async () => {
     await unfencedCluster();
-    await loadConfiguration(FENCE_DEVICES.join('\n'));
-    // A restored guest translates all its code again. If it also starts its first agent, it can miss heartbeats.
-    for (const node of NODES)
-      await run('node1', `holdfast status --wait power-${node}=running --within 120 --timeout 120`);
+    await addFenceDevices();
   });
+}
+
+/** Adds a `fence_lab` device for each node, and waits until they run. */
+export async function addFenceDevices(): Promise<void> {
+  await loadConfiguration(FENCE_DEVICES.join('\n'));
+  // A restored guest translates all its code again. If it also starts its first agent, it can miss heartbeats.
+  for (const node of NODES)
+    await run('node1', `holdfast status --wait power-${node}=running --within 120 --timeout 120`);
 }
 
 /** Enables and starts the daemon. `cluster init` would start it too, but does not wait long enough for a guest. */

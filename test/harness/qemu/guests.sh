@@ -2,7 +2,7 @@
 # Runs three QEMU guests, node1 to node3, from the image of build-image.sh. See README.md for their networks and disks.
 #
 # Usage: LAB=DIRECTORY guests.sh COMMAND
-#   up PACKAGE                  boots fresh guests on which this Debian package is installed
+#   up PACKAGE [enforcing]      boots fresh guests on which this Debian package is installed, with or without SELinux
 #   run GUEST                   runs the script on standard input as root, and exits with its status (255: no answer)
 #   client PROGRAM...           runs a program of this host in the network of the guests
 #   power GUEST on|off|reboot|status
@@ -15,7 +15,9 @@ SELF=$(realpath "$0")
 RUN=${LAB:?set LAB to the directory of the lab}/run
 GUESTS=(node1 node2 node3)
 KERNEL_OPTIONS='console=ttyS0 loglevel=5 net.ifnames=0 mitigations=off nokaslr norandmaps systemd.show_status=0
-  tsc=reliable no_timer_check cryptomgr.notests init_on_alloc=0 apparmor=0 audit=0 panic=1 nosoftlockup'
+  tsc=reliable no_timer_check cryptomgr.notests init_on_alloc=0 apparmor=0 panic=1 nosoftlockup'
+WITHOUT_SELINUX='lsm=landlock,lockdown,yama,bpf audit=0'
+WITH_SELINUX='security=selinux enforcing=1'
 
 in_network() { nsenter -t "$(cat "$RUN/network.pid")" -n "$@"; }
 
@@ -56,7 +58,7 @@ boot() {
   in_network qemu-system-x86_64 -name "$name" -accel tcg -machine pc -cpu qemu64,+rdrand -smp 1 -m 1024 \
     -nodefaults -display none -daemonize -pidfile "$RUN/$name.pid" -qmp "unix:$RUN/$name.qmp,server=on,wait=off" \
     -chardev "file,id=console,path=$RUN/$name.console,append=on" -serial chardev:console \
-    -kernel "$LAB/vmlinux" -initrd "$LAB/initrd" -append "guest=$name ${KERNEL_OPTIONS//$'\n'/}" \
+    -kernel "$LAB/vmlinux" -initrd "$LAB/initrd" -append "guest=$name $(< "$RUN/kernel.options")" \
     -drive "file=$RUN/$name.qcow2,if=virtio,cache=unsafe" -drive "file=$RUN/$name.raw,format=raw,if=virtio,cache=unsafe" \
     -drive "file=$RUN/shared1.raw,format=raw,if=virtio,cache=unsafe,file.locking=off" \
     -drive "file=$RUN/shared2.raw,format=raw,if=virtio,cache=unsafe,file.locking=off" \
@@ -104,16 +106,21 @@ create_disk() {
   cp "$1" "$root/tmp/holdfast.deb"
   chroot "$root" dpkg -i /tmp/holdfast.deb > "$LAB/install.log" 2>&1 || { cat "$LAB/install.log" >&2; return 1; }
   rm "$root/tmp/holdfast.deb"
+  # setfiles reaches each file through /proc.
+  unshare --pid --fork --mount-proc="$root/proc" chroot "$root" \
+    setfiles -m -e /proc /etc/selinux/default/contexts/files/file_contexts /
   mke2fs -q -F -t ext4 -E lazy_itable_init=0 -d "$root" "$2.new" 3G > /dev/null
   mv "$2.new" "$2"
   rm -rf "$root"
 }
 
 up() {
-  local name disk
+  local name disk security=$WITHOUT_SELINUX
   disk=$LAB/disk-$(cksum < "$1" | cut -d' ' -f1).raw
   reset_directory
   [ -e "$disk" ] || create_disk "$1" "$disk"
+  [ "${2:-}" != enforcing ] || security=$WITH_SELINUX
+  echo "${KERNEL_OPTIONS//$'\n'/} $security" > "$RUN/kernel.options"
   truncate -s 1G "$RUN/shared1.raw" "$RUN/shared2.raw"
   create_network
   for name in "${GUESTS[@]}"; do
@@ -173,7 +180,7 @@ save() {
     until qmp "$name" query-migrate | grep -qE '"status": "(completed|failed)"'; do sleep 0.2; done
     qmp "$name" query-migrate | grep -q '"status": "completed"'
   done
-  cp --sparse=always "$RUN"/*.qcow2 "$RUN"/*.raw "$snapshot.new/"
+  cp --sparse=always "$RUN"/*.qcow2 "$RUN"/*.raw "$RUN/kernel.options" "$snapshot.new/"
   mv "$snapshot.new" "$snapshot"
   for name in "${GUESTS[@]}"; do qmp "$name" cont; done
 }
@@ -181,7 +188,7 @@ save() {
 restore() {
   local name snapshot=$LAB/snapshots/$1
   reset_directory
-  cp --sparse=always "$snapshot"/*.qcow2 "$snapshot"/*.raw "$RUN/"
+  cp --sparse=always "$snapshot"/*.qcow2 "$snapshot"/*.raw "$snapshot/kernel.options" "$RUN/"
   create_network
   for name in "${GUESTS[@]}"; do boot "$name" -S -incoming "exec:cat $snapshot/$name.memory"; done
   for name in "${GUESTS[@]}"; do

@@ -77,6 +77,12 @@ export function bootedGuests(): Promise<void> {
   });
 }
 
+/** Provides the guests of `bootedGuests`, with Debian's SELinux policy in enforcing mode. */
+export async function enforcingGuests(): Promise<void> {
+  await control(['up', packageUnderTest().path, 'enforcing']);
+  await Promise.all(GUESTS.map(waitForBoot));
+}
+
 /** Runs a bash script as root in a guest. The exit status is not 0 if the guest does not answer. */
 export function tryRun(guest: Guest, script: string, timeoutSeconds = 600): Promise<Outcome> {
   return guestsScript(['run', guest], script, { LAB_TIMEOUT: `${timeoutSeconds}` });
