@@ -151,7 +151,7 @@ export class Machine {
   }
 
   /**
-   * Starts the daemon that was built in `root`, which may be another version. `wrapper` and `supervisor` are command
+   * Starts the daemon that was built in `root`, with the agents of that version. `wrapper` and `supervisor` are command
    * prefixes. The supervisor is detached, and is the daemon's parent.
    */
   startDaemon(
@@ -161,7 +161,7 @@ export class Machine {
   ): void {
     const { directory } = this.options;
     const config = join(directory, 'holdfast.json');
-    writeFileSync(config, JSON.stringify(this.#configuration(), null, 2));
+    writeFileSync(config, JSON.stringify(this.#configuration(root), null, 2));
     const output = openSync(`${this.logFile}.out`, 'a');
     spawn(
       'nsenter',
@@ -206,8 +206,8 @@ export class Machine {
     return ['-t', String(this.pid), '-n', '-m', '-p', '-u', '-i'];
   }
 
-  #configuration(): Readonly<Record<string, unknown>> {
-    const { name, directory, addresses, root, fenceAgents, settings } = this.options;
+  #configuration(root: string): Readonly<Record<string, unknown>> {
+    const { name, directory, addresses, fenceAgents, settings } = this.options;
     return {
       name,
       stateDir: join(directory, 'state'),
