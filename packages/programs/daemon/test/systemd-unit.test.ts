@@ -31,6 +31,7 @@ describe("the daemon's systemd unit", () => {
 
   test('runs no program in /usr/lib directly, which SELinux would leave in the domain of systemd', () => {
     expect(unit.match(/(?<=^Exec\w+=-?)\/\S+/gm)).toEqual(['/usr/bin/env', '/usr/bin/env', '/bin/kill']);
+    expect(settingOf('SyslogIdentifier')).toBe('holdfastd');
   });
 
   test.skipIf(!existsSync('/usr/bin/systemd-analyze'))('passes systemd-analyze verify', () => {
