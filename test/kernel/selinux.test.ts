@@ -30,13 +30,17 @@ const NODE_BINARY = '/usr/lib/holdfast/node_modules/node/bin/node';
 
 const WEB_UNIT = '[Service]\nExecStart=/bin/busybox httpd -f -p 8080 -h /etc\n';
 
-/** An agent that runs on Node.js, a shell agent that starts a process, and a systemd unit. */
+/**
+ * An agent that runs on Node.js, a shell agent that starts a process, and a systemd unit. They start one after another,
+ * because the unit's start reloads systemd, which under SELinux occupies an emulated CPU for many seconds.
+ */
 const RESOURCES = `op_defaults timeout=300s
 primitive address ocf:holdfast:vip params ip=${ADDRESS}
 primitive web systemd:web
 ${BEACON}
 colocation web-with-beacon inf: web beacon
-colocation address-with-beacon inf: address beacon`;
+colocation address-with-beacon inf: address beacon
+order in-turn Mandatory: beacon address web`;
 
 /** The context that the policy gives root after a login. */
 const AS_ROOT_LOGIN =
