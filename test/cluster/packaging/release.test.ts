@@ -181,10 +181,13 @@ describe.skipIf(reason)('a release, used as the manual says on a minimal Debian'
       [m2, m1],
     ] as const) {
       await host.type(APT);
-      expect(await host.type(program)).not.toContain(VERSION);
+      // Until the next release is prepared, only the hash in this name differs from that of the last one.
+      const [build] = /[\d.]+-\w+/.exec(await host.type('readlink -f /usr/bin/holdfastd')) ?? [];
+      expect(build).toContain(VERSION);
+      expect(await host.type(program)).not.toContain(build);
       await host.type('systemctl restart holdfastd');
       await other.type(`holdfast status --wait ${host.name}=online && holdfast status --wait well`);
-      expect(await host.type(program)).toContain(VERSION);
+      expect(await host.type(program)).toContain(build);
     }
     const endedMs = Date.now();
     await until('the address', 10_000, () => observer.pings.some((atMs) => atMs > endedMs));
