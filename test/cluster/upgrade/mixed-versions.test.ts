@@ -2,7 +2,7 @@
 // @module-tag exclusive
 // It builds a release.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
@@ -11,6 +11,11 @@ import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
 import type { PowerAction } from '../../harness/rack/power-switch.ts';
 import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
+import { DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
+import { holdfastMariadb } from '../databases/fixtures/holdfast-mariadb.ts';
+import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
+import { PROGRAMS } from '../databases/fixtures/postgres.ts';
+import { WriteObserver } from '../databases/fixtures/write-observer.ts';
 import { buildReleased, hasReleased, LAST_RELEASE as LAST } from './released-version.ts';
 
 /** The commit of the first release, 0.1.0. */
@@ -21,6 +26,16 @@ const reason =
 if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 
 const dummy = (name: string): string => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=5s\n`;
+
+/** Stops a daemon cleanly and starts the version that was built in `root`. */
+async function restartWith(machine: Machine, root: string): Promise<void> {
+  await machine.signalDaemon('TERM');
+  await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
+  machine.startDaemon(root);
+  await machine.awaitDaemon();
+  const { version } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
+  expect(await machine.client.daemon()).toMatchObject({ version });
+}
 
 /** Without timing in its settings, a new daemon must not use its own default beside released ones. */
 const TIMINGS = [
@@ -48,14 +63,8 @@ for (const { name, timing, tags } of TIMINGS)
       expect(cluster.power.executed).toEqual([]);
     });
 
-    /** Stops a daemon cleanly and starts the version that was built in `root`. */
     async function install(machine: Machine, root = ROOT): Promise<void> {
-      await machine.signalDaemon('TERM');
-      await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
-      machine.startDaemon(root);
-      await machine.awaitDaemon();
-      const { version } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
-      expect(await machine.client.daemon()).toMatchObject({ version });
+      await restartWith(machine, root);
       await cluster.settled();
     }
 
@@ -83,6 +92,64 @@ for (const { name, timing, tags } of TIMINGS)
       expect(warnings.filter((text) => text.includes('feature level'))).toEqual([]);
     });
   });
+
+const DATABASES = [
+  { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres`, tags: ['soak'] },
+  { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd', tags: ['soak'] },
+];
+
+for (const { name, database, server, tags } of DATABASES) {
+  const skipReason = reason ?? (existsSync(server) ? undefined : `${server} is not installed`);
+  if (skipReason) console.warn(`an upgrade with ${name}: skipped, ${skipReason}`);
+
+  describe.skipIf(skipReason)(`replicated ${name} under the released version`, { tags }, () => {
+    const databases = new DatabaseCluster(database);
+    const { cluster } = databases;
+    let observer: WriteObserver;
+
+    beforeAll(async () => {
+      await databases.open({}, buildReleased(LAST));
+      observer = new WriteObserver(cluster.machines, database);
+      return () => observer.stop();
+    });
+
+    afterAll(() => databases.close());
+
+    afterEach((context) => {
+      if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
+    });
+
+    /** Takes a step while clients write, and returns the node of the primary afterwards. */
+    async function underLoad(step: () => Promise<unknown>): Promise<string> {
+      const { lost } = await databases.underWriteLoad(async () => {
+        await step();
+        await cluster.settled();
+        await databases.ready();
+      });
+      expect(lost).toEqual([]);
+      return databases.ready();
+    }
+
+    const install = (node: string, root: string) => underLoad(() => restartWith(cluster.machine(node), root));
+
+    test('keeps every acknowledged write through a rolling upgrade that includes one rollback', async () => {
+      const first = await databases.ready();
+      expect(await install(first, ROOT)).not.toBe(first);
+      // The new version takes over from the old one, and hands back to it in the rollback.
+      expect(await underLoad(() => cluster.machine(first).holdfast(`db switchover --to ${first}`))).toBe(
+        first,
+      );
+      const last = await install(first, buildReleased(LAST));
+      expect(last).not.toBe(first);
+      for (const { name: node } of cluster.machines) if (node !== last) await install(node, ROOT);
+      expect(await install(last, ROOT)).not.toBe(last);
+
+      expect(observer.answers).toBeGreaterThan(0);
+      expect(observer.overlaps()).toEqual([]);
+      expect([(await cluster.status()).failures, cluster.power.executed]).toEqual([[], []]);
+    });
+  });
+}
 
 for (const commit of [LAST, FIRST])
   describe.skipIf(reason)(`two nodes with release ${commit}`, { tags: commit === LAST ? [] : 'soak' }, () => {
