@@ -24,7 +24,7 @@ import { writeLicences } from './licences.mjs';
 import { writeManual } from './manual.mjs';
 import { PACKAGES } from './packages.mjs';
 import { hasRpmTools, packRpm } from './rpm.mjs';
-import { PINNED_NODE, ROOT, runOrExit, say, verifyNode } from './setup.mjs';
+import { NODE_PACKAGE, ROOT, runOrExit, say, verifyNode } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
 import { linkUnversioned, moveToOwnDirectory } from './versions.mjs';
@@ -66,6 +66,7 @@ const LINKS = {
 /** Files in scripts/packaging, each with its installed path. */
 const SYSTEM_FILES = {
   'keep-versions': `${HOME}/bin/keep-versions`,
+  'holdfast.cil': `${HOME}/selinux/holdfast.cil`,
   'tmpfiles.conf': 'usr/lib/tmpfiles.d/holdfast.conf',
   'firewalld.xml': 'usr/lib/firewalld/services/holdfast.xml',
 };
@@ -123,7 +124,7 @@ export function packageAll(arch = process.arch) {
 
 /** @param {string} platform */
 function nodeOf(platform) {
-  return platform === HERE ? PINNED_NODE : join(foreignParts(platform).node, 'bin/node');
+  return join(platform === HERE ? NODE_PACKAGE : foreignParts(platform).node, 'bin/node');
 }
 
 /**
