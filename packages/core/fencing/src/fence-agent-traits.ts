@@ -78,9 +78,15 @@ const STOPS_HOST: ReadonlySet<string> = new Set(
     .map((name) => `fence_${name}`),
 );
 
+/**
+ * Fabric agents whose metadata is that of a power agent. fence_aws_vpc_net removes security groups, and its `reboot`
+ * would restore them. Its optional power-off is not awaited, and so proves nothing.
+ */
+const UNDECLARED_FABRIC: ReadonlySet<string> = new Set(['fence_aws_vpc_net']);
+
 /** Returns an agent's traits from its name alone. An unknown agent is assumed to control power. */
 export function traitsByName(agent: string): FenceAgentTraits {
-  return KNOWN[agent] ?? POWER;
+  return KNOWN[agent] ?? (UNDECLARED_FABRIC.has(agent) ? SWITCH : POWER);
 }
 
 /** Returns true if fence_azure_arm reports a host as off once its network is blocked, and unblocks it with `on`. */
@@ -123,7 +129,7 @@ export function traitsByMetadata(
   const has = (action: string) => actions.some(({ name }) => name === action);
   const declared = { lists: has('list'), switchesOff: has('off'), reportsStatus: has('status') };
   const known = { ...traitsByName(agent), ...(parameters && { parameters, ...declared }) };
-  if (actions.length === 0) return known;
+  if (actions.length === 0 || UNDECLARED_FABRIC.has(agent)) return known;
   const on = actions.find(({ name }) => name === 'on');
   const unfences = on?.automatic ?? false;
   return {

@@ -2,6 +2,16 @@ import { parseCib } from '@holdfast/formats';
 import { expect, test } from 'vitest';
 import { fenceDevices, traitsByMetadata } from '../src/index.ts';
 
+test('fence_aws_vpc_net is a fabric agent, although its metadata is that of a power agent', () => {
+  const actions = ['on', 'off', 'reboot'].map((name) => ({ name, automatic: false, onTarget: false }));
+  expect(traitsByMetadata('fence_aws_vpc_net', actions, [])).toMatchObject({
+    effect: 'fabric',
+    reboots: false,
+    switchesOn: false,
+    unfences: true,
+  });
+});
+
 test.each([
   ['fence_own', 'off on', {}, 'fabric'],
   ['fence_own', 'off on reboot', { pcmk_reboot_action: 'off' }, 'fabric'],

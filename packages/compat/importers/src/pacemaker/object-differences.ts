@@ -28,7 +28,7 @@ import { agentOf } from './replaced-agents.ts';
 const TARGET_PARAMETERS = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
 
 /** The agents that cut a node off and leave it running, as in the agent traits of the package `fencing`. */
-const FABRIC_AGENT = /^stonith:fence_(scsi|mpath|brocade|cisco_mds|ifmib|sanbox2)$/;
+const FABRIC_AGENT = /^stonith:fence_(scsi|mpath|brocade|cisco_mds|ifmib|sanbox2|aws_vpc_net)$/;
 const FABRIC_PAIR =
   'fabric fencing cannot break a tie, so two nodes do not fail over with it alone: add a witness or a power device ' +
   '(docs/fencing.md)';
