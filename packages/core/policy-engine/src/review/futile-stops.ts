@@ -55,6 +55,12 @@ export function findFutileStops(
     const cause = [...dependencies.closureOf([instance])].find(({ startHold }) => startHold !== undefined);
     if (cause) unplaced.set(instance.id, describe(instance, cause));
   }
+  // The provider on a lost node has no stop that would take its dependents along, yet the site must give them up.
+  for (const instance of instances.filter((each) => !earlier.has(each.id) && isHealthy(each))) {
+    const provider = dependencies.providersOf(instance).find((each) => each.isLost && isEvicted(each));
+    if (provider)
+      unplaced.set(instance.id, `it depends on ${provider.configured.id}, which lacks its ticket`);
+  }
   const interrupted = instances.filter(
     (each) => isHealthy(each) && (requires(each, 'stop') || requires(each, 'demote')),
   );
@@ -158,10 +164,21 @@ function isRecovered(instance: ResourceInstance): boolean {
   );
 }
 
+/** Returns the dependencies of an instance and its parents on tickets that the site does not hold. */
+function missingTickets({ tickets, parent }: ResourceInstance): ResourceInstance['tickets'] {
+  const own = tickets.filter(({ ticket }) => !ticket.granted || ticket.standby);
+  return parent === undefined ? own : [...own, ...missingTickets(parent)];
+}
+
 function lacksTicket(instance: ResourceInstance): boolean {
-  for (let each: ResourceInstance | undefined = instance; each !== undefined; each = each.parent)
-    if (each.tickets.some(({ ticket }) => !ticket.granted || ticket.standby)) return true;
-  return false;
+  return missingTickets(instance).length > 0;
+}
+
+/** Returns whether an instance must give up its present role for lack of a ticket. */
+function isEvicted(instance: ResourceInstance): boolean {
+  return missingTickets(instance).some(
+    ({ lossPolicy, role }) => lossPolicy !== 'freeze' && (role !== Role.promoted || instance.role === role),
+  );
 }
 
 function describe(instance: ResourceInstance, cause: ResourceInstance, barrier?: ResourceInstance): string {
