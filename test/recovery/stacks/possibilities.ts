@@ -66,7 +66,10 @@ export class Possibilities {
   /** Returns whether a running instance has a reason not to leave a node in standby. */
   mayIgnoreStandby(instance: Instance): boolean {
     const site = this.#siteOf(instance.id).map((id) => ({ id, node: instance.node }));
-    return this.#isAnchored(instance) || site.some((each) => this.#running.has(each) && this.#isPinned(each));
+    const hasStuckProvider = this.chainOf(instance.id).some((id) =>
+      this.#facts.stuck.has({ ...instance, id }),
+    );
+    return hasStuckProvider || site.some((each) => this.#running.has(each) && this.#isPinned(each));
   }
 
   /** Returns a dependent that may be running, and that nothing can stop before this instance (S7). */

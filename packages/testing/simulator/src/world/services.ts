@@ -173,8 +173,9 @@ export class HostServices {
       this.#running.delete(run.runId);
       if (run.operation === 'monitor' && rcCode === 0) this.#find(run.resource);
       // Do not tell the checkers about a cancelled monitor, because the node ignores its result.
-      if (run.operation !== 'monitor' || opStatus !== STATUS_CANCELLED)
-        observer.agentReturned(host, run, rcCode);
+      const isIgnored = run.operation === 'monitor' && opStatus === STATUS_CANCELLED;
+      // The result of a broken agent says nothing about its service either.
+      if (!isIgnored && more.agentFault !== 'broken') observer.agentReturned(host, run, rcCode);
       onResult({
         runId: run.runId,
         rcCode,
