@@ -28,7 +28,10 @@ export class UnprobedResources {
     const replaced = idsOnlyIn(before.resources, after.resources);
     const written = idsOnlyIn(after.resources, before.resources);
     this.end([...replaced].filter((id) => !written.has(id)));
-    this.mark(index, [...written].filter((id) => !replaced.has(id)));
+    this.mark(
+      index,
+      [...written].filter((id) => !replaced.has(id)),
+    );
   }
 
   isUnprobedBy({ probedIndex = 0 }: MemberRecord, resource: string): boolean {
